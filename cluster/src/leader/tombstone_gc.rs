@@ -4,7 +4,7 @@
 //! While a voter is unreachable, no tombstone is deleted, however old: a time limit could
 //! delete a tombstone that this voter still needs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -12,7 +12,7 @@ use folkmoot_chat::{home_record, tombstones};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Place, Store, StoreError, find_tombstones, keys};
-use folkmoot_wire::proto::{CollectRows, Command, HomePhase, command};
+use folkmoot_wire::proto::{CollectRows, Command, HomePhase, Retention, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, NodeId, limits};
 use tokio::time::sleep_until;
@@ -42,8 +42,8 @@ struct Walk {
     found: Vec<Command>,
     rows: usize,
     seen_at: u64,
-    /// The last applied entry, if the shard had no tombstones then.
-    none_at: Option<u64>,
+    /// The last applied entry, and the version of the holds, if the shard had nothing to delete then.
+    none_at: Option<(u64, u64)>,
 }
 
 impl TombstoneGc {
@@ -74,7 +74,8 @@ impl TombstoneGc {
     }
 
     async fn round(&self, shard: &Shard, walk: &mut Walk) -> Result<(), Fault> {
-        let applied = Some(self.voter.raft.status().last_applied);
+        let meta_version = self.view.placement().state().version;
+        let applied = Some((self.voter.raft.status().last_applied, meta_version));
         if walk.found.is_empty() && walk.none_at != applied {
             let is_first_page = walk.after.is_empty();
             self.look(shard, walk)
@@ -122,9 +123,24 @@ impl TombstoneGc {
         };
         let keys = find_tombstones(&*self.store, &from, &to, limits::COLLECT_ROWS)?;
         let mut groups: BTreeMap<Place, Vec<RowKey>> = BTreeMap::new();
+        let placement = self.view.placement();
+        let state = placement.state();
+        let held: BTreeSet<_> = state
+            .retention
+            .iter()
+            .flat_map(Retention::held_people)
+            .collect();
         for key in &keys {
             let (place, row) = Place::parse_row_key(key)?;
-            groups.entry(place).or_default().push(row);
+            // These rows tie a held person to the groups that they leave.
+            let person = match row {
+                RowKey::Member(user) => Some(user),
+                RowKey::Listed(_) => place.group.self_user(),
+                _ => None,
+            };
+            if person.is_none_or(|user| !held.contains(&user)) {
+                groups.entry(place).or_default().push(row);
+            }
         }
         walk.rows = 0;
         for (place, rows) in groups {
@@ -142,6 +158,7 @@ impl TombstoneGc {
                 group: place.group.to_bytes(),
                 op: Some(command::Op::Collect(CollectRows {
                     rows: found.rows,
+                    meta_version: state.version,
                     ..CollectRows::default()
                 })),
             });

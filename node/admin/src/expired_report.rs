@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_chat::cut_plan::Planner;
-use folkmoot_chat::{away, home_record};
+use folkmoot_chat::{away, has_held_member, home_record};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::read::local_reads::storage;
 use folkmoot_node_core::questions;
@@ -124,7 +124,7 @@ fn count(cluster: &Cluster, shard: &Shard, limits: RetentionLimits) -> Result<Re
             if !has_any || home.as_ref().and_then(away).is_some() {
                 continue;
             }
-            if retention.is_held(group) {
+            if retention.is_held(group) || has_held_member(&keyspace, group, &retention)? {
                 report.held_groups += 1;
                 continue;
             }

@@ -1,10 +1,12 @@
-//! Writes a group as a pack, and the data of a person for that person.
+//! Writes a group or a hold as a pack, and the data of a person for that person.
 
 mod group;
+mod hold;
 mod messages;
 mod page;
 mod person;
 
 pub(crate) use group::write as group;
+pub(crate) use hold::write as hold;
 pub use person::PersonOptions;
 pub(crate) use person::write as person;

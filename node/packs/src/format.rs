@@ -244,6 +244,9 @@ record! {
         also_in_group: bool,
         app_kind: String,
         app_data: String,
+        /// Only a hold has kept it: it was recalled, or it has a timer. An import leaves it out.
+        recalled: bool,
+        erase_at_ms: u64,
     }
 }
 

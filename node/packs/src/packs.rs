@@ -8,6 +8,7 @@ use bytes::Bytes;
 use folkmoot_api::PersonExports;
 use folkmoot_ports::media::FileBytes;
 use folkmoot_wire::limits::packs::{EXPORTS_AT_ONCE, OWN_EXPORTS_HOURLY, PATIENCE};
+use folkmoot_wire::proto::RetentionHold;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
@@ -129,6 +130,14 @@ impl Packs {
             return Err(Fault::new(Code::NotFound, "there is no such group"));
         }
         self.download(move |services, zip| export::group(services, zip, group))
+    }
+
+    /// The pack of all that a hold covers. The caller checks who may read it.
+    ///
+    /// # Errors
+    /// `busy` while too many exports run. A later failure ends the stream with an error.
+    pub fn export_hold(&self, hold: RetentionHold) -> Result<FileBytes, Fault> {
+        self.download(move |services, zip| export::hold(services, zip, &hold))
     }
 
     /// The data of a person. The caller checks that the user exists, and who may read it.

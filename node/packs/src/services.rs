@@ -10,9 +10,10 @@ use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_outgoing::Caller;
 use folkmoot_ports::access::{self, By, Change};
-use folkmoot_ports::{ClusterPort, LogRange, MediaService};
+use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, MediaService};
 use folkmoot_sign_in::SignIn;
 use folkmoot_wire::limits::packs::PATIENCE;
+use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{EntryHeader, GroupValue, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -36,6 +37,13 @@ pub struct Services {
     pub folder: PathBuf,
     /// Size of the largest file that the node takes, in bytes.
     pub largest_file: u64,
+}
+
+/// Whether a reader gets the messages that have expired and are still stored.
+#[derive(Clone, Copy)]
+pub(crate) enum Expired {
+    Hidden,
+    Shown,
 }
 
 /// Repeats a call while it fails for a passing reason. A new cluster, too, refuses new commands for
@@ -128,13 +136,51 @@ impl Services {
         }
     }
 
+    /// Passes all ordinary groups of the cluster to `each`; with `users`, all self groups instead.
+    pub(crate) fn each_group(
+        &self,
+        users: bool,
+        mut each: impl FnMut(GroupId) -> anyhow::Result<()>,
+    ) -> anyhow::Result<()> {
+        let mut wanted = GroupsWanted {
+            users,
+            search: String::new(),
+            from: Bytes::new(),
+            limit: limits::PAGE_ROWS,
+        };
+        loop {
+            let page = wait(patiently(|| self.cluster_port.scan_groups(&wanted)))?;
+            for found in page.groups {
+                each(GroupId::from_slice(&found.group)?)?;
+            }
+            if page.next.is_empty() {
+                return Ok(());
+            }
+            wanted.from = page.next;
+        }
+    }
+
     /// Passes the entries behind `after` to `each`, without what has expired. Returns the seq of the
     /// newest entry at the time of the call.
     pub(crate) fn each_entry(
         &self,
         group: GroupId,
-        mut after: u64,
+        after: u64,
         mut each: impl FnMut(&EntryHeader, &SealedEntry) -> anyhow::Result<()>,
+    ) -> anyhow::Result<u64> {
+        self.each_page(group, after, Expired::Hidden, |page| {
+            page.entries()
+                .try_for_each(|entry| each(&entry.decode_header()?, entry))
+        })
+    }
+
+    /// The same, page by page.
+    pub(crate) fn each_page(
+        &self,
+        group: GroupId,
+        mut after: u64,
+        expired: Expired,
+        mut each: impl FnMut(&LogPage) -> anyhow::Result<()>,
     ) -> anyhow::Result<u64> {
         let head = wait(patiently(|| self.cluster_port.confirmed_head(group)))?;
         let last = head.map_or(0, |head| head.seq);
@@ -148,7 +194,10 @@ impl Services {
                 reader: None,
             };
             let (page, end) = wait(patiently(|| async move {
-                let page = self.cluster_port.log(group, range).await?;
+                let page = match expired {
+                    Expired::Hidden => self.cluster_port.log(group, range).await?,
+                    Expired::Shown => self.cluster_port.stored_log(group, range).await?,
+                };
                 match page.slice.covers.map(|covers| covers.to) {
                     Some(end) if end > range.after => Ok((page, end)),
                     _ => Err(Fault::new(
@@ -157,9 +206,7 @@ impl Services {
                     )),
                 }
             }))?;
-            for entry in page.entries() {
-                each(&entry.decode_header()?, entry)?;
-            }
+            each(&page)?;
             after = end;
         }
         Ok(last)

@@ -12,7 +12,7 @@ use super::groups;
 use super::output::{json_lines, out, printable};
 use super::views::{person, person_path, text};
 
-fn with_file(command: Command) -> Command {
+pub(super) fn with_file(command: Command) -> Command {
     let file = Arg::new("file")
         .required(true)
         .value_parser(value_parser!(PathBuf));
@@ -65,7 +65,7 @@ pub(super) async fn user(api: &AdminClient, args: &ArgMatches) -> anyhow::Result
 }
 
 /// The file gets its name only when it is complete, and only its owner can read it.
-async fn save(
+pub(super) async fn save(
     api: &AdminClient,
     path: &str,
     query: &[(&str, &str)],

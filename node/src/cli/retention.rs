@@ -1,10 +1,11 @@
-//! `retention`, `hold add`, `hold ls` and `hold end`.
+//! `retention`, `hold add`, `hold ls`, `hold export` and `hold end`.
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_ops::{AdminClient, find_group};
 use serde_json::{Value, json};
 
+use super::export;
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::{self, list, text};
@@ -36,6 +37,7 @@ const HOLDS: &[Column] = &[
     ("hold", "hold"),
     ("all groups", "all_groups"),
     ("groups", "groups"),
+    ("people", "users"),
 ];
 
 pub(super) fn command() -> Command {
@@ -65,7 +67,7 @@ pub(super) fn hold_commands(hold: Command) -> Command {
         .help("Name of the hold: letters, digits, - and _");
     hold.subcommand(
         Command::new("add")
-            .about("Keep the messages that expire. Users do not see them any longer")
+            .about("Keep the messages that expire or are recalled. Users do not see them any longer")
             .arg(name.clone())
             .arg(
                 Arg::new("group")
@@ -73,11 +75,23 @@ pub(super) fn hold_commands(hold: Command) -> Command {
                     .value_name("GROUP")
                     .action(ArgAction::Append)
                     .help("Only in the group with this id or name; can be repeated [default: all]"),
+            )
+            .arg(
+                Arg::new("user")
+                    .long("user")
+                    .value_name("PERSON")
+                    .action(ArgAction::Append)
+                    .help("In the groups and direct chats of this person, whose erasure waits: an id, a sign-in name, mail:ADDRESS or sub:SUB; can be repeated"),
             ),
     )
+    .subcommand(export::with_file(
+        Command::new("export")
+            .about("Write the held groups into a pack, with their expired and recalled messages")
+            .arg(name.clone()),
+    ))
     .subcommand(
         Command::new("end")
-            .about("End a hold: nodes delete what has expired")
+            .about("End a hold: nodes delete what only this hold has kept")
             .arg(name),
     )
 }
@@ -164,6 +178,15 @@ fn print(answer: &Value) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn hold_path(args: &ArgMatches) -> anyhow::Result<String> {
+    let name = text(args, "name");
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
+    if name.is_empty() || !name.chars().all(is_plain) {
+        bail!("there is no such hold: see `folkmoot hold ls`");
+    }
+    Ok(format!("/v1/holds/{name}"))
+}
+
 pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let (answer, line) = match args.subcommand() {
         Some(("ls", _)) => return list(api, "/v1/holds", "holds", HOLDS).await,
@@ -172,21 +195,24 @@ pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Re
             for group in args.get_many::<String>("group").unwrap_or_default() {
                 groups.push(find_group(api, group).await?.to_string());
             }
-            let body = json!({ "name": text(args, "name"), "groups": groups });
-            (
-                api.post("/v1/holds", &body).await?,
-                "is active on all shards",
-            )
+            let users: Vec<&String> = args.get_many("user").unwrap_or_default().collect();
+            let mut body = json!({ "name": text(args, "name"), "groups": groups });
+            // Older nodes refuse this field.
+            if !users.is_empty() {
+                body["users"] = json!(users);
+            }
+            let answer = api.post("/v1/holds", &body).await?;
+            if answer["keeps_recalled"] != true {
+                note!("The hold keeps no recalled messages until all nodes are upgraded");
+            }
+            (answer, "is active on all shards")
+        }
+        Some(("export", args)) => {
+            let path = format!("{}/export", hold_path(args)?);
+            return export::save(api, &path, &[("reason", text(args, "reason"))], args).await;
         }
         Some(("end", args)) => {
-            let name = text(args, "name");
-            if !name
-                .chars()
-                .all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
-            {
-                bail!("there is no such hold: see `folkmoot hold ls`");
-            }
-            let path = format!("/v1/holds/{name}/end");
+            let path = format!("{}/end", hold_path(args)?);
             (api.post(&path, &json!({})).await?, "has ended")
         }
         _ => bail!("unknown command"),

@@ -30,3 +30,14 @@ pub const HOLDS: usize = 100;
 pub const HOLD_GROUPS: usize = 100;
 /// Longest name of a hold, in bytes. Beyond it: `invalid`.
 pub const HOLD_NAME_MAX: usize = 64;
+/// Most people of one hold. Beyond it: `too_large`.
+pub const HOLD_USERS: usize = 100;
+/// The same for all holds together: a recall reads a row for each of them.
+pub const HELD_USERS: usize = 500;
+/// Most groups that held people have left before their holds, for all holds together. Beyond it:
+/// `too_large`.
+pub const HELD_LEFT_GROUPS: usize = 10_000;
+/// Most entries between the copy of a held message and its recall. Beyond it, the node copies again.
+pub const ENTRIES_SINCE_COPY: u64 = 10_000;
+/// Most copies that one command erases. Further commands erase the rest.
+pub const DROPPED_COPIES: u32 = 128;

@@ -1,9 +1,11 @@
 //! The operator's limits for the age of messages, and the holds that stop deletions.
 
-use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_NAME_MAX, HOLDS};
+use folkmoot_wire::limits::retention::{
+    HELD_LEFT_GROUPS, HELD_USERS, HOLD_GROUPS, HOLD_NAME_MAX, HOLD_USERS, HOLDS,
+};
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{ChangeRetention, MetaState, Retention, RetentionHold, RetentionLimits};
-use folkmoot_wire::{Code, Fault, GroupId, expiry};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry};
 
 /// Applies a change. Repeating it changes nothing.
 pub(super) fn change(
@@ -26,7 +28,10 @@ pub(super) fn change(
             let detail = "these are not the proposed limits: see `folkmoot retention`";
             return Err(Fault::new(Code::Conflict, detail));
         }
-        Some(Change::AddHold(hold)) => add_hold(&mut retention, now, hold)?,
+        Some(Change::AddHold(hold)) => {
+            add_hold(&mut retention, now, hold)?;
+            check_people(&retention.holds)?;
+        }
         Some(Change::EndHold(name)) => retention.holds.retain(|hold| hold.name != name),
         None => return Err(Fault::new(Code::Invalid, "the command changes nothing")),
     }
@@ -51,19 +56,32 @@ fn add_hold(retention: &mut Retention, now: u64, hold: RetentionHold) -> Result<
         let detail = format!("the name of a hold has 1 to {HOLD_NAME_MAX} letters, digits, - or _");
         return Err(Fault::new(Code::Invalid, detail));
     }
-    for group in &hold.groups {
+    for user in &hold.users {
+        UserId::from_slice(user).map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+    }
+    for group in hold.groups.iter().chain(&hold.left_groups) {
         GroupId::from_slice(group).map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
     }
-    match retention.holds.iter().find(|held| held.name == hold.name) {
-        Some(held) if held.groups == hold.groups => Ok(()),
+    let is_full = retention.holds.len() >= HOLDS;
+    match retention
+        .holds
+        .iter_mut()
+        .find(|held| held.name == hold.name)
+    {
+        Some(held) if held.groups == hold.groups && held.users == hold.users => {
+            held.left_groups.extend(hold.left_groups);
+            held.left_groups.sort();
+            held.left_groups.dedup();
+            Ok(())
+        }
         Some(_) => {
             let detail = format!(
-                "the hold {} covers other groups: choose another name",
+                "the hold {} covers other groups or people: choose another name",
                 hold.name
             );
             Err(Fault::new(Code::AlreadyExists, detail))
         }
-        None if retention.holds.len() >= HOLDS || hold.groups.len() > HOLD_GROUPS => {
+        None if is_full || hold.groups.len() > HOLD_GROUPS => {
             let detail = format!(
                 "a cluster can have {HOLDS} holds, each for {HOLD_GROUPS} groups or for all"
             );
@@ -78,3 +96,25 @@ fn add_hold(retention: &mut Retention, now: u64, hold: RetentionHold) -> Result<
         }
     }
 }
+
+fn check_people(holds: &[RetentionHold]) -> Result<(), Fault> {
+    let people = || holds.iter().map(|hold| hold.users.len());
+    if people().any(|count| count > HOLD_USERS) || people().sum::<usize>() > HELD_USERS {
+        let detail =
+            format!("a hold can have {HOLD_USERS} people, and all holds together {HELD_USERS}");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    if holds
+        .iter()
+        .map(|hold| hold.left_groups.len())
+        .sum::<usize>()
+        > HELD_LEFT_GROUPS
+    {
+        let detail = format!("the held people have left more than {HELD_LEFT_GROUPS} groups");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

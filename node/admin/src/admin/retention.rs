@@ -1,24 +1,24 @@
-//! The limits for the age of messages, and the holds that stop deletions. New limits are first only
-//! proposed, and the answer says what they would delete.
+//! The limits for the age of messages. New limits are first only proposed, and the answer says what
+//! they would delete.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use axum::extract::{Path, State};
-use axum::{Extension, Json};
+use axum::Json;
+use axum::extract::State;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::audit::Notes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
-    ChangeRetention, Command, FenceCuts, Retention, RetentionHold, command, meta_command, outcome,
+    ChangeRetention, Command, FenceCuts, Retention, command, meta_command, outcome,
 };
-use folkmoot_wire::{Code, Fault, GroupId, limits, version};
+use folkmoot_wire::{Code, Fault, limits, version};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
 use super::state::{Admin, Refusal};
 use crate::expired_report::{self, Limits};
@@ -35,16 +35,7 @@ pub(super) struct Proposal {
     dissolved: Option<u64>,
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct NewHold {
-    name: String,
-    /// Empty: all.
-    #[serde(default)]
-    groups: Vec<String>,
-}
-
-fn current(cluster: &Cluster) -> Retention {
+pub(super) fn current(cluster: &Cluster) -> Retention {
     let retention = cluster.view.placement().state().retention.clone();
     retention.unwrap_or_default()
 }
@@ -95,65 +86,15 @@ pub(super) async fn enforce(
     let cluster = &admin.running.node.cluster;
     fence(
         cluster,
+        command::Op::FenceCuts,
         commit(cluster, Change::Enforce(limits.into())).await?,
     )
     .await?;
     Ok(Json(describe(&current(cluster))))
 }
 
-pub(super) async fn holds(State(admin): State<Arc<Admin>>) -> Json<Value> {
-    let describe = |hold: &RetentionHold| {
-        let groups = hold
-            .groups
-            .iter()
-            .filter_map(|id| GroupId::from_slice(id).ok());
-        let groups: Vec<String> = groups.map(|group| group.to_string()).collect();
-        json!({ "hold": hold.name, "groups": groups, "all_groups": groups.is_empty(), "since_ms": hold.since_ms })
-    };
-    let holds = current(&admin.running.node.cluster).holds;
-    Json(json!({ "holds": holds.iter().map(describe).collect::<Vec<_>>() }))
-}
-
-pub(super) async fn add_hold(
-    State(admin): State<Arc<Admin>>,
-    Extension(notes): Extension<Notes>,
-    Json(new): Json<NewHold>,
-) -> Result<Json<Value>, Refusal> {
-    let cluster = &admin.running.node.cluster;
-    let mut hold = RetentionHold {
-        name: new.name.clone(),
-        ..RetentionHold::default()
-    };
-    for text in new.groups.iter().take(limits::retention::HOLD_GROUPS + 1) {
-        let group = text.parse::<GroupId>();
-        let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
-        // A mistyped id would protect nothing. An unreachable home must not prevent a hold.
-        if matches!(cluster.cluster_port.head(group).await, Ok(None)) {
-            return Err(Fault::new(Code::NotFound, format!("there is no group {group}")).into());
-        }
-        hold.groups.push(group.to_bytes());
-    }
-    let version = commit(cluster, Change::AddHold(hold)).await?;
-    notes.target(new.name.clone());
-    fence(cluster, version).await?;
-    Ok(Json(json!({ "hold": new.name })))
-}
-
-pub(super) async fn end_hold(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-) -> Result<Json<Value>, Refusal> {
-    let cluster = &admin.running.node.cluster;
-    if !current(cluster).holds.iter().any(|hold| hold.name == name) {
-        let detail = format!("there is no hold {name}: see `folkmoot hold ls`");
-        return Err(Fault::new(Code::NotFound, detail).into());
-    }
-    commit(cluster, Change::EndHold(name.clone())).await?;
-    Ok(Json(json!({ "hold": name, "ended": true })))
-}
-
 /// Changes the state of the meta shard. Returns its version, once this node has it.
-async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
+pub(super) async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
     cluster.check_meta_voters(version::APPLY_RETENTION).await?;
     let op = meta_command::Op::ChangeRetention(ChangeRetention {
         change: Some(change),
@@ -167,12 +108,16 @@ async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
     Ok(version)
 }
 
-/// Makes all shards refuse the cuts of a leader that does not know this version yet.
-async fn fence(cluster: &Cluster, meta_version: u64) -> Result<(), Fault> {
+/// Makes all shards refuse the deletions of a node that does not know this version yet.
+pub(super) async fn fence(
+    cluster: &Cluster,
+    op: fn(FenceCuts) -> command::Op,
+    meta_version: u64,
+) -> Result<(), Fault> {
     let placement = cluster.view.placement();
     let mut fences = Vec::new();
     for shard in placement.shards() {
-        fences.push(fence_shard(cluster, shard, meta_version));
+        fences.push(fence_shard(cluster, shard, op(FenceCuts { meta_version })));
     }
     let missing: Vec<String> = join_all(fences).await.into_iter().flatten().collect();
     if missing.is_empty() {
@@ -186,12 +131,21 @@ async fn fence(cluster: &Cluster, meta_version: u64) -> Result<(), Fault> {
 }
 
 /// Returns the number of the shard if it did not confirm the fence.
-async fn fence_shard(cluster: &Cluster, shard: &Shard, meta_version: u64) -> Option<String> {
+async fn fence_shard(cluster: &Cluster, shard: &Shard, op: command::Op) -> Option<String> {
     let fence = Command {
         group: Bytes::new(),
-        op: Some(command::Op::FenceCuts(FenceCuts { meta_version })),
+        op: Some(op),
     };
-    let outcomes = cluster.propose(shard, vec![fence]).await;
-    let result = outcomes.ok().and_then(|mut all| all.pop()?.result);
-    (!matches!(result, Some(outcome::Result::Done(_)))).then(|| shard.id.0.to_string())
+    let end = Instant::now() + limits::PROPOSE_DEADLINE;
+    loop {
+        let outcomes = cluster.propose(shard, vec![fence.clone()]).await;
+        match outcomes.ok().and_then(|mut all| all.pop()?.result) {
+            Some(outcome::Result::Done(_)) => return None,
+            // A new or upgraded shard is about to raise its apply version.
+            Some(outcome::Result::Rejected(_)) if Instant::now() < end => {
+                sleep(Duration::from_millis(limits::BUSY_RETRY_MS)).await;
+            }
+            _ => return Some(shard.id.0.to_string()),
+        }
+    }
 }

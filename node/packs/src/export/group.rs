@@ -1,4 +1,4 @@
-//! Writes a group as a pack.
+//! Writes groups as a pack.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
@@ -7,7 +7,9 @@ use anyhow::{Context, bail};
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
-use folkmoot_wire::proto::{self, GroupValue, Kind, MemberStatus, row};
+use folkmoot_wire::proto::{
+    self, EntryHeader, Evidence, GroupValue, Kind, MemberStatus, SealedEntry, row,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
@@ -23,30 +25,103 @@ const PEOPLE_AT_ONCE: usize = 16;
 
 pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> anyhow::Result<()> {
     let value = services.group(id)?.context("there is no such group")?;
-    let profile = match services.row(id, RowKey::Profile)? {
-        Some(row::Value::Profile(bytes)) => Profile::load(&bytes, 2 * limits::PROFILE_MAX)?,
-        _ => Profile::new(),
-    };
-    let mut exporter = Exporter::new(services, zip);
-    let log = write_messages(&mut exporter, id, &profile.pins())?;
-    // After the log, so that nobody who was removed meanwhile gets the newest messages.
-    let members = members(services, id, &log)?;
-    let group = Group {
-        created_ms: log.first_ms,
-        picture: exporter.file(id, &value.picture)?,
-        ..describe(id, value, &profile)
-    };
-    let mut ids = log.people;
-    ids.extend(members.iter().map(|member| member.person.clone()));
-    let users = ids.iter().filter_map(|id| id.parse().ok());
-    let people = stream::iter(users).map(|user| person(services, user));
-    let people: Vec<Person> = wait(people.buffered(PEOPLE_AT_ONCE).try_collect())?;
-    count_notes_and_stickers(&mut exporter, id)?;
-    let manifest = Manifest::new(services.source(), exporter.skipped);
-    zip.add_lines(&format::members_path(0), members)?;
-    zip.add_lines(format::PEOPLE, people)?;
-    zip.add_lines(format::GROUPS, [group])?;
-    zip.add_lines(format::MANIFEST, [manifest])
+    let mut pack = Pack::new(services, zip);
+    pack.add(id, value, &mut Visible(services))?;
+    pack.finish()
+}
+
+/// Takes an entry. A recalled one comes with its copy, and the record that has it.
+pub(super) type Visit<'a> =
+    dyn FnMut(&EntryHeader, &SealedEntry, Option<(GroupId, &Evidence)>) -> anyhow::Result<()> + 'a;
+
+/// The entries that a pack gets.
+pub(super) trait Entries {
+    /// Whether it gets messages with a timer. They outlast the time that their author has chosen.
+    const HAS_TIMERS: bool;
+
+    /// Passes those of a group to `visit`, in order.
+    fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()>;
+}
+
+/// What members can read.
+struct Visible<'a>(&'a Services);
+
+impl Entries for Visible<'_> {
+    const HAS_TIMERS: bool = false;
+
+    fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
+        self.0
+            .each_entry(group, 0, |header, entry| visit(header, entry, None))?;
+        Ok(())
+    }
+}
+
+/// A pack that is being written.
+pub(super) struct Pack<'a, 'z> {
+    exporter: Exporter<'a, 'z>,
+    groups: Vec<Group>,
+    people: BTreeSet<String>,
+}
+
+impl<'a, 'z> Pack<'a, 'z> {
+    pub(super) fn new(services: &'a Services, zip: &'a mut ZipOutput<'z>) -> Self {
+        Self {
+            exporter: Exporter::new(services, zip),
+            groups: Vec::new(),
+            people: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn skip(&mut self, what: &str, example: &str) {
+        self.exporter.skipped.add(what, example);
+    }
+
+    pub(super) fn add(
+        &mut self,
+        id: GroupId,
+        value: GroupValue,
+        entries: &mut impl Entries,
+    ) -> anyhow::Result<()> {
+        let (exporter, position) = (&mut self.exporter, self.groups.len());
+        let services = exporter.services;
+        let profile = match services.row(id, RowKey::Profile)? {
+            Some(row::Value::Profile(bytes)) => Profile::load(&bytes, 2 * limits::PROFILE_MAX)?,
+            _ => Profile::new(),
+        };
+        let log = write_messages(exporter, (id, position), &profile.pins(), entries)?;
+        // After the log, so that nobody who was removed meanwhile gets the newest messages.
+        let members = members(services, id, &log)?;
+        self.groups.push(Group {
+            created_ms: log.first_ms,
+            picture: exporter.file(id, &value.picture)?,
+            ..describe(id, value, &profile)
+        });
+        self.people.extend(log.people);
+        self.people
+            .extend(members.iter().map(|member| member.person.clone()));
+        count_notes_and_stickers(exporter, id)?;
+        exporter
+            .zip
+            .add_lines(&format::members_path(position), members)
+    }
+
+    pub(super) fn finish(self) -> anyhow::Result<()> {
+        let Exporter {
+            services,
+            zip,
+            skipped,
+            ..
+        } = self.exporter;
+        let users = self.people.iter().filter_map(|id| id.parse().ok());
+        let people = stream::iter(users).map(|user| person(services, user));
+        let people: Vec<Person> = wait(people.buffered(PEOPLE_AT_ONCE).try_collect())?;
+        zip.add_lines(format::PEOPLE, people)?;
+        zip.add_lines(format::GROUPS, self.groups)?;
+        zip.add_lines(
+            format::MANIFEST,
+            [Manifest::new(services.source(), skipped)],
+        )
+    }
 }
 
 /// A pack has no place for these.
@@ -122,11 +197,16 @@ impl Log {
     }
 }
 
-fn write_messages(exporter: &mut Exporter, id: GroupId, pins: &[u64]) -> anyhow::Result<Log> {
+fn write_messages<E: Entries>(
+    exporter: &mut Exporter,
+    (id, position): (GroupId, usize),
+    pins: &[u64],
+    entries: &mut E,
+) -> anyhow::Result<Log> {
     let services = exporter.services;
     let (mut spool, mut log) = (services.spool()?, Log::default());
     let mut responses = services.rows(id, RowKind::Reaction).peekable();
-    services.each_entry(id, 0, |header, entry| {
+    entries.each(id, &mut |header, entry, copy| {
         if log.first_ms == 0 {
             log.first_ms = header.time_ms();
         }
@@ -134,12 +214,15 @@ fn write_messages(exporter: &mut Exporter, id: GroupId, pins: &[u64]) -> anyhow:
         if is_edit && !log.messages.contains_key(&header.target) {
             return Ok(());
         }
-        // A copy in a pack would outlast the time that its author has chosen.
-        if header.erase_at_ms > 0 && !entry.is_erased() {
+        if !E::HAS_TIMERS && header.erase_at_ms > 0 && !entry.is_erased() {
             exporter.skipped.add("message with a timer", "");
             return Ok(());
         }
-        let Some(mut message) = exporter.message(id, header, entry)? else {
+        let message = match copy {
+            Some(copy) => exporter.recalled_message(copy, header, entry)?,
+            None => exporter.message(id, header, entry)?,
+        };
+        let Some(mut message) = message else {
             return Ok(());
         };
         if log.messages.len() >= GROUP_MESSAGES {
@@ -168,6 +251,8 @@ fn write_messages(exporter: &mut Exporter, id: GroupId, pins: &[u64]) -> anyhow:
             },
             reply_to: log.id(header.reply_to),
             responses: responses_to(&mut responses, header.seq)?,
+            recalled: copy.is_some(),
+            erase_at_ms: header.erase_at_ms,
             pinned: pins.contains(&header.seq),
             ..message
         };
@@ -176,7 +261,9 @@ fn write_messages(exporter: &mut Exporter, id: GroupId, pins: &[u64]) -> anyhow:
         log.people.extend(people.cloned());
         json::write_line(&mut spool, &message)
     })?;
-    exporter.zip.add_spool(&format::messages_path(0), spool)?;
+    exporter
+        .zip
+        .add_spool(&format::messages_path(position), spool)?;
     Ok(log)
 }
 

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_ports::evidence::copy_of;
 use folkmoot_wire::proto::{
-    Attachment, Cipher, Content, EntryHeader, Kind, ReactionValue, SealedEntry,
+    Attachment, Cipher, Content, EntryHeader, Evidence, Kind, ReactionValue, SealedEntry,
 };
 use folkmoot_wire::{GroupId, ObjectId, UserId};
 use futures_util::StreamExt;
@@ -82,6 +83,26 @@ impl<'a, 'z> Exporter<'a, 'z> {
             mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
             ..self.content(group, content)?
         }))
+    }
+
+    /// As [`Self::message`] for a recalled message, whose files are copies in `record`.
+    pub(super) fn recalled_message(
+        &mut self,
+        (record, evidence): (GroupId, &Evidence),
+        header: &EntryHeader,
+        entry: &SealedEntry,
+    ) -> anyhow::Result<Option<Message>> {
+        let mut entry = entry.clone();
+        if let Ok(mut content) = Content::decode(entry.body.clone()) {
+            let files = content.attachments.iter_mut();
+            for id in files.flat_map(|file| [&mut file.object, &mut file.thumbnail]) {
+                if let Some(copy) = copy_of(evidence, id) {
+                    id.clone_from(&copy.object);
+                }
+            }
+            entry.body = content.encode_to_vec().into();
+        }
+        self.message(record, header, &entry)
     }
 
     /// A record with nothing but this content.

@@ -6,18 +6,18 @@ use std::io::{BufWriter, Write};
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::{GroupsWanted, member_of};
+use folkmoot_ports::member_of;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{Content, Kind, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{GroupId, UserId, limits};
+use folkmoot_wire::{GroupId, UserId};
 use prost::Message as _;
 use serde_json::{Value, json};
 
 use super::messages::{Exporter, response};
 use super::page;
 use crate::format::Message;
-use crate::services::{Services, patiently, wait};
+use crate::services::Services;
 use crate::zip_output::ZipOutput;
 
 /// What an operator can add to the export of a person.
@@ -76,7 +76,7 @@ pub(crate) fn write(
     }
     writer.group(user.self_group(), None)?;
     if options.all_groups {
-        each_group(services, |group| match known.contains_key(&group) {
+        services.each_group(false, |group| match known.contains_key(&group) {
             true => Ok(()),
             false => writer.group(group, None),
         })?;
@@ -112,28 +112,6 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
     }
     groups.remove(&user.self_group());
     Ok(groups)
-}
-
-fn each_group(
-    services: &Services,
-    mut each: impl FnMut(GroupId) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
-    let mut wanted = GroupsWanted {
-        users: false,
-        search: String::new(),
-        from: Bytes::new(),
-        limit: limits::PAGE_ROWS,
-    };
-    loop {
-        let page = wait(patiently(|| services.cluster_port.scan_groups(&wanted)))?;
-        for found in page.groups {
-            each(GroupId::from_slice(&found.group)?)?;
-        }
-        if page.next.is_empty() {
-            return Ok(());
-        }
-        wanted.from = page.next;
-    }
 }
 
 fn name_of(services: &Services, user: UserId) -> anyhow::Result<String> {

@@ -90,6 +90,10 @@ impl<'a, 'l> Messages<'a, 'l> {
     /// Adds a message. Files beyond the limit of an entry follow in messages of their own.
     pub(super) fn add(&mut self, mut message: Message) -> anyhow::Result<()> {
         self.import.progress.lock().messages += 1;
+        if message.recalled || message.erase_at_ms > 0 {
+            self.import.skip("message that only a hold has kept", "");
+            return Ok(());
+        }
         let fitting = message.files.len().min(limits::ATTACHMENTS_MAX);
         let further = message.files.split_off(fitting);
         self.add_part(&message, u64::from(message.edits.is_empty()))?;

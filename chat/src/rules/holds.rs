@@ -1,0 +1,144 @@
+//! Recalls under a hold. A shard does not know the holds, so each recall brings them along. Apply
+//! decides whether one covers the message, and whether the proposer's copy has all its edits.
+
+use bytes::Bytes;
+use folkmoot_storage::{Read, StoreError, log};
+use folkmoot_wire::holds::NOT_COPIED;
+use folkmoot_wire::limits::retention::{CUT_ENTRIES, DROPPED_COPIES, ENTRIES_SINCE_COPY};
+use folkmoot_wire::proto::{DropCopies, EntryHeader, HoldCheck, Kind, Retention};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, limits, safeguard, version};
+
+use super::reactions;
+use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::state::group::Group;
+
+/// Whether a held person has a member row in the group, also as a former member.
+///
+/// # Errors
+/// When the store fails.
+pub fn has_held_member(
+    read: &dyn Read,
+    group: &GroupId,
+    retention: &Retention,
+) -> Result<bool, StoreError> {
+    for user in retention.held_people() {
+        if log::read_row(read, group, &RowKey::Member(user))?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Not `unavailable`: from apply, that means that the group moves.
+fn try_again(detail: &str) -> Checked<()> {
+    let fault = Fault::new(Code::Busy, detail);
+    Err(fault.retry_after(limits::BUSY_RETRY_MS).into())
+}
+
+/// Refuses a command whose proposer may not know the newest hold.
+pub(super) fn require_known_holds(group: &Group, meta_version: u64) -> Checked<()> {
+    match group.supports(version::APPLY_MODERATION) && meta_version < group.cut_fence() {
+        true => try_again("this node does not have the newest settings yet: try again"),
+        false => Ok(()),
+    }
+}
+
+/// Refuses to recall these entries while a hold lacks one of their texts. Call it after all other
+/// checks, so that no node copies for a recall that is not allowed.
+pub(crate) fn require_copies(
+    group: &mut Group,
+    check: Option<&HoldCheck>,
+    seqs: &[u64],
+) -> Checked<()> {
+    let Some(check) = check.filter(|_| group.supports(version::APPLY_MODERATION)) else {
+        return Ok(());
+    };
+    require_known_holds(group, check.meta_version)?;
+    let held = held_messages(group, check, seqs)?;
+    match safeguard!(HoldCopies, !are_copied(group, &held, check.copied_to)?) {
+        true => try_again(NOT_COPIED),
+        false => Ok(()),
+    }
+}
+
+/// The messages of these entries that a hold covers, unless they are recalled already.
+fn held_messages(
+    group: &mut Group,
+    check: &HoldCheck,
+    seqs: &[u64],
+) -> Result<Vec<u64>, ApplyError> {
+    let (mut held, mut is_whole) = (Vec::new(), check.whole_group);
+    if !is_whole && check.users.is_empty() {
+        return Ok(held);
+    }
+    for user in check
+        .users
+        .iter()
+        .filter_map(|id| UserId::from_slice(id).ok())
+    {
+        is_whole = is_whole || group.raw_row(RowKey::Member(user))?.is_some();
+    }
+    for seq in seqs {
+        if let Some(header) = group.header(*seq)?
+            && let Some(message) = expiry::message_of(&header)
+            && (is_whole || check.users.contains(&header.sender))
+            && !reactions::of_message(group, message)?.closed
+        {
+            held.push(message);
+        }
+    }
+    Ok(held)
+}
+
+/// Whether no version of these messages is newer than the entry `copied_to`.
+fn are_copied(group: &mut Group, messages: &[u64], copied_to: u64) -> Result<bool, ApplyError> {
+    let Some(newest) = messages.iter().max() else {
+        return Ok(true);
+    };
+    let last = group.last_seq()?;
+    if !(*newest..=last).contains(&copied_to) || last - copied_to > ENTRIES_SINCE_COPY {
+        return Ok(false);
+    }
+    for seq in copied_to + 1..=last {
+        let header = group.header(seq)?.unwrap_or_default();
+        if header.kind() == Kind::Edit && messages.contains(&header.target) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Erases or deletes copies in the record of held copies.
+pub(crate) fn drop_copies(group: &mut Group, dropped: DropCopies) -> Answer {
+    let head = group.head()?.unwrap_or_default();
+    if group.id() != GroupId::held_copies(group.id().region())
+        || dropped.seqs.len() > DROPPED_COPIES as usize
+        || dropped.floor >= head.seq
+        || dropped.floor > head.floor_seq() + CUT_ENTRIES
+    {
+        return refuse(Code::Invalid, "these entries cannot be dropped");
+    }
+    require_known_holds(group, dropped.meta_version)?;
+    if dropped.floor > head.floor_seq() {
+        group.raise_floor(dropped.floor)?;
+    }
+    let floor = dropped.floor.max(head.floor_seq());
+    for target in dropped.seqs.into_iter().filter(|seq| *seq > floor) {
+        if group
+            .header(target)?
+            .is_some_and(|copy| copy.kind() == Kind::Notice)
+        {
+            let recall = EntryHeader {
+                kind: Kind::Recall as i32,
+                target,
+                ..EntryHeader::default()
+            };
+            group.commit_system(recall, Bytes::new())?;
+        }
+    }
+    done()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,149 @@
+//! Copies a message before a recall that a hold covers. Every recall of a client, an application, a
+//! moderator or a sweep passes here.
+//!
+//! The recall goes to its home first. Only if the home finds it allowed and covered, this node copies
+//! the message and proposes the recall again.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use folkmoot_ports::{ClusterPort, LogRange, MediaService, evidence};
+use folkmoot_wire::holds::NOT_COPIED;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{Append, ForApplication, Head, HoldCheck, Kind, Outcome};
+use folkmoot_wire::{Code, Fault, GroupId, expiry, limits};
+use futures_util::future::try_join_all;
+
+use super::NodePort;
+
+/// How often a node copies a message that is edited meanwhile. Then the proposer must try again.
+const COPIES: usize = 3;
+/// Messages of one command that are copied at the same time.
+const AT_ONCE: usize = 16;
+
+/// Whether this is a recall that says nothing about the holds yet.
+pub(super) fn is_unchecked(op: &Op) -> bool {
+    let is_open =
+        |append: &Append| append.kind == Kind::Recall as i32 && append.hold_check.is_none();
+    match op {
+        Op::RecallAll(all) => all.hold_check.is_none(),
+        _ => op.append().is_some_and(is_open),
+    }
+}
+
+/// The command, with this check if it is a recall.
+fn checked(op: &Op, check: &HoldCheck) -> Op {
+    let mut op = op.clone();
+    match &mut op {
+        Op::RecallAll(all) => all.hold_check = Some(check.clone()),
+        Op::Append(append)
+        | Op::ForApplication(ForApplication {
+            append: Some(append),
+            ..
+        }) if append.kind == Kind::Recall as i32 => {
+            append.hold_check = Some(Box::new(check.clone()));
+        }
+        _ => {}
+    }
+    op
+}
+
+fn lacks_copy(result: &Result<Outcome, Fault>) -> bool {
+    matches!(result, Err(fault) if fault.code == Code::Busy && fault.detail == NOT_COPIED)
+}
+
+impl NodePort {
+    /// The files of this node, if it has any.
+    pub(crate) fn media_service(&self) -> Result<Option<Arc<dyn MediaService>>, Fault> {
+        let edge_port = self.edge_port.get().and_then(std::sync::Weak::upgrade);
+        Ok(edge_port.ok_or(Code::Unavailable)?.media())
+    }
+
+    /// As [`ClusterPort::propose_many`]. A recall that needs a copy comes after the other commands.
+    pub(super) async fn propose_recalls(
+        &self,
+        group: GroupId,
+        ops: Vec<Op>,
+        tentative: bool,
+    ) -> Vec<Result<Outcome, Fault>> {
+        let check = HoldCheck::of(self.view.placement().state(), &group);
+        let first = ops.iter().map(|op| checked(op, &check)).collect();
+        let mut results = self.propose_many(group, first, tentative).await;
+        for (op, result) in ops.iter().zip(&mut results) {
+            if lacks_copy(result) {
+                *result = self.copy_and_recall(group, op, check.clone()).await;
+            }
+        }
+        results
+    }
+
+    async fn copy_and_recall(
+        &self,
+        group: GroupId,
+        op: &Op,
+        mut check: HoldCheck,
+    ) -> Result<Outcome, Fault> {
+        for _ in 0..COPIES {
+            match self.copy_targets(group, op).await {
+                Ok(seq) => check.copied_to = seq,
+                Err(fault) => {
+                    tracing::warn!(%group, %fault, "cannot copy a message under a hold: its recall must wait");
+                    break;
+                }
+            }
+            let result = self.propose(group, checked(op, &check)).await;
+            if !lacks_copy(&result) {
+                return result;
+            }
+        }
+        Err(Fault::new(Code::Unavailable, NOT_COPIED).retry_after(limits::BUSY_RETRY_MS))
+    }
+
+    /// Copies into the region of the group's home, which the recall needs anyway. Returns the entry
+    /// up to which the copies have all edits.
+    async fn copy_targets(&self, group: GroupId, op: &Op) -> Result<u64, Fault> {
+        let head = self.confirmed_head(group).await?.ok_or(Code::Unavailable)?;
+        let record = GroupId::held_copies(self.home_of(&group).ok_or(Code::Unavailable)?.region);
+        let messages = match op {
+            Op::RecallAll(all) => self.messages_among(group, &head, &all.seqs).await?,
+            _ => Vec::from_iter(op.append().map(|append| append.target)),
+        };
+        let media = self.media_service()?;
+        for seqs in messages.chunks(AT_ONCE) {
+            let keep = |seq| evidence::keep(self, media.as_deref(), record, group, seq);
+            try_join_all(seqs.iter().copied().map(keep)).await?;
+        }
+        Ok(head.seq)
+    }
+
+    /// The messages whose texts these entries have. A sweep also names joins and edits.
+    async fn messages_among(
+        &self,
+        group: GroupId,
+        head: &Head,
+        seqs: &[u64],
+    ) -> Result<Vec<u64>, Fault> {
+        let message_of = |seq: u64| async move {
+            if seq <= head.floor_seq() || seq > head.seq {
+                return Ok(None);
+            }
+            let range = LogRange {
+                after: seq - 1,
+                before: seq + 1,
+                limit: 1,
+                max_bytes: limits::PAGE_BYTES,
+                backward: false,
+                reader: None,
+            };
+            let page = self.stored_log(group, range).await?;
+            let header = page.entries().find_map(|entry| entry.decode_header().ok());
+            Ok::<_, Fault>(expiry::message_of(&header.ok_or(Code::Unavailable)?))
+        };
+        let mut messages = BTreeSet::new();
+        for seqs in seqs.chunks(AT_ONCE) {
+            let found = try_join_all(seqs.iter().copied().map(message_of)).await?;
+            messages.extend(found.into_iter().flatten());
+        }
+        Ok(messages.into_iter().collect())
+    }
+}

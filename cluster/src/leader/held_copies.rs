@@ -1,0 +1,162 @@
+//! Erases the copies of recalled messages that no hold covers any longer, at the leader of their
+//! record. While a home does not say whether a hold covers a copy, the copy stays.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::holds::{self, HeldCopy};
+use folkmoot_ports::{ClusterPort, media, restored};
+use folkmoot_wire::proto::{DropCopies, Retention, command};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Fault, GroupId};
+use tokio::time::timeout_at;
+
+use crate::cluster_port::NodePort;
+use crate::shared::Shared;
+
+/// How often a leader looks for new copies: their hold may have ended while they were made.
+const EVERY: Duration = Duration::from_secs(10);
+
+/// Runs for ever. Does nothing in a cluster that never had limits or holds.
+pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
+    let mut walks: BTreeMap<GroupId, Walk> = BTreeMap::new();
+    loop {
+        let placement = shared.view.placement();
+        let state = placement.state();
+        let changed = shared.view.wait_for_version(state.version + 1);
+        let Some(retention) = state
+            .retention
+            .as_ref()
+            .filter(|_| !restored::is_paused(state))
+        else {
+            changed.await;
+            continue;
+        };
+        walks.retain(|_, walk| walk.retention == *retention);
+        for record in holds::records(&placement) {
+            let home = placement.birth_shard(&record);
+            if home.and_then(|shard| shared.local_replicas.leader(shard.id)) != Some(shared.me) {
+                walks.remove(&record);
+                continue;
+            }
+            let walk = walks.entry(record).or_insert_with(|| Walk {
+                retention: retention.clone(),
+                ..Walk::default()
+            });
+            if let Err(fault) = walk.finish(&port, record, state.version).await {
+                tracing::debug!(%record, %fault, "cannot check the copies of held messages now: trying again");
+            }
+        }
+        let _ = timeout_at(shared.view.next_beat(EVERY), changed).await;
+    }
+}
+
+/// One way through a record, while the holds stay the same.
+#[derive(Default)]
+struct Walk {
+    retention: Retention,
+    /// The last entry that is decided.
+    after: u64,
+    /// Whether a copy up to there stays.
+    has_kept: bool,
+    /// The groups in the lists of the held people, as last read.
+    listed: BTreeSet<GroupId>,
+}
+
+impl Walk {
+    async fn finish(
+        &mut self,
+        port: &NodePort,
+        record: GroupId,
+        meta_version: u64,
+    ) -> Result<(), Fault> {
+        while let Some(head) = port
+            .head(record)
+            .await?
+            .filter(|head| head.seq > self.after)
+        {
+            let (copies, end) = holds::copies(port, record, self.after, head.seq).await?;
+            let count = copies.len();
+            let dropped = self.uncovered(port, copies).await?;
+            self.has_kept |= dropped.len() < count;
+            let op = DropCopies {
+                meta_version,
+                seqs: dropped.iter().map(|copy| copy.record_seq).collect(),
+                // The newest entry of a log always stays.
+                floor: if self.has_kept {
+                    0
+                } else {
+                    end.min(head.seq - 1)
+                },
+            };
+            if !op.seqs.is_empty() || op.floor > head.floor_seq() {
+                let seqs = op.seqs.clone();
+                port.propose(record, command::Op::DropCopies(op)).await?;
+                if let Some(service) = port.media_service()? {
+                    let files = dropped
+                        .iter()
+                        .flat_map(|copy| media::files(&copy.evidence.attachments));
+                    service.recalled(seqs, files.collect());
+                }
+            }
+            self.after = end;
+            tokio::task::yield_now().await;
+        }
+        Ok(())
+    }
+
+    async fn uncovered(
+        &mut self,
+        port: &NodePort,
+        copies: Vec<HeldCopy>,
+    ) -> Result<Vec<HeldCopy>, Fault> {
+        let (mut uncovered, mut groups) = (Vec::new(), BTreeMap::new());
+        for copy in copies {
+            let holds = &self.retention.holds;
+            if holds
+                .iter()
+                .any(|hold| hold.names(&copy.group) || hold.users.contains(&copy.header.sender))
+            {
+                continue;
+            }
+            let is_held = match groups.entry(copy.group) {
+                Entry::Occupied(known) => *known.get(),
+                Entry::Vacant(new) => *new.insert(self.has_held_person(port, copy.group).await?),
+            };
+            if !is_held {
+                uncovered.push(copy);
+            }
+        }
+        Ok(uncovered)
+    }
+
+    async fn has_held_person(&mut self, port: &NodePort, group: GroupId) -> Result<bool, Fault> {
+        let people: BTreeSet<_> = self.retention.held_people().collect();
+        if people.is_empty() {
+            return Ok(false);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        // The list of a person and the rows of a group can each be late, so both must say no.
+        for hold in &self.retention.holds {
+            self.listed.extend(holds::groups_of_hold(port, hold).await?);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        port.confirmed_head(group).await?;
+        for user in people {
+            if port
+                .row_at_home(group, RowKey::Member(user))
+                .await?
+                .is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}

@@ -1,0 +1,162 @@
+//! Holds of groups and of people: they stop deletions by time and erasures, and keep what is recalled.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
+use axum::{Extension, Json};
+use folkmoot_api::zip_response;
+use folkmoot_cluster::Cluster;
+use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_ports::{ClusterPort, holds};
+use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_USERS};
+use folkmoot_wire::proto::RetentionHold;
+use folkmoot_wire::proto::change_retention::Change;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::{Code, Fault, GroupId, version};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::retention::{commit, current, fence};
+use super::roles::find_only_person;
+use super::state::{Admin, Refusal};
+use crate::access::Caller;
+
+/// Without groups and users: a hold of all groups.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewHold {
+    name: String,
+    #[serde(default)]
+    groups: Vec<String>,
+    /// Ids or names.
+    #[serde(default)]
+    users: Vec<String>,
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let describe = |hold: &RetentionHold| {
+        let groups = hold
+            .groups
+            .iter()
+            .filter_map(|id| GroupId::from_slice(id).ok());
+        json!({
+            "hold": hold.name,
+            "groups": groups.map(|group| group.to_string()).collect::<Vec<_>>(),
+            "users": hold.people().map(|user| user.to_string()).collect::<Vec<_>>(),
+            "all_groups": hold.is_for_all(),
+            "since_ms": hold.since_ms,
+        })
+    };
+    let holds = current(&admin.running.node.cluster).holds;
+    Json(json!({ "holds": holds.iter().map(describe).collect::<Vec<_>>() }))
+}
+
+pub(super) async fn add(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(new): Json<NewHold>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let keeps_recalled = match cluster.check_meta_voters(version::APPLY_MODERATION).await {
+        Err(fault) if !new.users.is_empty() => return Err(fault.into()),
+        checked => checked.is_ok(),
+    };
+    let fence_op = if keeps_recalled {
+        Op::FenceRecalls
+    } else {
+        Op::FenceCuts
+    };
+    let mut hold = resolve(&admin, &new).await?;
+    let version = commit(cluster, Change::AddHold(hold.clone())).await?;
+    // Ids, because the audit log must not keep the name of somebody who is erased later.
+    let people = hold.people().map(|user| user.to_string());
+    notes.target(
+        [new.name.clone()]
+            .into_iter()
+            .chain(people)
+            .collect::<Vec<_>>()
+            .join(" "),
+    );
+    let fenced = fence(cluster, fence_op, version).await;
+    // After the fence: from then on, a group keeps the row of a held person who leaves it.
+    let incomplete = |fault: Fault| {
+        let detail = format!(
+            "the hold is stored, but without the groups that its people have left: {fault}. Repeat the command, or hold all groups"
+        );
+        Fault::new(fault.code, detail)
+    };
+    hold.left_groups = holds::left_groups(&*cluster.cluster_port, &hold)
+        .await
+        .map_err(incomplete)?;
+    if !hold.left_groups.is_empty() {
+        let version = commit(cluster, Change::AddHold(hold))
+            .await
+            .map_err(incomplete)?;
+        fence(cluster, fence_op, version).await?;
+    }
+    fenced?;
+    Ok(Json(
+        json!({ "hold": new.name, "keeps_recalled": keeps_recalled }),
+    ))
+}
+
+async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
+    let cluster_port = &admin.running.node.cluster.cluster_port;
+    let mut hold = RetentionHold {
+        name: new.name.clone(),
+        ..RetentionHold::default()
+    };
+    // The meta shard refuses one too many.
+    for text in new.groups.iter().take(HOLD_GROUPS + 1) {
+        let group = text.parse::<GroupId>();
+        let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+        // A mistyped id would protect nothing. An unreachable home must not prevent a hold.
+        if matches!(cluster_port.head(group).await, Ok(None)) {
+            return Err(Fault::new(
+                Code::NotFound,
+                format!("there is no group {group}"),
+            ));
+        }
+        hold.groups.push(group.to_bytes());
+    }
+    for text in new.users.iter().take(HOLD_USERS + 1) {
+        hold.users
+            .push(find_only_person(&admin.running, text).await?.to_bytes());
+    }
+    hold.users.sort();
+    Ok(hold)
+}
+
+fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
+    let hold = current(cluster)
+        .holds
+        .into_iter()
+        .find(|hold| hold.name == name);
+    hold.ok_or_else(|| {
+        let detail = format!("there is no hold {name}: see `folkmoot hold ls`");
+        Fault::new(Code::NotFound, detail)
+    })
+}
+
+pub(super) async fn end(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    commit(cluster, Change::EndHold(named(cluster, &name)?.name)).await?;
+    Ok(Json(json!({ "hold": name, "ended": true })))
+}
+
+pub(super) async fn export(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(name): Path<String>,
+) -> Result<Response, Refusal> {
+    let hold = named(&admin.running.node.cluster, &name)?;
+    if caller.way != Way::Machine {
+        let detail = "the export contains recalled messages and direct chats, which no role may read: run the command on the machine of a node";
+        return Err(Fault::new(Code::Forbidden, detail).into());
+    }
+    Ok(zip_response(&name, admin.running.packs.export_hold(hold)?))
+}

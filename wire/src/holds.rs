@@ -1,0 +1,60 @@
+//! What the operator's holds cover, and what a recall says about them.
+
+use crate::proto::{HoldCheck, MetaState, Retention, RetentionHold};
+use crate::{GroupId, UserId};
+
+/// The detail of the refusal after which a node copies a message. It must not reveal the hold.
+pub const NOT_COPIED: &str = "the server cannot recall this message now: try again";
+
+impl RetentionHold {
+    /// Whether this is a hold of all groups.
+    #[must_use]
+    pub fn is_for_all(&self) -> bool {
+        self.groups.is_empty() && self.users.is_empty()
+    }
+
+    /// Whether it covers a group, whoever its members are.
+    #[must_use]
+    pub fn names(&self, group: &GroupId) -> bool {
+        let mut ids = self.groups.iter().chain(&self.left_groups);
+        (self.is_for_all() && group.self_user().is_none())
+            || ids.any(|id| id[..] == group.as_bytes()[..])
+    }
+
+    /// The people whom it holds.
+    pub fn people(&self) -> impl Iterator<Item = UserId> {
+        let ids = self.users.iter();
+        ids.filter_map(|id| UserId::from_slice(id).ok())
+    }
+}
+
+impl Retention {
+    /// The people of all holds. Somebody with two holds comes twice.
+    pub fn held_people(&self) -> impl Iterator<Item = UserId> {
+        self.holds.iter().flat_map(RetentionHold::people)
+    }
+
+    /// Whether a hold names this person, whose erasure must then wait.
+    #[must_use]
+    pub fn holds_user(&self, user: &UserId) -> bool {
+        self.held_people().any(|held| held == *user)
+    }
+}
+
+impl HoldCheck {
+    /// The check for a recall in this group, before anything is copied.
+    #[must_use]
+    pub fn of(state: &MetaState, group: &GroupId) -> Self {
+        let holds = || state.retention.iter().flat_map(|all| &all.holds);
+        let whole_group = holds().any(|hold| hold.names(group));
+        Self {
+            meta_version: state.version,
+            whole_group,
+            users: match whole_group {
+                true => Vec::new(),
+                false => holds().flat_map(|hold| &hold.users).cloned().collect(),
+            },
+            copied_to: 0,
+        }
+    }
+}
