@@ -116,6 +116,9 @@ mod on {
         EventsKept = "a position of a consumer waits for the events before it";
         SplitApplied = "a split is applied before its slots belong to another shard";
         ThreadMarked = "a mark moves the position in a followed thread";
+        OneAnswer = "a refusal for words yields to the earlier answer of its message";
+        SweepsDeparted = "a sweep enters the groups that its person has left";
+        HoldCopies = "a recall under a hold waits for its copy";
     }
 
     /// 0 if no safeguard is removed; otherwise the number of the safeguard plus 1.

@@ -22,8 +22,15 @@ fn histories_hold_their_invariants_and_repeat() {
     });
     assert_eq!((summary.seeds, summary.violations), (SEEDS, 0));
     assert!(summary.acts as u64 >= 500 * SEEDS, "{} acts", summary.acts);
-    assert!(summary.counts.states[State::TookLane.name()] > 0);
-    assert!(summary.counts.states[State::LogCut.name()] > 0);
+    for state in [
+        State::TookLane,
+        State::LogCut,
+        State::WordRefused,
+        State::HeldCopy,
+        State::PersonErased,
+    ] {
+        assert!(summary.counts.states[state.name()] > 0, "{state:?}");
+    }
 }
 
 #[test]

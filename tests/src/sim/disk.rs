@@ -182,6 +182,7 @@ impl Store for Disk {
         self.oracle.trace.write(self.machine, &kept);
         self.oracle.appenders.look(self.machine, &kept);
         self.oracle.texts.look(&kept);
+        self.oracle.holds.look(&kept);
         self.oracle.retention.look(self.machine, &kept);
         let raft = |op: &Op| {
             matches!(

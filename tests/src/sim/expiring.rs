@@ -76,7 +76,7 @@ impl Expiring {
         let hold = RetentionHold {
             name: "case".into(),
             groups: held.map(|(group, _)| group.to_bytes()).collect(),
-            since_ms: 0,
+            ..RetentionHold::default()
         };
         let mut version = 0;
         for change in [

@@ -9,6 +9,7 @@
 //! | [`net`], [`weather`], [`disk`], [`clock`] | the ports |
 //! | [`machine`], [`world`] | nodes that are founded, joined, crashed and started |
 //! | [`person`], [`workload`], [`moderation`], [`raw`] | clients, and their actions |
+//! | [`expiring`], [`moderated`] | operators with limits, holds, word lists and erasures |
 //! | [`faults`], [`schedule`], [`suffering`], [`lies`] | the faults, their times, and their effects |
 //! | [`oracle`] | the observers; among them [`book`]: requests and answers, [`talk`]: network traffic |
 //! | [`quiet`] | waits for the end of everything under way |
@@ -36,6 +37,7 @@ pub mod lies;
 pub mod links;
 pub mod local;
 pub mod machine;
+pub mod moderated;
 pub mod moderation;
 #[cfg(folkmoot_mutants)]
 pub mod mutants;

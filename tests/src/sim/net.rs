@@ -51,6 +51,12 @@ pub fn watcher_ip(region: usize, machine: usize) -> IpAddr {
     Ipv4Addr::new(10, region as u8 + 1, 3, machine as u8 + 1).into()
 }
 
+/// The address of a moderated author. Like the watchers, it is not in the book.
+#[must_use]
+pub fn author_ip(number: usize) -> IpAddr {
+    watcher_ip(number % REGIONS.len(), 100 + number)
+}
+
 fn is_watcher(ip: IpAddr) -> bool {
     matches!(ip, IpAddr::V4(ip) if ip.octets()[2] == 3)
 }

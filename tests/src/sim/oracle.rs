@@ -7,6 +7,7 @@ use super::findings::Findings;
 use super::invariants::appenders::Appenders;
 use super::invariants::cursors::Cursors;
 use super::invariants::events::Events;
+use super::invariants::holds::Holds;
 use super::invariants::leases::Leases;
 use super::invariants::retention::Retention;
 use super::plan::Plan;
@@ -24,6 +25,7 @@ pub struct Oracle {
     pub appenders: Arc<Appenders>,
     pub cursors: Arc<Cursors>,
     pub events: Arc<Events>,
+    pub holds: Arc<Holds>,
     pub leases: Arc<Leases>,
     pub retention: Arc<Retention>,
     pub texts: Arc<Texts>,
@@ -59,6 +61,7 @@ impl Oracle {
                 findings.under("retention"),
                 sometimes.clone(),
             )),
+            holds: Arc::default(),
             texts: Arc::default(),
             book,
             findings,

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use folkmoot_chat::{HomeRecord, away_groups, dues, home_records, moved_groups};
+use folkmoot_chat::{HomeRecord, SWEEPS_MS, away_groups, dues, home_records, moved_groups};
 use folkmoot_client::{GroupId, UserId};
 use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::{Placement, Shard};
@@ -186,7 +186,8 @@ fn unpaid(world: &World) -> Option<String> {
     let placement = placement(world)?;
     placement.shards().find_map(|shard| {
         let disk = home_disk(world, shard)?;
-        let due = dues(disk, shard.id, (0, u64::MAX), 1).ok()?.pop()?;
+        // An erasure keeps its task under a hold, and until its certificate.
+        let due = dues(disk, shard.id, (0, SWEEPS_MS - 1), 1).ok()?.pop()?;
         Some(format!("shard {} still has the task {due:?}", shard.id))
     })
 }
@@ -303,7 +304,7 @@ pub struct Home {
 #[must_use]
 pub fn homes(world: &World) -> Vec<(GroupId, Home)> {
     let mut homes = all_homes(world);
-    homes.retain(|(group, _)| Purpose::of(group).is_none());
+    homes.retain(|(group, _)| Purpose::of(group).is_none() && !group.is_record());
     homes
 }
 

@@ -2,6 +2,7 @@
 //! several times through several edges, sometimes with other content, and it resumes
 //! from positions that are in no history.
 
+mod authors;
 mod away;
 mod bumps;
 
@@ -9,9 +10,10 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_client::{Code, Dial, GroupId, Sent};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_transport::sim::StreamWindow;
+use folkmoot_transport::sim::{SimHost, StreamWindow};
 use folkmoot_transport::{Connection, FramedStream};
 use folkmoot_wire::ClientMsgId;
 use folkmoot_wire::proto::client_frame::Request;
@@ -26,6 +28,7 @@ use tokio::time::timeout;
 use super::book::{Act, Outcome, message_text};
 use super::person::Person;
 
+pub use authors::Author;
 pub use away::looks_away;
 pub use bumps::Watchers;
 
@@ -40,6 +43,7 @@ struct Raw {
     _connection: Arc<dyn Connection>,
     stream: FramedStream,
     stamp: u64,
+    user: Bytes,
     next: u64,
     /// Pushes that arrived while it waited for an answer.
     pushes: VecDeque<Body>,
@@ -47,27 +51,37 @@ struct Raw {
 
 impl Raw {
     async fn hello(person: &Person, edge: &str, socket: StreamWindow) -> Option<Self> {
-        let addr: SocketAddr = edge.parse().ok()?;
         let host = person.raw_host(socket);
+        Self::connect(&host, edge.parse().ok()?, person.token().ok()?, &[]).await
+    }
+
+    async fn connect(
+        host: &SimHost,
+        addr: SocketAddr,
+        token: String,
+        features: &[&str],
+    ) -> Option<Self> {
         let connection = host.dial_client(addr, "node").await.ok()?;
         let stream = connection.open().await.ok()?;
         let mut raw = Self {
             _connection: connection,
             stream,
             stamp: 0,
+            user: Bytes::new(),
             next: 1,
             pushes: VecDeque::new(),
         };
         let hello = Hello {
             version_min: 1,
             version_max: 1,
-            token: person.token().ok()?,
+            token,
+            features: features.iter().map(ToString::to_string).collect(),
             device: DEVICE,
             client: "raw".into(),
             ..Hello::default()
         };
         match raw.ask(Request::Hello(hello)).await? {
-            Body::Welcome(welcome) => raw.stamp = welcome.stamp,
+            Body::Welcome(welcome) => (raw.stamp, raw.user) = (welcome.stamp, welcome.user),
             _ => return None,
         }
         Some(raw)

@@ -17,6 +17,7 @@ use super::book::Outcome;
 use super::expiring::Expiring;
 use super::findings::Finding;
 use super::invariants::{End, backup, sessions};
+use super::moderated::Moderated;
 use super::oracle::Oracle;
 use super::plan::{Cut, Plan};
 use super::raw::Watchers;
@@ -154,17 +155,25 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         .context("the people")?;
     let expiring = Expiring::start(plan.seed, &world, &oracle.retention).await;
     let expiring = expiring.context("the expiring groups")?;
+    let mut moderated = None;
+    if let Some(ordinary) = groups.first().filter(|_| expiring.is_none()) {
+        let started = Moderated::start(plan.seed, &world, oracle, ordinary).await;
+        moderated = Some(started.context("the moderated groups")?);
+    }
     let watchers = Watchers::start(&world, &people);
     let crowd = Crowd {
         people,
         groups: Arc::clone(&groups),
     };
     let busy = workload::start(crowd, plan.steps, &world.weather);
-    let suffering = Suffering::new(&mut world, oracle, &groups, expiring);
+    let suffering = Suffering::new(&mut world, oracle, &groups, expiring, moderated.as_mut());
     suffering.all(&plan.faults).await.context("the faults")?;
     let mut people = Vec::new();
     for person in busy {
         people.push(person.await.context("a person")?);
+    }
+    if let Some(moderated) = &mut moderated {
+        moderated.finish(&world).await?;
     }
     if let Err(what) = quiet::reach(&world, &people, &oracle.book).await {
         oracle.findings.add(what);
@@ -176,11 +185,18 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     for _ in world.lies.iter().filter(|lie| !lie.stands(&world)) {
         oracle.sometimes.saw(State::LieMended);
     }
-    End::new(&world, oracle, &groups).check();
+    let mut end = End::new(&world, oracle, &groups);
+    end.check();
+    if let Some(moderated) = &moderated {
+        moderated.check(&end);
+    }
     backup::check(&world, oracle);
     let findings = oracle.findings.under("bumps");
     watchers.check(&world, &mut people, &findings).await;
     oracle.retention.all_expire(&world).await;
+    if let Some(moderated) = &moderated {
+        moderated.end_hold(&world, oracle).await?;
+    }
     sessions::check(&world, &people, &watchers, oracle).await;
     Ok(())
 }

@@ -41,6 +41,12 @@ states! {
     LogCut = "a log was cut";
     /// A leader recalled a message because of its timer.
     TimerEnded = "a timer ended";
+    /// A message has no entry because of the operator's word list.
+    WordRefused = "a word list refused a message";
+    /// A message was recalled under a hold.
+    HeldCopy = "a hold kept a recalled text";
+    /// No store has anything of the erased authors.
+    PersonErased = "people were erased";
     /// A group had a new home at the end.
     Rehomed = "a group moved";
     /// A client's device lost records that need no sync.

@@ -14,6 +14,7 @@ use super::faults::{Fault, Planned};
 use super::invariants::bounds;
 use super::lies::Lie;
 use super::machine::Failed;
+use super::moderated::Moderated;
 use super::net::{REGIONS, client_ip, node_ip, raw_ip};
 use super::operator::Operator;
 use super::oracle::Oracle;
@@ -29,6 +30,7 @@ pub struct Suffering<'a> {
     oracle: &'a Oracle,
     operator: Operator<'a>,
     expiring: Option<Expiring>,
+    moderated: Option<&'a mut Moderated>,
     /// Faults that have begun and not ended.
     now: Vec<Fault>,
     /// Machines with a failing disk.
@@ -50,12 +52,14 @@ impl<'a> Suffering<'a> {
         oracle: &'a Oracle,
         groups: &'a [Made],
         expiring: Option<Expiring>,
+        moderated: Option<&'a mut Moderated>,
     ) -> Self {
         Self {
             world,
             oracle,
             operator: Operator::new(oracle, groups),
             expiring,
+            moderated,
             now: Vec::new(),
             disks: BTreeSet::new(),
             cut: BTreeSet::new(),
@@ -82,7 +86,7 @@ impl<'a> Suffering<'a> {
                 false => self.end(fault).await,
             };
             done.with_context(|| fault.to_string())?;
-            self.step_expiring();
+            self.step_operators();
             self.operate().await?;
         }
         let over = Instant::now();
@@ -141,8 +145,8 @@ impl<'a> Suffering<'a> {
                 biased;
                 () = sleep_until(at) => return,
                 failed = self.world.failed.recv() => failed,
-                () = sleep(expiring::STEP), if self.expiring.is_some() => {
-                    self.step_expiring();
+                () = sleep(expiring::STEP) => {
+                    self.step_operators();
                     continue;
                 }
             };
@@ -152,9 +156,12 @@ impl<'a> Suffering<'a> {
         }
     }
 
-    fn step_expiring(&mut self) {
+    fn step_operators(&mut self) {
         if let Some(expiring) = &mut self.expiring {
             expiring.step(self.world);
+        }
+        if let Some(moderated) = &mut self.moderated {
+            moderated.step(self.world);
         }
     }
 

@@ -110,8 +110,8 @@ impl Consumer for Events {
         0
     }
 
-    fn wants(&self, _: &GroupId, _: &EntryHeader) -> bool {
-        true
+    fn wants(&self, group: &GroupId, _: &EntryHeader) -> bool {
+        !group.is_record()
     }
 
     async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
@@ -119,7 +119,8 @@ impl Consumer for Events {
         let heard = self.heard.lock().get(group).map_or(0, Vec::len);
         let what =
             || format!("events of {group} up to {up_to} were deleted, after {heard} arrived");
-        self.findings.check(heard as u64 >= up_to, what);
+        self.findings
+            .check(group.is_record() || heard as u64 >= up_to, what);
         Ok(())
     }
 

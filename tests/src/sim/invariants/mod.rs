@@ -1,6 +1,7 @@
 //! The invariants, one file each. Some are checked while the history runs, most at its
 //! end.
 
+pub mod answers;
 pub mod appenders;
 pub mod backup;
 pub mod bounds;
@@ -8,7 +9,9 @@ pub mod clocks;
 pub mod committed;
 pub mod contacts;
 pub mod cursors;
+pub mod erased;
 pub mod events;
+pub mod holds;
 pub mod index;
 pub mod joins;
 pub mod leases;

@@ -2,7 +2,8 @@
 //! chain proves. Epochs never decrease.
 
 use folkmoot_storage::Place;
-use folkmoot_wire::{RegionId, entry};
+use folkmoot_wire::proto::EntryHeader;
+use folkmoot_wire::{RegionId, entry, expiry};
 
 use super::{End, Log};
 use crate::sim::machine::CLUSTER;
@@ -21,7 +22,10 @@ pub(super) fn check(end: &End<'_>) {
             for (seq, entry) in entries {
                 // A copy that no client has open may not know a recall yet.
                 let home = log.entries.get(seq as usize - 1);
-                let same = home.is_some_and(|home| home.erased() == entry.erased());
+                let same = home.is_some_and(|home| match home.is_blank() {
+                    true => *home == entry.blanked(),
+                    false => home.erased() == entry.erased(),
+                });
                 end.findings.check(same, || {
                     format!(
                         "machine {} has another entry {seq} of {group} than its home",
@@ -43,6 +47,13 @@ fn places(group: &folkmoot_client::GroupId) -> Vec<Place> {
     regions.map(place).collect()
 }
 
+fn is_forgotten(log: &Log, header: &EntryHeader) -> bool {
+    let seq = expiry::message_of(header).unwrap_or(header.seq);
+    log.headers
+        .iter()
+        .any(|recall| recall.forgets && recall.target == seq)
+}
+
 fn whole(group: &folkmoot_client::GroupId, log: &Log) -> Result<(), String> {
     let mut chain = entry::genesis(&CLUSTER, group);
     let mut epoch = (0, 0);
@@ -52,6 +63,10 @@ fn whole(group: &folkmoot_client::GroupId, log: &Log) -> Result<(), String> {
             .verify(&chain, seq)
             .map_err(|error| format!("entry {seq}: {error}"))?;
         chain = next;
+        // The chain does not prove such an entry.
+        if sealed.is_blank() && !is_forgotten(log, header) {
+            return Err(format!("entry {seq} is blank, and no recall asks for that"));
+        }
         let now = header.epoch.map_or((0, 0), |e| (e.generation, e.term));
         if now < epoch {
             return Err(format!("epoch {now:?} of entry {seq} follows {epoch:?}"));
