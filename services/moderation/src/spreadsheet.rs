@@ -50,10 +50,15 @@ pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault
     let text = decode(file, encoding)?
         .replace("\r\n", "\n")
         .replace('\r', "\n");
-    let mut rows = rows(text.trim_end_matches('\u{1a}'))?;
-    let is_comment = |row: &mut Row| row.first().is_some_and(|cell| cell.starts_with("# "));
-    let mut skipped: Vec<Row> = rows.extract_if(.., is_comment).collect();
-    let column = column.trim().to_lowercase();
+    let (text, column) = (
+        text.trim_end_matches('\u{1a}'),
+        column.trim().to_lowercase(),
+    );
+    let (mut rows, mut skipped) = without_comments(rows(text)?);
+    if find_title(&rows, &column).is_some_and(|(row, _)| rows[row].len() == 1) {
+        // In a single column, commas belong to the phrases.
+        (rows, skipped) = without_comments(split(text, '\t')?);
+    }
     let title = find_title(&rows, &column);
     if let Some((row, _)) = title {
         skipped.extend(rows.drain(..=row));
@@ -101,8 +106,8 @@ fn decode(file: &[u8], label: &str) -> Result<String, Fault> {
             .count()
     };
     let encoding = match label {
-        "" if zeros(1) > zeros(0) => UTF_16LE,
-        "" if zeros(0) > 0 => UTF_16BE,
+        "" if zeros(1) > file.len() / 4 => UTF_16LE,
+        "" if zeros(0) > file.len() / 4 => UTF_16BE,
         "" => UTF_8,
         _ => Encoding::for_label(label.as_bytes())
             .ok_or_else(|| invalid(format!("encoding: `{label:.40}` is unknown")))?,
@@ -166,6 +171,13 @@ fn split(text: &str, separator: char) -> Result<Vec<Row>, Fault> {
         ))),
         false => Ok(rows),
     }
+}
+
+/// The other rows, and the comments.
+fn without_comments(rows: Vec<Row>) -> (Vec<Row>, Vec<Row>) {
+    let is_comment = |cell: &String| cell.starts_with("# ") || cell.starts_with("```");
+    rows.into_iter()
+        .partition(|row| !row.first().is_some_and(is_comment))
 }
 
 /// The row and the column of the title above the words.

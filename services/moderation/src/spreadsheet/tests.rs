@@ -26,6 +26,7 @@ fn all_ways_to_save_a_list_give_the_same_words() {
         }
     }
     assert_eq!(words("#tag\nterm\n\"a, b\"", "", ""), "#tag/term/a, b");
+    assert_eq!(words("```\nword\nhello, you\n```", "", ""), "hello, you");
 }
 
 #[test]
@@ -40,6 +41,7 @@ fn a_file_with_two_meanings_needs_a_choice() {
     assert!(words(table, "0", "").starts_with("column: none"));
     assert!(words(b"a\ncaf\xe9", "", "").starts_with("encoding: line 2"));
     assert_eq!(words(b"caf\xe9", "", "windows-1252"), "café");
+    assert!(words("spam\ncasino\0", "", "").starts_with("encoding: line 2"));
     for useless in ["", ";;\n", "a\n\"b\nc", "PK\x03\x04"] {
         assert!(words(useless, "", "").starts_with("file: "), "{useless:?}");
     }

@@ -188,7 +188,7 @@ fn nobody_receives_a_refused_word_and_each_message_keeps_its_answer() {
         );
         let path = format!("{path}/messages");
         let (status, answer) = shop
-            .post(&path, json!({ "text": "casino", "as": "sub:ann" }))
+            .post(&format!("{path}?as=sub:ann"), json!({ "text": "casino" }))
             .await;
         assert!(
             status == 403 && answer.to_string().contains(why),

@@ -224,7 +224,6 @@ pub(in crate::admin) async fn dissolve(
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 pub(in crate::admin) struct FreezeChange {
     frozen: bool,
 }
