@@ -8,7 +8,7 @@ import { Card, type Crumb, Loaded, Notice, NotReached, Page, When } from "../par
 import { addressOf } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
-import type { Case, Decided } from "./answers.ts";
+import type { Case, Decided, Decision } from "./answers.ts";
 import { Decisions } from "./decisions.tsx";
 import { Context, Evidence, Said } from "./evidence.tsx";
 import { LastDecision, Reasons, titleOf } from "./queue.tsx";
@@ -17,6 +17,8 @@ import { SweepStatus } from "./sweep.tsx";
 import { TermsCard, USUAL_TERMS } from "./terms.tsx";
 
 const REPORTS: Crumb = [t.pages.reports, addressOf("reports")];
+/** In the case of a group these would seem to mean the group. The page of its owner has them. */
+const AGAINST_OWNER: readonly Decision[] = ["disable", "remove_all"];
 
 function Comments({ of: { comments, reports } }: { of: Case }) {
   return (
@@ -89,6 +91,7 @@ export function CasePage({ id }: { id: string }) {
       </Page>
     );
   }
+  const allowed = shown.allowed.filter((decision) => shown.kind !== "group" || !AGAINST_OWNER.includes(decision));
   const isSwept = shown.decisions.some(({ decision }) => decision === "remove_all");
   return (
     <Page
@@ -118,14 +121,14 @@ export function CasePage({ id }: { id: string }) {
         <div className="stack">
           <Comments of={shown} />
           {shown.earlier.length > 0 && (
-            <Card title={words.earlier}>
+            <Card title={shown.kind === "group" ? words.earlierOfOwner : words.earlier}>
               <History decisions={shown.earlier} />
             </Card>
           )}
-          <TermsCard allowed={shown.allowed} terms={terms} onTerms={setTerms} />
+          <TermsCard allowed={allowed} terms={terms} onTerms={setTerms} />
         </div>
       </div>
-      <Decisions of={shown} terms={terms} onTerms={setTerms} />
+      <Decisions of={{ ...shown, allowed }} terms={terms} onTerms={setTerms} />
     </Page>
   );
 }

@@ -85,7 +85,7 @@ export function Decisions({ of, terms, onTerms }: TermsProps & { of: Case }) {
           {keyOf(decision) && <kbd className="no-phone">{keyOf(decision)}</kbd>}
           <span>
             {labelOf(decision)}
-            <small>{spanOf(decision, terms)}</small>
+            <small>{decision === "remove" && of.kind === "person" ? words.profile : spanOf(decision, terms)}</small>
           </span>
         </Button>
       ))}

@@ -1,4 +1,5 @@
 /** What goes with a decision: the words for the author, and how long it lasts. */
+import { useRef } from "react";
 import { duration } from "../format.ts";
 import { Choice, Field, Select } from "../parts/controls.tsx";
 import { Card } from "../parts/page.tsx";
@@ -48,14 +49,25 @@ export interface TermsProps {
 }
 
 function Span({ label, decision, terms, onTerms }: TermsProps & { label: string; decision: Decision }) {
-  const choose = (seconds: string) => onTerms({ ...terms, seconds: { ...terms.seconds, [decision]: Number(seconds) } });
+  const byPointer = useRef(false);
+  const choose = (select: HTMLSelectElement): void => {
+    onTerms({ ...terms, seconds: { ...terms.seconds, [decision]: Number(select.value) } });
+    // With the focus here, the key 3 would choose "30 days" instead of deciding.
+    if (byPointer.current) select.blur();
+  };
   return (
     <Select
       label={label}
       name={decision}
       options={SPANS[decision] ?? []}
       value={terms.seconds[decision]}
-      onChange={(event) => choose(event.target.value)}
+      onChange={(event) => choose(event.target)}
+      onPointerDown={() => {
+        byPointer.current = true;
+      }}
+      onKeyDown={() => {
+        byPointer.current = false;
+      }}
     />
   );
 }

@@ -70,6 +70,7 @@ export const reports = {
   ),
   decisionsHere: text("Decisions in this case", "此举报的处理记录"),
   earlier: text("Earlier decisions about the author", "该作者以往的处理记录"),
+  earlierOfOwner: text("Earlier decisions about its owner", "该群主以往的处理记录"),
   by: text(
     (name: string) => `by ${name}`,
     (name) => `处理人：${name}`,
@@ -101,6 +102,7 @@ export const reports = {
     dissolve: text("Dissolve", "解散"),
     lift: text("Take back", "解除处罚"),
   },
+  profile: text("picture and status", "头像和状态"),
   uphold: text("Let it stand", "维持原决定"),
   decided: {
     dismiss: text("Dismissed", "已驳回"),

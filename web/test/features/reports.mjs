@@ -1,0 +1,176 @@
+// A moderator's work in the console of a real node. FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import test from "node:test";
+import { Browser } from "../browser.mjs";
+import { command, office, step, User } from "../user.mjs";
+
+const MARKUP = "<img src=x> cheap pills";
+
+test("a moderator works through reports, sets filters and erases a person", { timeout: 600_000 }, async (t) => {
+  const {
+    server: { node },
+    ids,
+    group,
+    post,
+  } = await office(t, {}, ["--purge-every", "1", "--outgoing-networks", "127.0.0.1"]);
+  const ann = await node.connect("ann");
+  const { key } = await node.post("/v1/keys", { name: "photos", scopes: ["post"] });
+  const uploaded = await fetch(`http://${node.local}/v1/groups/${group}/files?name=offer.png`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${key}` },
+    body: readFileSync(new URL("../../src/app/public/icon-192.png", import.meta.url)),
+  });
+  assert.ok(uploaded.ok, await uploaded.clone().text());
+  await post("Good morning");
+  const seqs = [await post(MARKUP, { files: [(await uploaded.json()).id] })];
+  for (const text of ["second offer", "third offer", "fourth offer"]) seqs.push(await post(text));
+  for (const seq of seqs) await ann.reports.send({ group, seq }, "spam", "He does this every day");
+
+  const [link] = /http\S+/.exec((await command(node, "console")).stdout);
+  const user = await User.start(t, Browser, link, 1280, 800);
+  const { browser } = user;
+  const open = (address) => browser.value(`void (location.hash = "#/${address}")`);
+  const openSeqs = () =>
+    browser.value(
+      `fetch("/admin/v1/cases").then((answer) => answer.json()).then(({ cases }) => cases.map(({ seq }) => seq))`,
+    );
+  const looksAt = async (text) => {
+    await user.reads(text, ".evidence");
+    await user.lacks(".decisions [aria-disabled]");
+  };
+  const confirm = async (action) => {
+    await user.press(action, "dialog");
+    await user.lacks("dialog");
+  };
+  const inspect = async (name) => {
+    await user.shot(`console-${name}`);
+    await user.audit(name);
+    const parts = `[document.documentElement, ...document.querySelectorAll(".card, dialog")]`;
+    assert.ok(
+      await browser.value(`${parts}.every((part) => part.scrollWidth <= part.clientWidth)`),
+      `${name} is too wide`,
+    );
+  };
+
+  await step("one key decides one case, also if it is doubled or held", async () => {
+    await user.press("Reports", ".navigation");
+    await user.reads("4 open cases");
+    await user.shot("console-queue");
+    await user.press("Begin");
+    await looksAt(MARKUP);
+    await user.sees(`document.querySelector(".evidence img").naturalWidth > 0`, "the photo");
+    await user.reads("Good morning");
+    await user.reads("He does this every day");
+    await inspect("case");
+    await user.write("Rule ", "[name=reason]");
+    await browser.press("1");
+    await browser.press("Enter");
+    // The page presses again as soon as the next case listens, however slow the machine is.
+    await browser.value(`void (window.addEventListener = (type, ...rest) => {
+      EventTarget.prototype.addEventListener.call(window, type, ...rest);
+      if (type === "keydown") queueMicrotask(() => (window.wasDoubled ??= dispatchEvent(new KeyboardEvent(type, { key: "2" }))));
+    })`);
+    await browser.press("2");
+    await looksAt("second offer");
+    assert.ok(await browser.value("window.wasDoubled"));
+    await browser.call("Input.dispatchKeyEvent", { type: "keyDown", key: "2", autoRepeat: true });
+    await looksAt("second offer");
+    await user.reads("Last case: Removed");
+    await user.reads("Earlier decisions about the author");
+    await user.holds("", "[name=reason]");
+    assert.deepEqual(await openSeqs(), seqs.slice(1));
+  });
+
+  await step("a key does not overrule a colleague who was faster", async () => {
+    await node.post(`/v1/cases/${group}/${seqs[1]}/decide`, { decision: "dismiss" });
+    await browser.press("4");
+    await user.reads("Dismissed", ".page-head .tag");
+    await user.sees(`document.querySelector(".decisions .problem")`, "the refusal");
+    await browser.press("n");
+  });
+
+  await step("on a phone a tap decides, and two remove everything", async () => {
+    await browser.view(360, 740, true);
+    await looksAt("third offer");
+    await inspect("phone-case");
+    await user.tap(".decisions [name=dismiss]", "", 2);
+    await looksAt("fourth offer");
+    await user.tap(".decisions [name=remove_all]");
+    await user.tap("dialog .is-danger:not([aria-disabled])");
+    await user.reads("Nothing waits for a decision");
+    await user.reads("Reports", ".navigation [aria-current]:not(.no-phone)");
+    await user.press("Look again");
+    await user.reads("Done", ".card .tag");
+  });
+
+  await step("a spreadsheet's words refuse a message", async () => {
+    const file = join(browser.profile, "words.csv");
+    writeFileSync(file, "\ufeffBegriff;Added by\r\ncasino;Ann\r\n;\r\nGlücksspiel;Ann\r\n", "utf16le");
+    await open("filters");
+    await user.press("Add a list");
+    await user.write("ads", "dialog [name=name]");
+    await browser.choose("dialog [type=file]", file);
+    await user.write("Begriff", "dialog [name=column]");
+    await inspect("phone-word-list");
+    await browser.press("Enter");
+    await user.holds("casino\nGlücksspiel", "dialog [name=words]");
+    await confirm("Save");
+    await user.write("Come to the CASINO", "[name=test]");
+    await user.reads("It would be refused");
+    await assert.rejects(post("Glücksspiel!"), /not allowed/);
+    await user.press("Set the time");
+    await user.write("24", "dialog [name=hours]");
+    await confirm("Save");
+    await user.reads("new for 24 hours");
+  });
+
+  await step("the test of a broken check says why", async () => {
+    const check = createServer((_, response) => response.writeHead(500, { connection: "close" }).end());
+    await new Promise((resolve) => check.listen(0, "127.0.0.1", resolve));
+    t.after(() => check.close());
+    await user.press("Set up");
+    await user.write(`http://127.0.0.1:${check.address().port}/`, "dialog [name=url]");
+    await user.press("Save", "dialog");
+    await user.reads("whsec_", "dialog");
+    await confirm("Done");
+    await browser.view(1280, 800, false);
+    await inspect("filters");
+    await open("connections");
+    await user.reads("Messages without an answer");
+    await user.press("Send a test");
+    await user.reads("500", ".notes");
+    await user.shot("console-check");
+  });
+
+  await step("a frozen group takes no message", async () => {
+    await open(`groups/${group}`);
+    await user.press("Freeze");
+    await user.write("A wave of spam", "dialog [name=reason]");
+    await confirm("Freeze");
+    await assert.rejects(post("Hello?"), /frozen/);
+    await user.press("Unfreeze");
+    await user.reads("Members can write again", ".notes");
+    await post("Hello!");
+  });
+
+  await step("an erasure waits for a hold, and ends with a certificate", async () => {
+    await node.post("/v1/holds", { name: "lawsuit", users: [ids.bob] });
+    await open(`people/${ids.bob}`);
+    await user.reads("lawsuit", ".table");
+    await user.reads("Dismissed", ".table");
+    await user.shot("console-held");
+    await user.press("Erase");
+    await user.click("dialog [name=understood]");
+    await confirm("Erase");
+    await user.reads("A hold names this person");
+    await node.post("/v1/holds/lawsuit/end", {});
+    await browser.until(`document.body.innerText.includes("The erasure is complete")`, "the certificate", 180);
+    await inspect("certificate");
+    assert.doesNotMatch(await browser.value("document.body.innerText"), /Bob/);
+  });
+
+  assert.deepEqual(user.faults, []);
+});
