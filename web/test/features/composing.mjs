@@ -42,6 +42,15 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
   await open("Office");
 
   await step("keys and stars set marks, codes become emoji, and a time stays a time", async () => {
+    // As on a slow phone: the emoji arrive long after Enter.
+    await browser.value(`{
+      const usual = fetch;
+      window.fetch = (url, options) => {
+        if (!String(url).includes("emoji-en")) return usual(url, options);
+        window.fetch = usual;
+        return new Promise((resolve) => setTimeout(resolve, 3_500)).then(() => usual(url, options));
+      };
+    } void 0`);
     await ann.write("very");
     await browser.press("b", "Control");
     await ann.holds("**very**");

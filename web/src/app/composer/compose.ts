@@ -5,12 +5,13 @@ import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
 import { mentionedIn, mentionsEverybody, type Picked } from "./mentions.ts";
+import { ifSoon } from "./soon.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
 const TEXT_MOST = 60_000;
 export const MENTIONS_MOST = 64;
-/** Longest time that a message waits for its emoji, or for its preview. */
-const WAIT_MOST_MS = 3_000;
+/** The first emoji code on a device loads and indexes all emoji, which takes a slow phone many seconds. */
+const EMOJI_WAIT_MS = 20_000;
 
 export interface Typed {
   readonly text: string;
@@ -23,10 +24,6 @@ export interface Typed {
 }
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
-
-/** Undefined if the work fails or takes long. */
-const ifSoon = <T>(work: Promise<T>): Promise<T | undefined> =>
-  Promise.race([work.catch(() => undefined), new Promise<undefined>((resolve) => setTimeout(resolve, WAIT_MOST_MS))]);
 
 /**
  * Returns the message at once. If its emoji or the parser have to load, `finalText` resolves with the text to send, and
@@ -54,7 +51,7 @@ export function composeNow(chat: Chat, group: Group, typed: Typed): { post: Comp
   };
   if (isCommand || (bold !== undefined && emojiCodesIn(text).length === 0)) return { post };
   const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, written, before ?? ""));
-  return { post, finalText: ifSoon(finished).then((final) => final ?? text) };
+  return { post, finalText: ifSoon(finished, EMOJI_WAIT_MS).then((final) => final ?? text) };
 }
 
 /** Waits for the emoji and the preview. Rejects with an error for the user. */
