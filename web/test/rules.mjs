@@ -39,3 +39,15 @@ test("each error code has a text in both languages", async () => {
   const [{ errorsEn }, { errorsZh }] = [await appModule("texts/errors.ts"), await appModule("texts/errors_zh.ts")];
   assert.deepEqual(Object.values(CODES).map(({ name }) => name).filter((name) => !errorsEn[name] || !errorsZh[name]), []);
 });
+
+test("deleted messages in a row share one line, but the first message of a thread stays", async () => {
+  const { Rows } = await appModule("timeline/rows.ts");
+  /** A letter for each message: written, deleted, or deleted with a thread. A block of rows ends after the second one. */
+  const lines = (letters) => {
+    const messages = [...letters].map((letter, at) => ({ seq: 510 + at, recalled: letter !== "w", replies: Number(letter === "t"), entry: { kind: "message", seq: 510 + at } }));
+    return new Rows().of(messages, [], undefined, []).map(({ count }) => count ?? 1);
+  };
+  assert.deepEqual(lines("wddw"), [1, 1, 1, 1]);
+  assert.deepEqual(lines("dddtddddw"), [3, 1, 4, 1]);
+  assert.deepEqual(lines(`w${"d".repeat(5_000)}w`), [1, 5_000, 1]);
+});

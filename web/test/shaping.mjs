@@ -183,6 +183,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
         search: false,
         reactions: false,
         forwarding: false,
+        reports: false,
         scheduling: false,
       },
     });

@@ -164,7 +164,7 @@ export async function readConfig(): Promise<Config | undefined> {
 export class SignInNeeded extends Error {}
 
 /** Why an account of the server is no longer signed in. */
-export type Ending = "signed out" | "disabled" | "expired" | "replaced";
+export type Ending = "signed out" | "disabled" | "expired" | "replaced" | "deleted" | "maybe deleted";
 
 export class SessionEnded extends Error {
   readonly ending: Ending;

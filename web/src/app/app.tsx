@@ -32,6 +32,7 @@ const TeamPage = lazyPart(() => import("./team/page.tsx"), "TeamPage");
 const NewConversation = lazyPart(() => import("./new_conversation.tsx"), "NewConversation");
 const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
 const Alerts = optionalPart(() => import("./alerts/alerts.tsx"), "Alerts");
+const NewNotices = optionalPart(() => import("./reports/notices.tsx"), "NewNotices");
 
 export function App() {
   const route = useRoute();
@@ -107,6 +108,7 @@ export function App() {
         {dialog === "settings" && <Settings onClose={() => setDialog(undefined)} />}
       </Suspense>
       <Suspense><Alerts /></Suspense>
+      <Suspense><NewNotices /></Suspense>
       <Notes />
     </div></HostProvider>
   );

@@ -134,9 +134,19 @@ export class Chat {
         if (change.kind === "recalled") void this.previews.drop(group.entries.find(({ seq }) => seq === change.seq)?.attachments ?? []);
       }
     });
+    group.on("entries", (entries) => this.#checkErased(group, entries));
     group.on("presence", () => this.online.changed());
     group.on("error", () => this.#checkListed(id)); // the user may have been removed
     return group;
+  }
+
+  /** No push says that an account is deleted, but the entries of its erasure hint at it. */
+  #checkErased(group: Group, entries: readonly Entry[]): void {
+    for (const { kind, header, nick, subject, sender } of entries) {
+      const hasLeftUnnamed = kind === "leave" && nick === "";
+      const user = header.forgets ? group.view.get(Number(header.target))?.sender : hasLeftUnnamed && (subject || sender);
+      if (user && !this.names.isErased(user)) this.names.refresh(user);
+    }
   }
 
   /** Opens a group, and closes the one that was not used for the longest time. */

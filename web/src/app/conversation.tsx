@@ -7,6 +7,7 @@ import { useConversationMenu } from "./conversation_menu.tsx";
 import { attentionInAll } from "./counts.ts";
 import { BlockedPeer } from "./friends/blocked.tsx";
 import { useContact } from "./friends/contacts.ts";
+import { useWhyClosed } from "./group/closed.ts";
 import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/live.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
@@ -70,6 +71,7 @@ export function Conversation({ group, route, target, onReached }: {
   useReadSettings(group);
   const settings = useSettings(group);
   const isChannel = useRole(group) < Role.ADMIN && settings?.rules.adminsPost === true;
+  const whyClosed = useWhyClosed(group);
   const { departures } = useChat();
   useEvents(departures, "change");
   const formerName = conversation === undefined ? departures.get(id)?.name : undefined;
@@ -130,6 +132,7 @@ export function Conversation({ group, route, target, onReached }: {
               : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
               : isDeparted ? <Suspense><Departure group={id} /></Suspense>
               : settings?.dissolved === true ? <Dissolved group={group} />
+              : whyClosed !== undefined ? <p className="composer-gone" role="status">{whyClosed}</p>
               : isChannel ? <p className="composer-gone">{t.group.channel}</p> : (
               <Composer
                 key={`write ${id}`} ref={composer} group={group} about={about} onAbout={setAbout} lastOwn={lastOwn}
@@ -193,9 +196,11 @@ function Dissolved({ group }: { group: Group }) {
 }
 
 export function Typing({ group }: { group: Group }) {
-  useEvents(group, "presence");
+  useEvents(group, "presence", "members");
   const nameOf = useNamesIn(group);
-  const names = [...group.presence.people.values()].filter((one) => one.typing).map(({ user }) => isolated(nameOf(user)));
+  // Of somebody who is banned while they type, the end may never arrive. Of a large group, the app knows only some members.
+  const mayBeMember = (user: string): boolean => group.members.has(user) || (group.memberCount ?? Infinity) > group.members.size;
+  const names = [...group.presence.people.values()].filter((one) => one.typing && mayBeMember(one.user)).map(({ user }) => isolated(nameOf(user)));
   return <div className="typing" aria-live="polite">{names.length > 0 && t.typing(names.slice(0, 2), Math.max(0, names.length - 2))}</div>;
 }
 

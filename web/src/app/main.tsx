@@ -115,7 +115,10 @@ function Start() {
     location.reload();
   };
   const name = session && (session.chat.subject || (session.chat.names.known(session.chat.me ?? "") ?? t.unknownPerson));
-  const notice = ending && (ending === "disabled" ? t.accountDisabled : ending === "expired" ? t.guestEnded : t.sessionEnded);
+  const notice = ending && {
+    "signed out": t.sessionEnded, replaced: t.sessionEnded, disabled: t.accountDisabled, expired: t.guestEnded,
+    deleted: t.accountDeleted, "maybe deleted": t.deletionUnconfirmed,
+  }[ending];
   return (
     <>
       {config?.signIn?.by === "account" && (session === undefined || link !== undefined) ? (

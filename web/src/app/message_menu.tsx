@@ -25,9 +25,10 @@ const Remind = lazyPart(() => import("./later/remind.tsx"), "Remind");
 const Voters = lazyPart(() => import("./message_people.tsx"), "Voters");
 const DeleteForMe = lazyPart(() => import("./own/dialogs.tsx"), "DeleteForMe");
 const Forward = lazyPart(() => import("./media/forward.tsx"), "Forward");
+const ReportMessage = lazyPart(() => import("./reports/report.tsx"), "ReportMessage");
 
 /** What is open for a message. */
-export type Opened = "menu" | "more" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";
+export type Opened = "menu" | "more" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide" | "report";
 
 export function MessageMenu({ group, message, anchor, shows, inThread = false, onClose, onOpen }: {
   group: Group; message: Message; anchor: Anchor; shows: Opened; inThread?: boolean; onClose: () => void; onOpen: (what: Opened) => void;
@@ -48,7 +49,8 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const isOwn = sender === me;
   const isAdmin = role >= Role.ADMIN;
   const isPinned = settings?.pins.includes(seq) ?? false;
-  const mayPin = settings !== undefined && (isAdmin || settings.direct || settings.membersPin === true);
+  const isFrozen = settings?.frozen === true;
+  const mayPin = settings !== undefined && !isFrozen && (isAdmin || settings.direct || settings.membersPin === true);
   const react = (emoji: string): void => {
     onClose();
     actions.react(message, emoji);
@@ -82,15 +84,16 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     case "packet": return <Suspense><OpenPacket group={group} message={message} onClose={onClose} /></Suspense>;
     case "forward": return <Suspense><Forward group={group} messages={[message]} onClose={onClose} /></Suspense>;
     case "hide": return <Suspense><DeleteForMe group={group} seq={seq} onClose={onClose} /></Suspense>;
+    case "report": return <Suspense><ReportMessage group={group} message={message} onClose={onClose} /></Suspense>;
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
   const hasThreads = !inThread && isOn("threads");
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
-  const mayEdit = isOwn && isInTime(message, role, settings?.rules.editWithin);
+  const mayEdit = isOwn && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
   const usual: (MenuItem | false)[] = [
-    (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
+    !isFrozen && (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
     openThread,
     text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
     mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
@@ -107,6 +110,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     mayEdit && message.preview !== undefined && { icon: "close", text: t.removePreview, run: removePreview },
     isOn("reactions") && reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
     (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
+    !isOwn && isOn("reports") && { icon: "report", text: t.report, run: () => onOpen("report"), danger: true },
     hide,
     ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen("recall"), danger: true },
   ];
@@ -123,7 +127,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   return (
     <Menu
       key={shows} anchor={anchor} label={t.actions} onClose={onClose} items={items}
-      head={<>{shows === "menu" && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
+      head={<>{shows === "menu" && !isFrozen && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
     />
   );
 }

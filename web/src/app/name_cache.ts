@@ -1,4 +1,5 @@
 /** The names, pictures and statuses of users, read once and kept for visits without a connection. */
+import { t } from "./preferences.ts";
 import { Code, userIdBytes, userIdText, type Details, type Folkmoot, type FolkmootError } from "./sdk.ts";
 
 const KEPT_MOST = 2_000;
@@ -7,7 +8,7 @@ const GATHER_MS = 50;
 /** No server reports a new picture or status, so those on screen are read again after this time. */
 const FRESH_MS = 300_000;
 
-type Extras = { readonly [Key in "picture" | "status" | "hidesReceipts" | "disabled" | "kind" | "until" | "quietTime"]?: Details[Key] | undefined };
+type Extras = { readonly [Key in "picture" | "status" | "hidesReceipts" | "disabled" | "erased" | "kind" | "until" | "quietTime"]?: Details[Key] | undefined };
 
 /** Bots and the system have pictures with letters too, but no user id. */
 function isUser(id: string): boolean {
@@ -62,6 +63,7 @@ export class NameCache {
   /** The name of a user, or the one that only this user sees. If it is not known yet, the names change later. */
   get(user: string): string | undefined {
     this.#want(user);
+    if (this.isErased(user)) return t.deletedPerson;
     return this.#client.people.contacts.get(user).remark || this.#names.get(user) || undefined;
   }
 
@@ -74,6 +76,11 @@ export class NameCache {
   /** Whether a user is disabled, as far as it is known. `asks`: the names change when the server has told. */
   isDisabled(user: string, asks = true): boolean {
     return (asks ? this.extras(user) : this.#extras.get(user))?.disabled === true;
+  }
+
+  /** Whether a user's account is deleted, as far as it is known. */
+  isErased(user: string): boolean {
+    return this.#extras.get(user)?.erased === true;
   }
 
   /** Whether this user shows receipts, and therefore sees those of others. */

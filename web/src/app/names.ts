@@ -17,7 +17,7 @@ export function useName(user: string | undefined): string | undefined {
 /** The status of a user, as soon as it is known; empty if there is none. That of a disabled user says so. */
 export function useStatus(user: string | undefined): string {
   const { names } = useChat();
-  return useSyncExternalStore((changed) => names.on(changed), () => (names.isDisabled(user ?? "") ? t.disabledPerson : names.extras(user ?? "").status ?? ""));
+  return useSyncExternalStore((changed) => names.on(changed), () => (names.isDisabled(user ?? "") && !names.isErased(user ?? "") ? t.disabledPerson : names.extras(user ?? "").status ?? ""));
 }
 
 /** All names, again after each change. */

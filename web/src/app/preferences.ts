@@ -2,6 +2,7 @@
 import { useSyncExternalStore } from "react";
 import { FolkmootError, LocalCode } from "./sdk.ts";
 import { en, type Texts } from "./texts/en.ts";
+import { forbiddenInWords, knownRefusal } from "./texts/refusals.ts";
 import { replaceTexts, type OwnTexts } from "./texts/replace.ts";
 
 export type Theme = "system" | "light" | "dark";
@@ -84,7 +85,8 @@ export const usePreferences = (): Preferences => useSyncExternalStore(onPreferen
 export function reason(error: unknown): string {
   if (!(error instanceof FolkmootError)) return error instanceof Error ? error.message : String(error);
   if (error.code === LocalCode.Disconnected) return t.needsConnection;
-  return t.errors[error.name] ?? error.message;
+  const { name, message } = error;
+  return knownRefusal(message, t) ?? (name === "forbidden" ? forbiddenInWords(message, t) : t.errors[name] ?? message);
 }
 
 const formats = new Map<string, Intl.DateTimeFormat>();

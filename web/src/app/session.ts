@@ -1,6 +1,7 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
 import { remember, renewed, SessionEnded, SignInNeeded, type Account, type Config, type Ending } from "./account.ts";
+import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
 import { endNotifications } from "./push_subscription.ts";
@@ -11,12 +12,17 @@ const INTRODUCE_MS = 3_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
 
+/** After these answers, the deletion of the account has certainly not begun. */
+const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
+
 export class Session {
   readonly config: Config;
   readonly store: BrowserStore;
   readonly chat: Chat;
   #account: Account;
   #isSignedOut = false;
+  /** What became of the user's last request to delete the account; undefined if it was refused. */
+  #deletion: Promise<Ending | undefined> | undefined;
   readonly #onEnded: (ending: Ending) => void;
   /** The user has to sign in again, because the token has ended. */
   signInNeeded = false;
@@ -86,7 +92,19 @@ export class Session {
     const { until } = this.chat.admission.get("own") ?? {};
     // Somebody may have ended the session because the device is lost.
     void this.forget().then(() => ending === "replaced" && location.reload());
-    this.#onEnded(ending === "disabled" && until !== undefined ? "expired" : ending);
+    const why = ending === "disabled" && until !== undefined ? "expired" : ending;
+    if (this.#deletion === undefined) return this.#onEnded(why);
+    // A deletion can close the connection before it answers.
+    void this.#deletion.then((outcome) => this.#onEnded(outcome ?? why));
+  }
+
+  /** Erases the account at the server, and then on this device. Rejects with a `Refusal`. */
+  async deleteAccount(password: string | undefined): Promise<void> {
+    const answer = call("sign-in/delete-account", { password });
+    this.#deletion = answer.then(() => "deleted", ({ name }: Error) => (DELETION_REFUSED.includes(name) ? undefined : "maybe deleted"));
+    await answer;
+    this.#end("deleted");
+    void endSession(); // the console has a cookie of its own
   }
 
   /** Forgets the user, ends their session at the server and at their provider, and leaves the page. */
@@ -101,6 +119,7 @@ export class Session {
     this.#isSignedOut = true;
     remember(undefined);
     await endNotifications(this.chat.client);
+    forgetClosedBars();
     const forgotten = this.chat.forget();
     this.chat.client.close();
     this.store.close();
@@ -112,6 +131,15 @@ export class Session {
     const account = this.#account;
     await this.forget();
     remember({ ...account, generation: (account.generation ?? 0) + 1 });
+  }
+}
+
+/** `group/above.tsx` keeps the ids of groups and the texts of announcements under these keys. */
+function forgetClosedBars(): void {
+  try {
+    for (const key of Object.keys(localStorage)) if (/^closed \w+ of /.test(key)) localStorage.removeItem(key);
+  } catch {
+    // The browser keeps nothing.
   }
 }
 

@@ -6,6 +6,7 @@ import { DownloadData } from "./own/download.tsx";
 import { Confirm, Dialog } from "./parts/popover.tsx";
 import { OwnCard, ReceiptsSetting } from "./people/own.tsx";
 import { setPreferences, t, usePreferences, type Language, type Theme } from "./preferences.ts";
+import { NoticesSetting } from "./reports/notices.tsx";
 import { useSession } from "./session.ts";
 
 export function Settings({ onClose }: { onClose: () => void }) {
@@ -27,6 +28,7 @@ export function Settings({ onClose }: { onClose: () => void }) {
       <OwnCard />
       <p className="quiet">{t.nameHelp} {subject !== "" && t.signedInAs(subject)}</p>
       {profile !== undefined && <AccountSettings profile={profile} />}
+      <NoticesSetting />
       {choice<Theme>(t.theme, theme, [["system", t.system], ["light", t.light], ["dark", t.dark]], (value) => setPreferences({ theme: value }))}
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}
       <AlertSettings />

@@ -8,6 +8,7 @@ import { HostProvider, type Host, type Route } from "../app/host.ts";
 import { Boundary } from "../app/parts/boundary.tsx";
 import { Notes } from "../app/parts/popover.tsx";
 import { t, usePreferences } from "../app/preferences.ts";
+import { NewNotices } from "../app/reports/notices.tsx";
 import type { Place } from "./frame.tsx";
 import type { ConversationProps } from "./props.ts";
 import { drawWith } from "./renderers.tsx";
@@ -45,6 +46,7 @@ export function Embedded({ root, overlays, group, onOpen, linkAddress, ...props 
         <ConnectionState />
         {route.group ? <Boundary key={route.group}><Retained id={route.group} route={route} /></Boundary> : <p className="empty">{t.noneChosen}</p>}
       </div>
+      {features.reports !== false && <NewNotices key={`notices ${language}`} />}
       <Notes />
     </HostProvider>
   );

@@ -5,7 +5,8 @@ import type { Texts } from "./texts.ts";
 
 /** What a group's `off` can forbid too. */
 type GroupFeature = "files" | "notes" | "packets" | "polls" | "scheduling" | "stickers" | "threads" | "timers";
-type PageFeature = "events" | "forwarding" | "header" | "members" | "reactions" | "search" | "settings" | "voice";
+type PageFeature =
+  "events" | "forwarding" | "header" | "members" | "reactions" | "reports" | "search" | "settings" | "voice";
 
 /** `false` hides a feature. Only the server can forbid one. */
 export type Features = { readonly [Name in GroupFeature | PageFeature]?: boolean | undefined };

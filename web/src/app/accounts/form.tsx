@@ -2,7 +2,8 @@
 import { useId, useState, type FormEvent, type ReactNode } from "react";
 import { IconButton } from "../parts/button.tsx";
 import { reason, t } from "../preferences.ts";
-import { Refusal } from "./api.ts";
+import { knownRefusal } from "../texts/refusals.ts";
+import { isRefusal, Refusal } from "./api.ts";
 import { isCancelled } from "./passkeys.ts";
 import { words } from "./texts.ts";
 
@@ -16,8 +17,13 @@ export function problemOf(error: unknown): string {
   const w = words();
   if (error.name === "no_answer") return t.noServer;
   if (error.name === "too_many_requests" && error.retryAfterMs > 0) return w.wait(Math.ceil(error.retryAfterMs / 1_000));
+  const refusedName = error.name === "invalid" && /\bname: (.+)/s.exec(error.message)?.[1];
+  if (refusedName) return `${t.name}: ${knownRefusal(refusedName, t) ?? refusedName}`;
   return w.refusals[error.name] ?? t.errors[error.name] ?? error.message;
 }
+
+/** The same for a form without a field for the name. */
+export const passwordProblem = (error: unknown): string => (isRefusal(error, "wrong_password") ? words().wrongPassword : problemOf(error));
 
 /** Runs one piece of work at a time. `problem` shows why the last one failed. */
 export function useWork(explain = problemOf): { run: (work: () => Promise<unknown>) => void; isBusy: boolean; problem: ReactNode } {
@@ -36,8 +42,8 @@ export function useWork(explain = problemOf): { run: (work: () => Promise<unknow
 export type Fields = Readonly<Partial<Record<string, string>>>;
 
 /** The browser keeps the texts, so that password managers can fill them in. */
-export function Form({ action, work, explain, children }: {
-  action: string; work: (fields: Fields) => Promise<unknown>; explain?: (error: unknown) => string; children: ReactNode;
+export function Form({ action, work, explain, isDanger = false, children }: {
+  action: string; isDanger?: boolean; work: (fields: Fields) => Promise<unknown>; explain?: (error: unknown) => string; children: ReactNode;
 }) {
   const { run, isBusy, problem } = useWork(explain);
   const submit = (event: FormEvent<HTMLFormElement>): void => {
@@ -46,7 +52,7 @@ export function Form({ action, work, explain, children }: {
     run(() => work(Object.fromEntries(filled) as Fields));
   };
   // A disabled button would lose the focus.
-  return <form className="form" method="post" onSubmit={submit}>{children}{problem}<button className="button" aria-disabled={isBusy}>{action}</button></form>;
+  return <form className="form" method="post" onSubmit={submit}>{children}{problem}<button className={isDanger ? "button is-danger" : "button"} aria-disabled={isBusy}>{action}</button></form>;
 }
 
 export function NameField({ label, help, autoFocus }: { label: string; help?: string | undefined; autoFocus: boolean }) {

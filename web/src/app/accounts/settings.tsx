@@ -6,7 +6,8 @@ import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import { call, isRefusal, readMethods, type Profile } from "./api.ts";
-import { Form, KnownName, PasswordField, problemOf, useWork, type Fields } from "./form.tsx";
+import { DeleteAccount } from "./delete.tsx";
+import { Form, KnownName, PasswordField, passwordProblem, problemOf, useWork, type Fields } from "./form.tsx";
 import { addPasskey, canUsePasskeys } from "./passkeys.ts";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
@@ -48,9 +49,6 @@ function ago(time: number): string {
   return new Intl.RelativeTimeFormat(t.language).format(-Math.floor(count), unit);
 }
 
-/** These forms have no field for the name. */
-const passwordProblem = (error: unknown): string => (isRefusal(error, "wrong_password") ? words().wrongPassword : problemOf(error));
-
 /** The rows in the settings, and the dialogs that they open. */
 export function AccountSettings({ profile }: { profile: Profile }) {
   const w = words();
@@ -70,6 +68,7 @@ export function AccountSettings({ profile }: { profile: Profile }) {
         {hasPasskeys && row("key", w.passkeys, "passkeys")}
         {methods !== undefined && methods.providers.length > 0 && row("link", w.providers, "providers")}
         {profile.role !== null && <a className="menu-item" href="/console/" target="_blank"><Icon name="settings" />{w.console}</a>}
+        <DeleteAccount name={name} />
       </div>
       {shown === "devices" && <Devices onClose={close} />}
       {shown === "password" && <Password name={profile.name} onClose={close} />}

@@ -6,14 +6,15 @@ import { useName } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell, type MenuItem } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { useRights } from "../rights.ts";
+import { Report } from "../reports/report.tsx";
+import { useFeatures, useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
 import { useContact, openDirect } from "./contacts.ts";
 
 /** In characters. */
 const GREETING_MOST = 200;
 
-type Asked = "ask" | "remark" | "block" | "end";
+type Asked = "ask" | "remark" | "block" | "end" | "report";
 
 /** Returns the commands for a menu, and what is open because of them. */
 export function useFriendActions(user: string, name: string): { items: (MenuItem | false)[]; open: (what: Asked) => void; shown: ReactNode } {
@@ -23,6 +24,7 @@ export function useFriendActions(user: string, name: string): { items: (MenuItem
   const close = (): void => setAsked(undefined);
   const { people } = client;
   const { reachesPeople } = useRights();
+  const isOn = useFeatures();
   const items: (MenuItem | false)[] = [
     !blocked && relation === "none" && reachesPeople && { icon: "addPerson", text: t.friends.add, run: () => setAsked("ask") },
     !blocked && relation === "asks" && { icon: "check", text: t.friends.accept, run: () => attempt(() => people.answer(user, true)) },
@@ -32,11 +34,13 @@ export function useFriendActions(user: string, name: string): { items: (MenuItem
     blocked
       ? { icon: "check", text: t.friends.unblock, run: () => attempt(() => people.block(user, false)) }
       : { icon: "block", text: t.friends.block, run: () => setAsked("block"), danger: true },
+    isOn("reports") && { icon: "report", text: t.report, run: () => setAsked("report"), danger: true },
   ];
   const shown = asked === "ask" ? <Ask user={user} name={name} onClose={close} />
     : asked === "remark" ? <Remark user={user} onClose={close} />
     : asked === "end" ? <Confirm title={t.friends.endSure(name)} help={t.friends.endHelp} action={t.friends.end} onClose={close} onConfirm={() => attempt(() => people.answer(user, false))} />
     : asked === "block" ? <Confirm title={t.friends.blockSure(name)} help={t.friends.blockHelp} action={t.friends.block} onClose={close} onConfirm={() => attempt(() => people.block(user, true))} />
+    : asked === "report" ? <Report target={{ user }} name={name} person={user} onClose={close} />
     : null;
   return { items, open: setAsked, shown };
 }

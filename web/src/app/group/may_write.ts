@@ -8,5 +8,5 @@ export function useMayWrite(group: Group, feature?: "notes"): boolean {
   const [role, settings, isOn] = [useRole(group), useSettings(group), useFeatures(group)];
   if (feature !== undefined && !isOn(feature)) return false;
   const least = settings?.rules.adminsPost === true ? Role.ADMIN : Role.MEMBER;
-  return settings?.dissolved !== true && group.lost === undefined && (role === Role.NONE || role >= least);
+  return settings?.dissolved !== true && settings?.frozen !== true && group.lost === undefined && (role === Role.NONE || role >= least);
 }

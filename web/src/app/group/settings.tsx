@@ -42,6 +42,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
   return (
     <div className="group-settings">
       {settings.dissolved ? <p className="quiet">{t.group.dissolved}</p> : !isAdmin && <p className="quiet">{t.group.onlyAdmins}</p>}
+      {settings.frozen && <p className="notice">{t.frozen}</p>}
       <GroupPicture group={group} title={title} settings={settings} isAdmin={isAdmin} set={set} />
       <About group={group} settings={settings} isAdmin={isAdmin} set={set} />
       {isAdmin && <Moderation group={group} slowMode={settings.slowMode} />}

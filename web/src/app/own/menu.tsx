@@ -7,6 +7,7 @@ import { useHost } from "../host.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
+import { words } from "../reports/texts.ts";
 import { useFeatures } from "../rights.ts";
 import { type Conversation, type Group, Role } from "../sdk.ts";
 import { useTitle } from "../title.ts";
@@ -71,11 +72,15 @@ export function ConversationMenu({
   onClear,
   onNotify,
   onFolder,
+  onReport,
+  onNotices,
   opened,
 }: {
   /** The group, if the menu is in its head. */
   opened: Group | undefined;
   onFolder: () => void;
+  onReport: (title: string) => void;
+  onNotices: () => void;
   conversation: Conversation;
   anchor: Anchor;
   onClose: () => void;
@@ -84,10 +89,15 @@ export function ConversationMenu({
   onNotify: () => void;
 }) {
   const chat = useChat();
-  const { go } = useHost();
+  const { go, ownsPage } = useHost();
   const title = useTitle(conversation);
-  const isOn = useFeatures(opened ?? chat.openGroups.find((one) => one.id === conversation.group));
+  const known = opened ?? chat.openGroups.find((one) => one.id === conversation.group);
+  const isOn = useFeatures(known);
   const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
+  const isOwn = peer === undefined && known?.members.get(chat.me ?? "")?.role === Role.OWNER;
+  const mayReport = isOn("reports") && !isOwn && !chat.names.isErased(peer ?? "");
+  // The app has them in its settings.
+  const listsNotices = !ownsPage && isOn("reports") && chat.client.reports.notices.length > 0;
   const set = (own: Parameters<Group["setOwn"]>[0]) => () => attempt(async () => (await chat.ready(id)).setOwn(own));
   return (
     <Menu
@@ -123,6 +133,8 @@ export function ConversationMenu({
           text: t.group.settings,
           run: () => go({ group: id, panel: "settings" }),
         },
+        listsNotices && { icon: "moderators", text: words().notices, run: onNotices },
+        mayReport && { icon: "report", text: t.report, run: () => onReport(title), danger: true },
         { icon: "trash", text: t.clearMessages, run: () => onClear(title), danger: true },
         peer === undefined && { icon: "leave", text: t.leave, run: () => onLeave(title), danger: true },
       ]}

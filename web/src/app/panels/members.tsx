@@ -104,7 +104,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
   const isDirect = conversation?.peer !== undefined;
   const status = useStatus(conversation?.peer);
   const role = useRole(group);
-  const mayInvite = useRights().may("invite");
+  const mayInvite = useRights().may("invite") && settings?.frozen !== true;
   const isOn = useFeatures(group);
   const mayAdd = mayInvite && (role >= Role.ADMIN || (role === Role.MEMBER && settings?.rules.membersAdd === true));
   const isSaved = isOnlyForOwner(settings);
@@ -146,7 +146,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
                 <button className="person" onClick={(event) => actions.openProfile(member.user, name, anchorOf(event.currentTarget))}>
                   <Avatar id={member.user} name={name} size={36} online={isOnline} />
                   <span className="grow"><bdi>{name}</bdi>{member.user === me && <span className="quiet"> · {t.you}</span>}</span>
-                  <span className="role">{names.isDisabled(member.user) ? t.disabledPerson : !isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role) || (names.extras(member.user).kind === "guest" && t.guest)}</span>
+                  <span className="role">{names.isErased(member.user) ? "" : names.isDisabled(member.user) ? t.disabledPerson : !isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role) || (names.extras(member.user).kind === "guest" && t.guest)}</span>
                 </button>
               </li>
             );

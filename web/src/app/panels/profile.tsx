@@ -51,6 +51,9 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   };
   const write = attempt(async () => go({ group: await openDirect(client, user) }));
   const friends = useFriendActions(user, shown);
+  if (names.isErased(user)) {
+    return <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}><Avatar id={user} name={shown} size={72} /><strong>{shown}</strong></Popover>;
+  }
   if (asks === "notice") return <Suspense><WriteNotice group={group} user={user} name={shown} onClose={onClose} /></Suspense>;
   if (asks === "mute" || asks === "ban") return <MuteOrBan group={group} user={user} name={shown} kind={asks} onClose={onClose} />;
   if (asks === "owner") {

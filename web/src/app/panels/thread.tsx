@@ -3,6 +3,7 @@ import { Suspense, useEffect, useMemo, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { Composer, type ComposerHandle } from "../composer/composer.tsx";
 import { useAbout } from "../composer/about.ts";
+import { useWhyClosed } from "../group/closed.ts";
 import { useSettings } from "../group/live.ts";
 import { useMessage } from "../group/messages.ts";
 import { PHONE, useEvents, useLooking } from "../hooks.ts";
@@ -44,6 +45,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const bubbles = useBubbles(group);
   const settings = useSettings(group);
   const isOn = useFeatures(group);
+  const whyClosed = useWhyClosed(group);
   const outer = useActions();
   const [about, setAbout] = useAbout(group, root);
   const composer = useRef<ComposerHandle>(null);
@@ -148,7 +150,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
         />
         {rows.length === 0 && <Outlines />}
       </div>
-      {(isOn("threads") || about?.kind === "edit") && (
+      {whyClosed !== undefined ? <p className="composer-gone">{whyClosed}</p> : (isOn("threads") || about?.kind === "edit") && (
         <Composer
           ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
           lastOwn={() => replies.findLast((message) => message.sender === me)}

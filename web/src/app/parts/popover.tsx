@@ -220,12 +220,14 @@ const show = (changed: readonly Note[]): void => {
 const close = (key: number): void => show(notes.filter((note) => note.key !== key));
 export const clearNotes = (): void => show([]);
 const NOTE_MS = 5_000;
+/** A long note stays until one has read it. */
+const CHARACTER_MS = 60;
 
 /** Tells the user something for a few seconds; with a button, until they choose. */
 export function tell(text: string, action?: Note["action"], otherwise?: string): void {
   const key = nextKey++;
   show([...notes.filter((note) => note.text !== text), { key, text, action, otherwise }]);
-  if (action === undefined && otherwise === undefined) setTimeout(() => close(key), NOTE_MS);
+  if (action === undefined && otherwise === undefined) setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
 }
 
 /** Closes the note with this text. Returns whether it was open. */
@@ -249,8 +251,17 @@ export function Notes() {
     listeners.add(changed);
     return () => listeners.delete(changed);
   }, () => notes);
+  const brief = all.filter(({ otherwise }) => otherwise === undefined);
+  const briefList = useRef<HTMLDivElement>(null);
+  // Only the top layer is above an open dialog, whose refused text the note may explain.
+  useEffect(() => {
+    if (brief.length === 0) return;
+    const element = briefList.current;
+    element?.showPopover?.();
+    return () => void (element?.isConnected && element.hidePopover?.());
+  }, [brief.at(-1)]);
   const list = (className: string, shown: readonly Note[]) => (
-    <div className={className} role="status">
+    <div className={className} role="status" {...(shown === brief && { ref: briefList, popover: "manual" as const })}>
       {shown.map(({ key, text, action, otherwise }) => (
         <div key={key} className={otherwise === undefined ? "note" : "note is-question"}>
           {text}
@@ -260,5 +271,5 @@ export function Notes() {
       ))}
     </div>
   );
-  return <>{list("notes questions", all.filter(({ otherwise }) => otherwise !== undefined))}{list("notes", all.filter(({ otherwise }) => otherwise === undefined))}</>;
+  return <>{list("notes questions", all.filter(({ otherwise }) => otherwise !== undefined))}{list("notes", brief)}</>;
 }

@@ -25,8 +25,10 @@ export function OwnCard() {
   const [name, setName] = useTyped("own name", savedName);
   const [status, setStatus] = useTyped("own status", savedStatus);
   const [newName, newStatus] = [name.trim(), status.trim()];
+  const [problem, setProblem] = useState("");
   const save = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
+    setProblem("");
     try {
       if (newName !== savedName) await people.setCard({ name: newName });
       names.set(me, newName);
@@ -36,7 +38,7 @@ export function OwnCard() {
       setStatus(undefined);
       tell(t.saved);
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      setProblem(reason(error));
     }
   };
   const changePicture = async (picture: File | null): Promise<void> => {
@@ -55,6 +57,7 @@ export function OwnCard() {
         <label>{w.status}<input className="field" name="status" value={status} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
         <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)}>{t.save}</button>
       </form>
+      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
     </>
   );
 }

@@ -12,13 +12,13 @@ const OPTION_MOST = 100;
 /** The local time as the browser's field for dates writes it. */
 const written = (time: number): string => new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
-/** `place`: the key of the group or thread. */
-export function NewPollDialog({ place, onPost, onClose }: { place: string; onPost: (poll: NewPoll) => void; onClose: () => void }) {
-  const [question, setQuestion] = useTyped(`question ${place}`, "");
-  const [texts, setTexts] = useTyped<readonly string[]>(`options ${place}`, ["", ""]);
-  const [several, setSeveral] = useState(false);
-  const [anonymous, setAnonymous] = useState(false);
-  const [end, setEnd] = useState("");
+/** `place`: the key of the group or thread. `initial`: a poll that the server has refused. */
+export function NewPollDialog({ place, initial, onPost, onClose }: { place: string; initial?: NewPoll | undefined; onPost: (poll: NewPoll) => void; onClose: () => void }) {
+  const [question, setQuestion] = useTyped(`question ${place}`, initial?.question ?? "");
+  const [texts, setTexts] = useTyped<readonly string[]>(`options ${place}`, initial?.options ?? ["", ""]);
+  const [several, setSeveral] = useState(initial?.several === true);
+  const [anonymous, setAnonymous] = useState(initial?.anonymous === true);
+  const [end, setEnd] = useState(initial?.closesAt ? written(initial.closesAt) : "");
   const [problem, setProblem] = useState("");
   const options = texts.map((text) => text.trim()).filter((text) => text !== "");
 

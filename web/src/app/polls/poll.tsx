@@ -41,7 +41,7 @@ export function PollCard({ group, poll, message }: { group: Group; poll: Poll; m
     setWanted(choices);
     group.vote(message.seq, choices).catch((error: unknown) => {
       setWanted(undefined);
-      const isLate = error instanceof FolkmootError && error.code === Code.Forbidden;
+      const isLate = error instanceof FolkmootError && error.code === Code.Forbidden && group.knownSettings?.frozen !== true;
       tell(isLate ? t.pollClosed : t.somethingFailed(reason(error)));
     });
   };

@@ -43,17 +43,18 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
   const by = isolated(nameOf(entry.sender, nick || (entry.kind === "join" ? entry.text : "")));
   const who = subject === undefined ? by : isolated(nameOf(subject, entry.kind === "join" ? entry.text : ""));
   const { events } = t;
+  const isByServer = entry.sender === "" && nick === "";
   switch (entry.kind) {
     case "join": return subject === undefined || entry.sender === "" ? events.join(who) : events.added(who, by);
     case "leave": return subject === undefined || entry.sender === "" ? events.leave(who) : events.removed(who, by);
     case "rename": return events.rename(who, entry.text);
     case "create": return isDirect(group) ? events.createDirect(by) : events.create(by);
-    case "role": return events.role(who, by);
+    case "role": return isByServer ? events.newRole(who) : events.role(who, by);
     case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? ruling(events.mute(who, by), entry, entry.mutedUntil) : events.unmute(who, by);
     case "ban": return ruling(events.ban(who, by), entry, entry.bannedUntil);
     case "unban": return events.unban(who, by);
     case "profile": return entry.settings?.threadsApart ? events.threadsApart(by) : changeInWords(by, entry.settings);
-    case "dissolve": return events.dissolve(by);
+    case "dissolve": return isByServer ? events.dissolved : events.dissolve(by);
     case "slow": return ruling(entry.slowMode ? events.slow(by, lengthInWords(entry.slowMode)) : events.slowEnded(by), entry);
     default: return entry.text;
   }

@@ -144,6 +144,12 @@ export function RowList(props: RowListProps) {
         return props.message(row.message, isContinued);
       case "events":
         return <EventsRow group={group} messages={row.messages} />;
+      case "deleted":
+        return (
+          <div className="event" tabIndex={-1}>
+            {t.recalledMany(row.count)}
+          </div>
+        );
       case "notice":
         return <NoticeRow group={group} notice={row.notice} />;
       case "tentative":

@@ -48,7 +48,7 @@ interface MessageProps {
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageProps) {
-  const isCollapsed = useIsCollapsed(props.group, props.message.sender);
+  const isCollapsed = useIsCollapsed(props.group, props.message.sender) && !props.message.recalled;
   const [isShown, setShown] = useState(false);
   return isCollapsed && !isShown ? <Collapsed onShow={() => setShown(true)} /> : <ShownMessage {...props} />;
 });

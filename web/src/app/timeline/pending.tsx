@@ -1,6 +1,7 @@
 /** Messages that are not in the log yet. */
 import { type ReactNode, Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
+import { hasComposer, returnToComposer } from "../composer/returned.ts";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
@@ -12,13 +13,16 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import { type Entry, type Group, type Message, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
+import { type Entry, type Group, type Message, type NewPoll, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
+import { knownRefusal } from "../texts/refusals.ts";
 import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { Status } from "./receipt.tsx";
 import { isOnContent, isTapOnContent } from "./touch.ts";
+import { fitsComposer, postOf } from "./unsent.ts";
 
 const PendingMenu = lazyPart(() => import("./pending_menu.tsx"), "PendingMenu");
+const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
 interface RowProps {
   group: Group;
@@ -99,11 +103,24 @@ function OwnRow({
   );
 }
 
-function Failure({ text, onRetry, onDiscard }: { text: string; onRetry: () => void; onDiscard: () => void }) {
+interface FailureProps {
+  text: string;
+  onEdit?: (() => void) | undefined;
+  onRetry: () => void;
+  onDiscard: () => void;
+}
+
+function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
   return (
     <p className="failure">
-      <Icon name="alert" size={16} />
-      {text}
+      <span role="alert">
+        <Icon name="alert" size={16} /> {text}
+      </span>
+      {onEdit !== undefined && (
+        <button type="button" className="link-button" onClick={onEdit}>
+          {t.edit}
+        </button>
+      )}
       <button type="button" className="link-button" onClick={onRetry}>
         {t.retry}
       </button>
@@ -114,41 +131,74 @@ function Failure({ text, onRetry, onDiscard }: { text: string; onRetry: () => vo
   );
 }
 
+/** Why the server puts a message off, unless that usually ends within moments. */
+function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
+  if (state !== "sending" || delayedBy === undefined) return undefined;
+  if (delayedBy.message.includes("short of disk space")) return t.shortOfDisk;
+  const why = knownRefusal(delayedBy.message, t);
+  return why && `${why} ${t.goesOutLater}`;
+}
+
 export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: Outgoing; time: number }) {
   const { group } = row;
   const { state, text, mentions, replyTo, attachments, forwarded, forwardedFrom, poll, error } = outgoing;
+  const [editsPoll, setEditsPoll] = useState(false);
+  const delay = whyDelayed(outgoing);
+  const mayEdit = hasComposer(group, outgoing.thread) && (poll !== undefined || fitsComposer(outgoing));
+  const edit = (): void => {
+    if (poll !== undefined) setEditsPoll(true);
+    else if (returnToComposer(group, postOf(outgoing))) group.discard(outgoing);
+  };
+  const replacePoll = (changed: NewPoll): void => {
+    group.post({ ...postOf(outgoing), poll: changed });
+    group.discard(outgoing);
+  };
   return (
-    <OwnRow {...row} time={time} replyTo={replyTo} unsent={outgoing} status={state}>
-      {forwarded > 0 && <Forwarded from={forwardedFrom} />}
-      <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
-      {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
-      {text !== "" && !isSticker(outgoing) && (
-        <MessageBody
-          group={group.id}
-          text={text}
-          sender={group.me ?? ""}
-          contentKind={outgoing.contentKind}
-          data={outgoing.data}
-        >
-          <div className="text">
-            <Text group={group} text={text} mentions={mentions} />
-          </div>
-        </MessageBody>
+    <>
+      {editsPoll && (
+        <Suspense>
+          <NewPollDialog
+            place={`${group.id} refused ${outgoing.key}`}
+            initial={poll}
+            onPost={replacePoll}
+            onClose={() => setEditsPoll(false)}
+          />
+        </Suspense>
       )}
-      {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
-        <p className="failure" role="status">
-          <Icon name="alert" size={16} />
-          {t.shortOfDisk}
-        </p>
-      )}
-      {state === "failed" && (
-        <Failure
-          text={t.failedWhy(whyNotSent(group, error))}
-          onRetry={() => group.retry(outgoing)}
-          onDiscard={() => group.discard(outgoing)}
-        />
-      )}
-    </OwnRow>
+      <OwnRow {...row} time={time} replyTo={replyTo} unsent={outgoing} status={state}>
+        {forwarded > 0 && <Forwarded from={forwardedFrom} />}
+        <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
+        {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
+        {text !== "" && !isSticker(outgoing) && (
+          <MessageBody
+            group={group.id}
+            text={text}
+            sender={group.me ?? ""}
+            contentKind={outgoing.contentKind}
+            data={outgoing.data}
+          >
+            <div className="text">
+              <Text group={group} text={text} mentions={mentions} />
+            </div>
+          </MessageBody>
+        )}
+        {delay !== undefined && (
+          <p className="failure" role="status">
+            <span>
+              <Icon name="alert" size={16} /> {delay}
+            </span>
+          </p>
+        )}
+        {state === "failed" && (
+          <Failure
+            text={t.failedWhy(whyNotSent(group, error))}
+            onEdit={mayEdit ? edit : undefined}
+            onRetry={() => group.retry(outgoing)}
+            onDiscard={() => group.discard(outgoing)}
+          />
+        )}
+      </OwnRow>
+    </>
   );
 }
 

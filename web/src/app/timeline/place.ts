@@ -57,4 +57,4 @@ export function usePlace(
   return { isReturning: wanted !== undefined, isPlaced };
 }
 
-const seqOf = (row: Row): number => (row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : 0);
+const seqOf = (row: Row): number => (row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "deleted" ? row.seq : 0);

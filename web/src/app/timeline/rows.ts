@@ -7,6 +7,8 @@ export type Row =
   | { readonly kind: "message"; readonly key: string; readonly message: Message; readonly time: number }
   /** Joins and departures that follow each other. */
   | { readonly kind: "events"; readonly key: string; readonly messages: readonly Message[]; readonly time: number }
+  /** Deleted messages that follow each other. `seq` is that of the first one. */
+  | { readonly kind: "deleted"; readonly key: string; readonly seq: number; readonly count: number; readonly time: number }
   /** What others have written while the group's home cannot be reached. */
   | { readonly kind: "tentative"; readonly key: string; readonly entry: Entry; readonly time: number }
   | { readonly kind: "outgoing"; readonly key: string; readonly outgoing: Outgoing; readonly time: number }
@@ -23,12 +25,16 @@ const TOGETHER_MS = 5 * 60_000;
 const BLOCK = 512;
 /** Events that one row can hold. */
 const EVENTS_MOST = 200;
+/** From this number on, deleted messages share one row. */
+const FOLDED_LEAST = 3;
 
 const isText = ({ entry }: Message): boolean => entry.kind === "message" || entry.kind === "action" || (entry.kind === "notice" && entry.sender !== "");
 const isQuiet = ({ entry }: Message): boolean => entry.kind === "join" || entry.kind === "leave";
 
-/** Such as a change of an application's data. */
-const isInvisible = ({ entry }: Message): boolean => entry.kind === "profile" && Object.values(entry.settings ?? {}).every((value) => value === undefined);
+/** Such as a change of an application's data, or what an erased person once did. */
+const isInvisible = (message: Message): boolean =>
+  (message.recalled && !isText(message) && message.entry.header.blank)
+  || (message.entry.kind === "profile" && Object.values(message.entry.settings ?? {}).every((value) => value === undefined));
 
 /** Whether a message has a row among those of the group. */
 export const isInTimeline = (message: Message): boolean => (message.thread === undefined || message.alsoInGroup) && !isInvisible(message);
@@ -38,7 +44,20 @@ const belongsTo = (thread: number | undefined, unsent: { thread?: number | undef
 
 /** The seq of the first entry in a row. */
 export const seqOf = (row: Row): number =>
-  row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind : Infinity;
+  row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind : row.kind === "deleted" ? row.seq : Infinity;
+
+/** How many deleted messages a row can give to a shared one. The first message of a thread stays: it leads to its replies. */
+const deletedIn = (row: Row | undefined): number =>
+  row?.kind === "deleted" ? row.count : Number(row?.kind === "message" && row.message.recalled && row.message.replies === 0);
+
+/** Adds a row, and folds the deleted messages at the end, so that removed spam leaves one line. */
+function pushFolded(rows: Row[], row: Row): void {
+  let [from, count] = [rows.length, deletedIn(row)];
+  while (count > 0 && deletedIn(rows[from - 1]) > 0) count += deletedIn(rows[--from]);
+  const first = count < FOLDED_LEAST ? undefined : rows[from];
+  if (first === undefined) rows.push(row);
+  else rows.splice(from, Infinity, { kind: "deleted", key: row.key, seq: seqOf(first), count, time: first.time });
+}
 
 export class Rows {
   /** The keys of messages that were outgoing, by their client message id: the row stays the same when it is committed. */
@@ -76,7 +95,7 @@ export class Rows {
         const own = messages.slice(from, to);
         this.#blocks.set(number, (block = { messages: own, rows: this.#ofBlock(own, thread) }));
       }
-      for (const row of block.rows) rows.push(row);
+      for (const row of block.rows) pushFolded(rows, row);
       from += block.messages.length;
     }
     return rows;
@@ -94,7 +113,7 @@ export class Rows {
       if (thread === undefined && !isInTimeline(message)) continue;
       if (isText(message)) {
         if (events.length > 0) end();
-        rows.push(this.#rowOf(message));
+        pushFolded(rows, this.#rowOf(message));
         continue;
       }
       const last = events.at(-1);
@@ -138,7 +157,7 @@ export class Rows {
 /** Whether a row continues the one before it, without a name and a picture of its own. */
 export function continues(row: Row, before: Row | undefined, me: string | undefined): boolean {
   if (before === undefined || row.kind === "events" || before.kind === "events" || row.kind === "notice" || before.kind === "notice") return false;
-  if (row.kind === "line" || before.kind === "line") return false;
+  if (row.kind === "line" || before.kind === "line" || row.kind === "deleted" || before.kind === "deleted") return false;
   // Bots of applications have a name, but no id.
   const senderOf = (one: typeof row): string | undefined => (one.kind === "message" ? one.message.sender || `bot ${one.message.nick}` : one.kind === "tentative" ? one.entry.sender : me);
   const answers = row.kind === "tentative" ? undefined : (row.kind === "outgoing" ? row.outgoing : row.kind === "waiting" ? row.waiting.post : row.message).replyTo;
@@ -155,7 +174,7 @@ export const PACKET_PX = 90;
 export const pollHeight = ({ options }: { readonly options: readonly unknown[] }): number => 90 + 44 * options.length;
 
 export const sizeOf = (row: Row | undefined): number => {
-  if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line") return 30;
+  if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line" || row.kind === "deleted") return 30;
   if (row.kind === "waiting") return 100;
   const isPacket = row.kind === "message" && row.message.packet !== undefined;
   const { text, attachments, poll } = row.kind === "outgoing" ? row.outgoing : row.kind === "tentative" ? row.entry : row.message;

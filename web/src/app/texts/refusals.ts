@@ -1,0 +1,18 @@
+/** The refusals of moderation have no codes of their own, which released SDKs would not know. Their messages tell them apart. */
+import type { Texts } from "./en.ts";
+
+/** The user's words for such a message of the server; undefined for any other. */
+export function knownRefusal(message: string, t: Texts): string | undefined {
+  const [, limit, count] = /new accounts can (send|begin) (\d+)/.exec(message) ?? [];
+  if (limit !== undefined) return (limit === "send" ? t.refusals.newSends : t.refusals.newBegins)(Number(count));
+  if (message.startsWith("new accounts can add")) return t.refusals.newAdds;
+  if (message === "this contains a word that is not allowed here") return t.refusals.word;
+  if (message === "this message is not allowed here") return t.refusals.message;
+  if (message === "a moderator has frozen this group") return t.frozen;
+  return message === "the message cannot be checked now" ? t.refusals.unchecked : undefined;
+}
+
+/** Only the message of `forbidden` says why, and the operator may have written it. */
+export function forbiddenInWords(message: string, t: Texts): string {
+  return `${t.errors.forbidden} ${message.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())}`;
+}
