@@ -112,6 +112,11 @@ impl Moderated {
             try_join_all(joining.map(|(_, author)| author.join(group))).await?;
             groups.push(group);
         }
+        // The first messages have the word, and their authors will repeat them.
+        wait(world, async |cluster| {
+            Ok(cluster.change_meta(word_list(true)).await?)
+        })
+        .await?;
         let short_hold = RetentionHold {
             name: SHORT_HOLD.into(),
             groups: vec![groups[0].to_bytes(), groups[1].to_bytes()],

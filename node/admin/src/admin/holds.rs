@@ -120,11 +120,16 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
         }
         hold.groups.push(group.to_bytes());
     }
-    for text in new.users.iter().take(HOLD_USERS + 1) {
+    if new.users.len() > HOLD_USERS {
+        let detail = format!("a hold can have {HOLD_USERS} people");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    for text in &new.users {
         hold.users
             .push(find_only_person(&admin.running, text).await?.to_bytes());
     }
     hold.users.sort();
+    hold.users.dedup();
     Ok(hold)
 }
 

@@ -30,7 +30,12 @@ pub(crate) fn write(
     let mut pack = Pack::new(services, zip);
     for group in all {
         match services.group(group)? {
-            Some(value) => pack.add(group, value, &mut held)?,
+            Some(mut value) => {
+                if let Some(user) = group.self_user() {
+                    value.name = format!("Only for {user}");
+                }
+                pack.add(group, value, &mut held)?;
+            }
             None => pack.skip("group that does not exist", &group.to_string()),
         }
     }

@@ -111,7 +111,7 @@ impl Author {
             other => bail!("cannot create a group: {other:?}"),
         };
         self.groups.push(group);
-        self.say(group, "hello").await;
+        self.say(group, WORD).await;
         Ok(group)
     }
 
@@ -131,7 +131,7 @@ impl Author {
             "cannot join: {answer:?}"
         );
         self.groups.push(group);
-        self.say(group, "hello").await;
+        self.say(group, WORD).await;
         Ok(())
     }
 
