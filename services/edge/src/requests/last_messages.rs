@@ -260,14 +260,14 @@ fn last_message<'a>(
     None
 }
 
-/// Stands for the last message of a group if it has expired. Without it, a client would keep the
-/// text that it has, as it does while the home is unreachable.
+/// Stands for the last message of a group if it has expired or was swept. Without it, a client would
+/// keep the text that it has, as it does while the home is unreachable.
 fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> Option<LastMessage> {
     let has_expired = |entry: &&&SealedEntry| {
         entry.is_erased() && (period.is_limited() || entry.erase_at_ms().is_some())
     };
     let expired = entries.iter().rev().find(has_expired);
-    let header = expired.or(entries.last().filter(|_| is_cut))?;
+    let header = expired.or(entries.last().filter(|_| is_cut || is_swept(entries)))?;
     let header = header.decode_header().ok()?;
     // The group must not rise to the top of the list because a recall has replaced the message.
     let earlier_ms = match header.kind() {
@@ -285,6 +285,13 @@ fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> O
         erase_at_ms: 1,
         ..LastMessage::default()
     })
+}
+
+/// Whether the search for a message has ended among the recalls of a sweep.
+fn is_swept(entries: &[&SealedEntry]) -> bool {
+    let mut headers = entries.iter().filter_map(|one| one.decode_header().ok());
+    entries.len() >= limits::PAGE_ENTRIES as usize
+        && headers.any(|header| header.kind() == Kind::Recall && header.sender.is_empty())
 }
 
 /// The beginning of the text.
