@@ -81,6 +81,7 @@ pub(crate) use words;
 mod groups;
 mod messages;
 mod people;
+mod reports;
 
 pub(crate) use groups::BannedUser;
 

@@ -24,6 +24,7 @@ mod messages;
 mod notes;
 mod people;
 mod reading;
+mod reports;
 
 use bytes::Bytes;
 
@@ -40,6 +41,7 @@ fn all() -> impl Iterator<Item = &'static Line> {
         members::LINES,
         invitations::LINES,
         people::LINES,
+        reports::LINES,
         notes::LINES,
     ];
     parts.into_iter().flatten()

@@ -324,6 +324,31 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     suspend fun removePush(): Unit {
         calls.call("Folkmoot.remove_push")
     }
+
+    /**
+     * Reports a user to the moderators. It does not `block` that user. `reason` is one of `spam`,
+     * `harassment`, `hate`, `violence`, `sexual`, `illegal`, `other`.
+     */
+    suspend fun reportUser(user: String, reason: String, text: String = ""): Unit {
+        calls.call("Folkmoot.report_user", Datum.Text(user), Datum.Text(reason), Datum.Text(text))
+    }
+
+    /** The latest decisions about this user and about their reports, and then each later list. */
+    fun watchModeratorNotices(): Flow<List<ModeratorNotice>> {
+        return calls.stream(
+            "Folkmoot.watch_moderator_notices"
+        ).map { it.asItems().map { readModeratorNotice(it.asItems(), calls) } }
+    }
+
+    /** Sets `isSeen` of a notice, on all devices. */
+    suspend fun markNoticeSeen(notice: ModeratorNotice): Unit {
+        calls.call("Folkmoot.mark_notice_seen", notice.origin.required().datum)
+    }
+
+    /** Objects to a decision with at most 300 characters. It needs `mayAnswer`, and ends it. */
+    suspend fun answerNotice(notice: ModeratorNotice, text: String): Unit {
+        calls.call("Folkmoot.answer_notice", notice.origin.required().datum, Datum.Text(text))
+    }
 }
 
 /** Most calls of [Group]. */
@@ -1111,6 +1136,38 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         calls.call("Group.answer_applicant", Datum.Text(this.id), Datum.Text(user), Datum.Flag(accept))
     }
 
+    /**
+     * Reports a message to the moderators, with a `text` of at most 300 characters. Pass what the user saw as
+     * `quote`, in case that the author has just recalled it. In a direct chat, moderators get the messages
+     * around it only with `withContext`. `reason` is one of `spam`, `harassment`, `hate`, `violence`,
+     * `sexual`, `illegal`, `other`.
+     */
+    suspend fun reportMessage(
+        seq: Long,
+        reason: String,
+        text: String = "",
+        quote: String = "",
+        withContext: Boolean = false
+    ): Unit {
+        calls.call(
+            "Group.report_message",
+            Datum.Text(this.id),
+            Datum.Whole(seq.toULong()),
+            Datum.Text(reason),
+            Datum.Text(text),
+            Datum.Text(quote),
+            Datum.Flag(withContext)
+        )
+    }
+
+    /**
+     * Reports this group to the moderators. `reason` is one of `spam`, `harassment`, `hate`, `violence`,
+     * `sexual`, `illegal`, `other`.
+     */
+    suspend fun report(reason: String, text: String = ""): Unit {
+        calls.call("Group.report", Datum.Text(this.id), Datum.Text(reason), Datum.Text(text))
+    }
+
     /** The notes of this group, the last changed one first. */
     suspend fun notes(): List<NoteSummary> {
         val result = calls.call("Group.notes", Datum.Text(this.id))
@@ -1391,7 +1448,7 @@ private fun readGroupPreview(fields: List<Datum>, calls: Calls) = GroupPreview(
     (fields[5] as Datum.Flag).value
 )
 
-data class GroupSettings(
+data class GroupSettings @JvmOverloads constructor(
     val name: String,
     val topic: String,
     val announcement: String,
@@ -1415,6 +1472,8 @@ data class GroupSettings(
     val threadsApart: Boolean,
     /** What members cannot use, such as `polls`. */
     val off: List<String>,
+    /** A moderator has frozen the group: nobody can write or join. */
+    val isFrozen: Boolean = false,
 ) {
     @Transient internal var origin: Origin? = null
 }
@@ -1440,8 +1499,9 @@ private fun readGroupSettings(fields: List<Datum>, calls: Calls) = GroupSettings
     fields[17].unlessAbsent()?.let { it.asLong().milliseconds },
     fields[18].unlessAbsent()?.let { it.asLong() },
     (fields[19] as Datum.Flag).value,
-    fields[20].asItems().map { it.asText() }
-).apply { origin = fields.getOrNull(21)?.let { Origin(calls, it) } }
+    fields[20].asItems().map { it.asText() },
+    (fields[21] as Datum.Flag).value
+).apply { origin = fields.getOrNull(22)?.let { Origin(calls, it) } }
 
 data class Inbox(
     val groups: List<GroupInbox>,
@@ -1646,6 +1706,48 @@ private fun readMessagePage(fields: List<Datum>, calls: Calls) = MessagePage(
     fields[1].unlessAbsent()?.let { it.asLong() }
 )
 
+/** A decision about a message (`group` and `seq`), a `group` or a `user`. */
+data class ModeratorNotice(
+    /** The words of the moderator. May be empty. */
+    val text: String,
+    val time: Instant,
+    val group: String?,
+    val seq: Long?,
+    val user: String?,
+    /** Of the group or the user. Empty for a direct chat. */
+    val name: String,
+    /** This user was reported, or their message or group. Otherwise this user is a reporter. */
+    val isAuthor: Boolean,
+    /**
+     * `decision` is one of `dismiss`, `remove`, `mute`, `ban`, `disable`, `remove_all`, `freeze`, `dissolve`,
+     * `lift`, `acted`. Reporters learn only `dismiss` or `acted`. For an author, `dismiss` rejects the answer.
+     */
+    val decision: String,
+    /** Only for the author: the reason of a report, or `rule` for a word list or the check. */
+    val reason: String?,
+    /** The end of a mute or a ban. */
+    val endsAt: Instant?,
+    val mayAnswer: Boolean,
+    val isSeen: Boolean,
+) {
+    @Transient internal var origin: Origin? = null
+}
+
+private fun readModeratorNotice(fields: List<Datum>, calls: Calls) = ModeratorNotice(
+    fields[0].asText(),
+    Instant.ofEpochMilli(fields[1].asLong()),
+    fields[2].unlessAbsent()?.let { it.asText() },
+    fields[3].unlessAbsent()?.let { it.asLong() },
+    fields[4].unlessAbsent()?.let { it.asText() },
+    fields[5].asText(),
+    (fields[6] as Datum.Flag).value,
+    fields[7].asText(),
+    fields[8].unlessAbsent()?.let { it.asText() },
+    fields[9].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
+    (fields[10] as Datum.Flag).value,
+    (fields[11] as Datum.Flag).value
+).apply { origin = fields.getOrNull(12)?.let { Origin(calls, it) } }
+
 /** An open note. Edits of others enter it only with `sync`. */
 data class Note(
     val id: Long,
@@ -1788,6 +1890,8 @@ data class Person @JvmOverloads constructor(
     /** Users learn this and `quietTime` only of themselves. */
     val hidesReceipts: Boolean = false,
     val quietTime: QuietTime? = null,
+    /** The account was deleted, and has no name. */
+    val isErased: Boolean = false,
 )
 
 private fun readPerson(fields: List<Datum>, calls: Calls) = Person(
@@ -1800,7 +1904,8 @@ private fun readPerson(fields: List<Datum>, calls: Calls) = Person(
     fields[6].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
     (fields[7] as Datum.Flag).value,
     (fields[8] as Datum.Flag).value,
-    fields[9].unlessAbsent()?.let { readQuietTime(it.asItems(), calls) }
+    fields[9].unlessAbsent()?.let { readQuietTime(it.asItems(), calls) },
+    (fields[10] as Datum.Flag).value
 )
 
 data class Poll(

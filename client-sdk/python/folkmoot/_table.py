@@ -35,6 +35,7 @@ __all__ = [
     "Member",
     "Message",
     "MessagePage",
+    "ModeratorNotice",
     "Note",
     "NoteSummary",
     "NoteVersion",
@@ -362,6 +363,8 @@ class GroupSettings(_data.Kept):
     threads_apart: bool
     off: tuple[str, ...]
     """What members cannot use, such as `polls`."""
+    is_frozen: bool = False
+    """A moderator has frozen the group: nobody can write or join."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> GroupSettings:
@@ -386,8 +389,9 @@ class GroupSettings(_data.Kept):
             None if isinstance(fields[17], Datum.ABSENT) else fields[17].value / 1000,
             None if isinstance(fields[18], Datum.ABSENT) else fields[18].value,
             fields[19].value,
-            tuple(item.value for item in fields[20].value)
-        )._keep(fields[21:], calls)
+            tuple(item.value for item in fields[20].value),
+            fields[21].value
+        )._keep(fields[22:], calls)
 
 
 @dataclass(frozen=True)
@@ -602,6 +606,46 @@ class MessagePage:
 
 
 @dataclass(frozen=True)
+class ModeratorNotice(_data.Kept):
+    """A decision about a message (`group` and `seq`), a `group` or a `user`."""
+    text: str
+    """The words of the moderator. May be empty."""
+    time: datetime
+    group: str | None
+    seq: int | None
+    user: str | None
+    name: str
+    """Of the group or the user. Empty for a direct chat."""
+    is_author: bool
+    """This user was reported, or their message or group. Otherwise this user is a reporter."""
+    decision: Literal["dismiss", "remove", "mute", "ban", "disable", "remove_all", "freeze", "dissolve", "lift", "acted"]
+    """Reporters learn only `dismiss` or `acted`. For an author, `dismiss` rejects the answer."""
+    reason: str | None
+    """Only for the author: the reason of a report, or `rule` for a word list or the check."""
+    ends_at: datetime | None
+    """The end of a mute or a ban."""
+    may_answer: bool
+    is_seen: bool
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> ModeratorNotice:
+        return ModeratorNotice(
+            fields[0].value,
+            _data.to_time(fields[1]),
+            None if isinstance(fields[2], Datum.ABSENT) else fields[2].value,
+            None if isinstance(fields[3], Datum.ABSENT) else fields[3].value,
+            None if isinstance(fields[4], Datum.ABSENT) else fields[4].value,
+            fields[5].value,
+            fields[6].value,
+            fields[7].value,
+            None if isinstance(fields[8], Datum.ABSENT) else fields[8].value,
+            None if isinstance(fields[9], Datum.ABSENT) else _data.to_time(fields[9]),
+            fields[10].value,
+            fields[11].value
+        )._keep(fields[12:], calls)
+
+
+@dataclass(frozen=True)
 class Note(_data.Kept):
     """An open note. Edits of others enter it only with `sync`."""
     id: int
@@ -745,6 +789,8 @@ class Person:
     hides_receipts: bool = False
     """Users learn this and `quiet_time` only of themselves."""
     quiet_time: QuietTime | None = None
+    is_erased: bool = False
+    """The account was deleted, and has no name."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Person:
@@ -758,7 +804,8 @@ class Person:
             None if isinstance(fields[6], Datum.ABSENT) else _data.to_time(fields[6]),
             fields[7].value,
             fields[8].value,
-            None if isinstance(fields[9], Datum.ABSENT) else QuietTime._read(fields[9].value, calls)
+            None if isinstance(fields[9], Datum.ABSENT) else QuietTime._read(fields[9].value, calls),
+            fields[10].value
         )
 
 
@@ -1423,6 +1470,35 @@ class FolkmootCalls:
         """Ends the push notifications of this device."""
         calls = self._calls
         await calls.call("Folkmoot.remove_push", [])
+
+    async def report_user(
+        self,
+        user: str,
+        reason: Literal["spam", "harassment", "hate", "violence", "sexual", "illegal", "other"],
+        text: str = ""
+    ) -> None:
+        """Reports a user to the moderators. It does not `block` that user."""
+        calls = self._calls
+        await calls.call("Folkmoot.report_user", [
+            Datum.TEXT(value=user),
+            Datum.TEXT(value=reason),
+            Datum.TEXT(value=text)
+        ])
+
+    def watch_moderator_notices(self) -> AsyncIterator[list[ModeratorNotice]]:
+        """The latest decisions about this user and about their reports, and then each later list."""
+        calls = self._calls
+        return calls.stream("Folkmoot.watch_moderator_notices", [], lambda result: [ModeratorNotice._read(item.value, calls) for item in result.value])
+
+    async def mark_notice_seen(self, notice: ModeratorNotice) -> None:
+        """Sets `is_seen` of a notice, on all devices."""
+        calls = self._calls
+        await calls.call("Folkmoot.mark_notice_seen", [_data.origin_of(notice).datum])
+
+    async def answer_notice(self, notice: ModeratorNotice, text: str) -> None:
+        """Objects to a decision with at most 300 characters. It needs `may_answer`, and ends it."""
+        calls = self._calls
+        await calls.call("Folkmoot.answer_notice", [_data.origin_of(notice).datum, Datum.TEXT(value=text)])
 
 
 class GroupCalls:
@@ -2217,6 +2293,36 @@ class GroupCalls:
             Datum.TEXT(value=user),
             Datum.FLAG(value=accept)
         ])
+
+    async def report_message(
+        self,
+        seq: int,
+        reason: Literal["spam", "harassment", "hate", "violence", "sexual", "illegal", "other"],
+        text: str = "",
+        quote: str = "",
+        with_context: bool = False
+    ) -> None:
+        """Reports a message to the moderators, with a `text` of at most 300 characters. Pass what the user saw as
+        `quote`, in case that the author has just recalled it. In a direct chat, moderators get the messages
+        around it only with `with_context`."""
+        calls = self._calls
+        await calls.call("Group.report_message", [
+            Datum.TEXT(value=self.id),
+            Datum.WHOLE(value=seq),
+            Datum.TEXT(value=reason),
+            Datum.TEXT(value=text),
+            Datum.TEXT(value=quote),
+            Datum.FLAG(value=with_context)
+        ])
+
+    async def report(
+        self,
+        reason: Literal["spam", "harassment", "hate", "violence", "sexual", "illegal", "other"],
+        text: str = ""
+    ) -> None:
+        """Reports this group to the moderators."""
+        calls = self._calls
+        await calls.call("Group.report", [Datum.TEXT(value=self.id), Datum.TEXT(value=reason), Datum.TEXT(value=text)])
 
     async def notes(self) -> list[NoteSummary]:
         """The notes of this group, the last changed one first."""

@@ -1,8 +1,9 @@
 /** Hooks for the whole client. */
 import {
-  watchInbox, type ClientState, type Conversation, type Conversations, type Folkmoot, type FolkmootError, type InboxState,
+  watchInbox, type ClientState, type Contacts, type Conversation, type Conversations, type Folkmoot, type FolkmootError, type InboxState,
+  type ModeratorNotice, type Reports,
 } from "@folkmoot/client";
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { EMPTY_LIST, useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
 
@@ -21,6 +22,21 @@ export function useConnection(): { readonly state: ClientState; readonly error: 
 /** The conversations of the user: the pinned ones first, and then the one with the newest message. */
 export function useConversations(): readonly Conversation[] {
   return useLive(useOpenGroups()?.client.conversations, watchList, ({ list }) => list, EMPTY_LIST);
+}
+
+const watchNotices: Watch<Reports> = (reports, changed) => [reports.on("notices", changed)];
+
+/** The decisions of moderators about the user and about their reports. `useClient().reports` marks and answers them. */
+export function useModeratorNotices(): readonly ModeratorNotice[] {
+  return useLive(useOpenGroups()?.client.reports, watchNotices, ({ notices }) => notices, EMPTY_LIST);
+}
+
+const watchContacts: Watch<Contacts> = (contacts, changed) => [contacts.on("change", changed)];
+
+/** The ids of the users whom this user has blocked. Groups still have their messages: hide or collapse them. */
+export function useBlocked(): ReadonlySet<string> {
+  const contacts = useLive(useOpenGroups()?.client.people.contacts, watchContacts, ({ list }) => list, EMPTY_LIST);
+  return useMemo(() => new Set(contacts.filter(({ blocked }) => blocked).map(({ user }) => user)), [contacts]);
 }
 
 const LOADING: InboxState = {};

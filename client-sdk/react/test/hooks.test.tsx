@@ -8,7 +8,7 @@ import { eventually } from "../../web/test/support/harness.ts";
 import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
   FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useInbox, useMembers, useThreads, useTimeline,
-  type Timeline,
+  useBlocked, useModeratorNotices, type Timeline,
 } from "../src/index.ts";
 import { OpenGroups } from "../src/open_groups.ts";
 
@@ -187,6 +187,19 @@ test("a group with an accepted message closes when the message has its result", 
   outgoing.mock.restore();
   await group.send("committed").done;
   await eventually(() => client.group(id) !== group, "the closed group");
+});
+
+test("blocks and the notices of moderators follow the user", async (t) => {
+  const [lu, mo] = [await node.connect("lu"), await node.connect("mo")];
+  const hook = () => ({ blocked: useBlocked(), notices: useModeratorNotices() });
+  const screen = await mount(t, lu, hook);
+  const group = await node.createGroup("reported", "lu");
+  const seq = await (await mo.joinGroup(group, "mo")).send("buy now").done;
+  await Promise.all([lu.reports.send({ group, seq }, "spam"), lu.people.block(idOf(mo), true)]);
+  await node.post(`/v1/cases/${group}/${seq}/decide`, { decision: "remove" });
+  await eventually(() => screen.current.blocked.has(idOf(mo)) && screen.current.notices[0]?.decision === "acted", "both");
+  screen.update(mo, hook);
+  await eventually(() => screen.current.blocked.size === 0 && screen.current.notices[0]?.decision === "remove", "those of the author");
 });
 
 test("a hook without a provider says what is missing", async (t) => {

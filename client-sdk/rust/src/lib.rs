@@ -12,9 +12,12 @@
 //! let group = client.group("g000000000000000000000000".parse().expect("an id"));
 //! group.send("hello").await?;
 //! let mut view = group.view().await?;
-//! while view.next().await.is_some() {
+//! loop {
 //!     for message in view.messages() {
 //!         println!("{}: {}", message.nick(), message.text.as_deref().unwrap_or("…"));
+//!     }
+//!     if view.next().await.is_none() {
+//!         break;
 //!     }
 //! }
 //! # Ok(()) }
@@ -61,6 +64,7 @@ mod lifecycle;
 mod meetings;
 mod message;
 mod moderation;
+mod moderator_notices;
 mod notes;
 mod own;
 mod own_state;
@@ -74,6 +78,7 @@ mod push;
 mod push_key;
 mod readers;
 mod receipt;
+mod reports;
 mod responses;
 mod scheduled;
 mod search;
@@ -112,6 +117,7 @@ pub use incoming::{Arrival, Incoming, IncomingMessage, IncomingOptions, Position
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
 pub use meetings::{Attendee, Meeting, Place};
 pub use message::SendOptions;
+pub use moderator_notices::{ModeratorNotice, ModeratorNotices};
 pub use notes::{Note, NoteSummary, NoteVersion};
 pub use own_state::Notice;
 pub use packets::Packet;
@@ -121,6 +127,7 @@ pub use post::Post;
 pub use push::PushDevice;
 pub use push_key::{OpenedPush, PushClearing, PushKey, PushNotification};
 pub use receipt::{Receipt, Sent};
+pub use reports::Report;
 pub use responses::Replies;
 pub use scheduled::Scheduled;
 pub use search::{Hit, Search, SearchPage};

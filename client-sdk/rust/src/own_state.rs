@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetOwn, HiddenRange, OwnStates, PrivateNotice};
+use folkmoot_wire::proto::{GetOwn, HiddenRange, OwnState, OwnStates, PrivateNotice};
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, broadcast, mpsc, oneshot, watch};
@@ -234,6 +234,9 @@ impl Own {
     async fn restore(&self) {
         if let Some(archive) = &self.archive {
             let (kept, drafts) = (archive.own().await, archive.drafts().await);
+            if kept.groups.iter().any(lacks_decisions) {
+                self.is_doubted.store(true, Ordering::Release);
+            }
             let mut state = self.lock();
             state.knows(kept.since);
             for one in kept.groups {
@@ -371,6 +374,13 @@ impl Task {
         }
         Ok(self.own.lock().is_saved())
     }
+}
+
+/// An older version has kept only the texts of moderators' notices.
+fn lacks_decisions(kept: &OwnState) -> bool {
+    let mut notices = kept.value.iter().flat_map(|own| &own.notices);
+    GroupId::from_slice(&kept.group).is_ok_and(|group| group.self_user().is_some())
+        && notices.any(|notice| notice.about.is_none())
 }
 
 fn is_temporary(error: &ClientError) -> bool {

@@ -56,6 +56,8 @@ pub struct Details {
     pub hides_receipts: bool,
     /// The user is disabled, and so reads no messages.
     pub disabled: bool,
+    /// The account was deleted, and has no name.
+    pub erased: bool,
     /// The kind of the user, such as `guest`. Empty in a cluster without kinds.
     pub kind: String,
     /// When the user's time in the cluster ends, in milliseconds since 1970. 0: never.
@@ -129,6 +131,7 @@ impl People {
                     status: person.status,
                     hides_receipts: person.hides_receipts,
                     disabled: person.disabled,
+                    erased: person.erased,
                     kind: person.kind,
                     until_ms: person.until_ms,
                     quiet_time: person.quiet_time,

@@ -122,6 +122,9 @@ pub struct GroupSettings {
     pub data: Option<AppData>,
     /// Whether the group was dissolved. Members can still read it and leave it.
     pub dissolved: bool,
+    /// Whether a moderator has frozen the group. Nobody can write or join; members can read, recall
+    /// and leave.
+    pub frozen: bool,
     /// Whether the group is a direct one, in which both members pin messages.
     pub direct: bool,
     /// Whether replies are unread only for the [followers](Group::follow_thread) of their thread.
@@ -286,6 +289,7 @@ impl Group {
             picture: value.picture,
             data: app_data::parse(&value.data),
             dissolved: value.dissolved,
+            frozen: value.frozen,
             version: profile.version,
         })
     }

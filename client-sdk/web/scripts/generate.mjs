@@ -24,24 +24,7 @@ writeFileSync(inline, template);
 const proto = join(wire, "proto");
 const run = spawnSync(
   buf,
-  [
-    "generate", proto, "--template", inline,
-    "--path", join(proto, "folkmoot/v1/accounts.proto"),
-    "--path", join(proto, "folkmoot/v1/bots.proto"),
-    "--path", join(proto, "folkmoot/v1/client.proto"),
-    "--path", join(proto, "folkmoot/v1/entry.proto"),
-    "--path", join(proto, "folkmoot/v1/invites.proto"),
-    "--path", join(proto, "folkmoot/v1/nearby.proto"),
-    "--path", join(proto, "folkmoot/v1/notes.proto"),
-    "--path", join(proto, "folkmoot/v1/scheduled.proto"),
-    "--path", join(proto, "folkmoot/v1/stickers.proto"),
-    "--path", join(proto, "folkmoot/v1/own.proto"),
-    "--path", join(proto, "folkmoot/v1/push.proto"),
-    "--path", join(proto, "folkmoot/v1/search.proto"),
-    "--path", join(proto, "folkmoot/v1/contacts.proto"),
-    "--path", join(proto, "folkmoot/v1/team.proto"),
-    "--path", join(proto, "folkmoot/v1/threads.proto"),
-  ],
+  ["generate", proto, "--template", inline, "--path", join(proto, "folkmoot/v1/client.proto"), "--include-imports"],
   { cwd: root, stdio: "inherit" },
 );
 rmSync(inline);

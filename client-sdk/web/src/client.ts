@@ -18,7 +18,7 @@ import {
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
-import { groupIdBytes, groupIdText, newClientMsgId, newDevice, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
+import { groupIdBytes, groupIdText, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
@@ -32,12 +32,14 @@ import { Media, MediaKeys } from "./media.ts";
 import { mediaBase, mediaRequest } from "./media_http.ts";
 import { Meeting, type Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
+import { isSelfGroup } from "./moderator_notice.ts";
 import { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
 import type { FileData, Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
+import { Reports } from "./reports.ts";
 import { search, type SearchOptions, type SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import type { Owner, Store } from "./store/store.ts";
@@ -60,6 +62,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly people: People;
   /** Notifications for this device while the user has no session in use. */
   readonly push: Push;
+  /** Reports to the moderators, and their notices. */
+  readonly reports: Reports = new Reports(() => this.#need());
   readonly #options: ConnectOptions;
   readonly #platform: Platform;
   readonly #background: Background;
@@ -109,6 +113,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#kept = new Own(options.store, (group, hidden) => {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
+      if (isSelfGroup(group)) this.#showNotices(group);
     });
     this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
       this.#conversations?.touch(group);
@@ -247,6 +252,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
       hides: (group, seq) => this.hides(group, seq), report: (error) => this.emit("error", error),
     };
     yield* readIncoming(host, options, only);
+  }
+
+  #showNotices(selfGroup: string): void {
+    this.reports.take(this.#kept.get(selfGroup).moderatorNotices ?? [], this.now());
   }
 
   #streamOf(group: string): NewsListener | undefined {
@@ -514,7 +523,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
       versionMin: VERSION_MIN,
       versionMax: VERSION_MAX,
       features: [
-        "rows", "bumps", "bump_lists", "tentative", "chat", "threads", ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []),
+        "rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks",
+        ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []),
       ],
       token,
       device: this.#device,
@@ -640,6 +650,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
         }
       }
       if (this.#state as ClientState === "closed") return;
+      // After an erasure, the next token would make a new account.
+      if (error.code === Code.UserDisabled && failures === 0) return this.#refused(error);
       if (this.#background.sleeps !== sleeps) continue; // the node has not failed
       this.#edges.firstFailed();
       this.#edges.recommend(others);
@@ -708,6 +720,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#conversations?.refresh();
     this.people.contacts.attach(session);
     this.#kept.attach(session);
+    if (welcome.user.length > 0) this.#showNotices(groupIdText(selfGroupBytes(welcome.user))); // now by the server's clock
     this.#threadMarks.attach(session);
     this.#deferred.attach(session);
     for (const id of this.#deferred.watchedGroups) {

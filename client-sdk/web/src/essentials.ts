@@ -34,6 +34,7 @@ export type {
 export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.ts";
 export type { ThreadPage, ThreadQuery } from "./messages.ts";
 export type { BanPage, Moderation } from "./moderation.ts";
+export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.ts";
 export type { Outgoing, SendState } from "./outbox.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
@@ -43,6 +44,7 @@ export { forwardedCopies } from "./posts.ts";
 export type { Presence, PresenceWatch } from "./presence.ts";
 export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken } from "./push.ts";
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.ts";
+export { REPORT_TEXT_MAX, type Reports, type ReportsEvents, type ReportTarget } from "./reports.ts";
 export type { Reaction } from "./responses.ts";
 export type { Cursor, Member } from "./roster.ts";
 export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.ts";

@@ -63,6 +63,8 @@ export interface GroupSettings {
   readonly data?: AppData | undefined;
   /** The group was dissolved. Members can still read it and leave it. */
   readonly dissolved: boolean;
+  /** A moderator has frozen the group. Nobody can write or join; members can read, recall and leave. */
+  readonly frozen?: boolean | undefined;
   /** The group is a direct chat: both members pin messages. */
   readonly direct: boolean;
   /** Replies are unread only for those who follow their thread: see `group.threads`. */
@@ -185,6 +187,7 @@ export class LiveSettings {
       picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
       data: dataFromWire(value.data),
       dissolved: value.dissolved,
+      frozen: value.frozen,
       direct: value.kind === GroupKind.DIRECT,
       threadsApart: value.threadsApart,
       membersPin: value.membersPin,

@@ -209,3 +209,5 @@ export const INCOMING_SLOW_MS = 1_000;
 export const INCOMING_LIST_MS = 60_000;
 /** Groups for which a session gets bumps. With more, the stream fails. */
 export const INCOMING_GROUPS_MAX = 10_000;
+/** Characters of a message that a report quotes. The client cuts off the rest. */
+export const REPORT_QUOTE_MAX = 4_000;

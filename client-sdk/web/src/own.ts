@@ -7,6 +7,7 @@ import { asError, Code, LocalCode } from "./errors.ts";
 import { GetOwnSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
+import { isSelfGroup } from "./moderator_notice.ts";
 import { keptOf, OwnValues, type Kept } from "./own_values.ts";
 import type { PushBody, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
@@ -127,6 +128,8 @@ export class Own {
     if (kept !== undefined) {
       const { since, groups } = JSON.parse(kept) as { since: string; groups: [string, Kept][] };
       this.#since = since;
+      // An older version has kept only the texts of moderators' notices.
+      this.#isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
       for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0);
       this.#learn();
     }

@@ -2,6 +2,7 @@
 import type { OwnState } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdText, hex, hlcText, userIdText } from "./ids.ts";
 import { DRAFT_MAX } from "./limits.ts";
+import { moderatorNoticeOf, type ModeratorNotice } from "./moderator_notice.ts";
 
 /** A line in a group that only this user sees. */
 export interface Notice {
@@ -35,6 +36,8 @@ export interface Kept {
   readonly draft: string;
   readonly hidden: readonly Range[];
   readonly notices: readonly Notice[];
+  /** Only in the user's private group. */
+  readonly moderatorNotices?: readonly ModeratorNotice[];
   readonly mutedUntil: number;
   readonly folder?: string | undefined;
   readonly markedUnread?: boolean | undefined;
@@ -49,13 +52,14 @@ export function keptOf({ group, value }: OwnState): [string, Kept] {
   const hidden = (value?.hidden ?? []).map(({ from, more, before, counted }) => (
     { from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted) }
   ));
-  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
+  const moderatorNotices = (value?.notices ?? []).flatMap((notice) => moderatorNoticeOf(notice) ?? []);
+  const notices = (value?.notices ?? []).filter(({ about }) => about === undefined).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id), text, sender: sender.length === 0 ? "" : userIdText(sender), behind: Number(behind), time: Number(atMs), until: Number(untilMs), ...(bot === "" ? {} : { bot }),
   }));
   const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
   return [groupIdText(group), {
     changed: hlcText(changed), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs), folder, markedUnread,
-    unreadFrom: Number(unreadFrom) || undefined,
+    unreadFrom: Number(unreadFrom) || undefined, ...(moderatorNotices.length > 0 && { moderatorNotices }),
   }];
 }
 

@@ -33,6 +33,8 @@ export interface Details {
   readonly hidesReceipts?: true;
   /** Set if the user is disabled, and so reads no messages. */
   readonly disabled?: true;
+  /** Set if the account was deleted. It has no name then. */
+  readonly erased?: true;
   /** The kind of the user, such as `guest`, if the server has kinds. */
   readonly kind?: string;
   /** When the account ends, in milliseconds since 1970. */
@@ -87,10 +89,11 @@ export class People {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data, hidesReceipts, disabled, kind, untilMs, quietTime: quiet } of people) {
+      for (const { user, name, picture, status, data, hidesReceipts, disabled, erased, kind, untilMs, quietTime: quiet } of people) {
         all.set(userIdText(user), {
           name, picture: picture.length === 0 ? undefined : objectIdText(picture), status, data: dataFromWire(data),
           ...(hidesReceipts && { hidesReceipts }), ...(disabled && { disabled }), ...(kind !== "" && { kind }), ...(untilMs > 0n && { until: Number(untilMs) }),
+          ...(erased && { erased }),
           ...(quiet && { quietTime: { from: quiet.fromMinute, to: quiet.toMinute, until: Number(quiet.untilMs), zone: quiet.zone } }),
         });
       }

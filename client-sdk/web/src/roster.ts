@@ -113,8 +113,10 @@ export class Roster {
     if (value === undefined) return false;
     const place = placeOf(value.authority);
     if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
+    // An erased person stays in a direct chat, with an empty nick.
+    const earlier = value.self?.hlc ? "" : this.members.get(user)?.nick;
     this.#set(user, place, value.authority?.status === MemberStatus.MEMBER
-      ? { user, nick: value.self?.nick || this.members.get(user)?.nick || "", ...stateOf(value.authority) }
+      ? { user, nick: value.self?.nick || earlier || "", ...stateOf(value.authority) }
       : undefined);
     return true;
   }

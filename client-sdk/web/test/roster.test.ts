@@ -57,3 +57,13 @@ test("members know until when they are muted, and what was there before them", (
   roster.entry(entry(5, "mute", "bob", 0));
   assert.equal(roster.members.get("bob")?.mutedUntil, 0);
 });
+
+test("a row without the member's own part keeps the nick, and that of an erased person removes it", () => {
+  const roster = new Roster();
+  const authority = { seq: 5n, status: MemberStatus.MEMBER };
+  roster.member("bob", member(5, 0, MemberStatus.MEMBER));
+  roster.member("bob", create(MemberValueSchema, { authority }));
+  assert.equal(roster.members.get("bob")?.nick, "bob");
+  roster.member("bob", create(MemberValueSchema, { authority, self: { hlc: 9n } }));
+  assert.equal(roster.members.get("bob")?.nick, "");
+});

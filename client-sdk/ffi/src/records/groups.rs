@@ -82,6 +82,8 @@ records! {
         /// What members cannot use, such as `polls`.
         off: Vec<String> =
             it.off.iter().map(|feature| plain_name(feature.as_str_name(), "GROUP_FEATURE_")).collect(),
+        /// A moderator has frozen the group: nobody can write or join.
+        #[default(false)] is_frozen: bool = it.frozen,
     }
     Member(it: Member) {
         user: String = required(user_id(&it.user)),

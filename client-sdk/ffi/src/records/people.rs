@@ -28,6 +28,8 @@ records! {
         /// Users learn this and `quiet_time` only of themselves.
         #[default(false)] hides_receipts: bool = it.1.hides_receipts,
         #[default(None)] quiet_time: Option<QuietTime> = it.1.quiet_time,
+        /// The account was deleted, and has no name.
+        #[default(false)] is_erased: bool = it.1.erased,
     }
     /// When a user gets no push notifications: each day between two minutes, and until a time.
     QuietTime(it: QuietTime) {

@@ -139,14 +139,15 @@ impl Engine {
         let Some(call) = self.calls.open.get_mut(&id) else {
             return;
         };
-        if !fault.code.temporary() {
+        let asked = Duration::from_millis(fault.retry_after_ms);
+        // At a daily limit, the caller would wait until the deadline for the same answer.
+        if !fault.code.temporary() || asked > self.options.call_deadline {
             if let Some(call) = self.calls.take(id) {
                 let _ = call.reply.send(Err(fault.into()));
             }
             return;
         }
         call.failures += 1;
-        let asked = Duration::from_millis(fault.retry_after_ms);
         let delay = self
             .options
             .backoff

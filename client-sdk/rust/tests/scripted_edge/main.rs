@@ -57,6 +57,19 @@ async fn a_client_sends_and_reads() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_call_does_not_wait_for_a_retry_that_its_deadline_forbids() {
+    let edge = Edge::start(LATENCY);
+    let room = connect(&edge).await.group(group());
+    edge.state().busy = [1_000, 3_600_000].into();
+    let page = room.history(folkmoot_client::Range::default());
+    let answer = tokio::time::timeout(Duration::from_secs(5), page).await;
+    assert!(
+        matches!(&answer, Ok(Err(ClientError::Fault(fault))) if fault.retry_after_ms == 3_600_000),
+        "{answer:?}"
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_retry_after_a_lost_answer_is_the_same_message() {
     let edge = Edge::start(LATENCY);
     edge.state().fates = [

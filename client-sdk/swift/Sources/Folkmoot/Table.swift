@@ -334,6 +334,31 @@ extension Folkmoot {
         _ = try await calls.call("Folkmoot.remove_push", [])
     }
 
+    /// Reports a user to the moderators. It does not `block` that user. `reason` is one of `spam`,
+    /// `harassment`, `hate`, `violence`, `sexual`, `illegal`, `other`.
+    public func reportUser(_ user: String, reason: String, text: String = "") async throws {
+        _ = try await calls.call("Folkmoot.report_user", [
+            Datum.text(value: user),
+            Datum.text(value: reason),
+            Datum.text(value: text)
+        ])
+    }
+
+    /// The latest decisions about this user and about their reports, and then each later list.
+    public func watchModeratorNotices() -> AsyncThrowingStream<[Folkmoot.ModeratorNotice], Error> {
+        return calls.stream("Folkmoot.watch_moderator_notices", []) { result, calls in try result.asItems().map { try Folkmoot.ModeratorNotice($0.asItems(), calls) } }
+    }
+
+    /// Sets `isSeen` of a notice, on all devices.
+    public func markNoticeSeen(_ notice: Folkmoot.ModeratorNotice) async throws {
+        _ = try await calls.call("Folkmoot.mark_notice_seen", [Datum(origin: notice.origin)])
+    }
+
+    /// Objects to a decision with at most 300 characters. It needs `mayAnswer`, and ends it.
+    public func answerNotice(_ notice: Folkmoot.ModeratorNotice, text: String) async throws {
+        _ = try await calls.call("Folkmoot.answer_notice", [Datum(origin: notice.origin), Datum.text(value: text)])
+    }
+
     /// A user who has asked to join.
     public struct Applicant: Equatable, Sendable {
         public let user: String
@@ -622,10 +647,12 @@ extension Folkmoot {
         public let threadsApart: Bool
         /// What members cannot use, such as `polls`.
         public let off: [String]
+        /// A moderator has frozen the group: nobody can write or join.
+        public let isFrozen: Bool
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 21 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 22 else { throw FolkmootError.wrongAnswer }
             name = try fields[0].asText()
             topic = try fields[1].asText()
             announcement = try fields[2].asText()
@@ -647,7 +674,8 @@ extension Folkmoot {
             keepMessages = try fields[18].asOptional { try $0.asWhole() }
             threadsApart = try fields[19].asFlag()
             off = try fields[20].asItems().map { try $0.asText() }
-            origin = fields.dropFirst(21).first.map { Origin(calls: calls, datum: $0) }
+            isFrozen = try fields[21].asFlag()
+            origin = fields.dropFirst(22).first.map { Origin(calls: calls, datum: $0) }
         }
     }
 
@@ -860,6 +888,47 @@ extension Folkmoot {
         }
     }
 
+    /// A decision about a message (`group` and `seq`), a `group` or a `user`.
+    public struct ModeratorNotice: Equatable, Sendable {
+        /// The words of the moderator. May be empty.
+        public let text: String
+        public let time: Date
+        public let group: String?
+        public let seq: UInt64?
+        public let user: String?
+        /// Of the group or the user. Empty for a direct chat.
+        public let name: String
+        /// This user was reported, or their message or group. Otherwise this user is a reporter.
+        public let isAuthor: Bool
+        /// `decision` is one of `dismiss`, `remove`, `mute`, `ban`, `disable`, `remove_all`, `freeze`, `dissolve`,
+        /// `lift`, `acted`. Reporters learn only `dismiss` or `acted`. For an author, `dismiss` rejects the answer.
+        public let decision: String
+        /// Only for the author: the reason of a report, or `rule` for a word list or the check.
+        public let reason: String?
+        /// The end of a mute or a ban.
+        public let endsAt: Date?
+        public let mayAnswer: Bool
+        public let isSeen: Bool
+        let origin: Origin?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 12 else { throw FolkmootError.wrongAnswer }
+            text = try fields[0].asText()
+            time = try Date(timeIntervalSince1970: fields[1].asSeconds())
+            group = try fields[2].asOptional { try $0.asText() }
+            seq = try fields[3].asOptional { try $0.asWhole() }
+            user = try fields[4].asOptional { try $0.asText() }
+            name = try fields[5].asText()
+            isAuthor = try fields[6].asFlag()
+            decision = try fields[7].asText()
+            reason = try fields[8].asOptional { try $0.asText() }
+            endsAt = try fields[9].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
+            mayAnswer = try fields[10].asFlag()
+            isSeen = try fields[11].asFlag()
+            origin = fields.dropFirst(12).first.map { Origin(calls: calls, datum: $0) }
+        }
+    }
+
     /// An open note. Edits of others enter it only with `sync`.
     public struct Note: Equatable, Sendable {
         public let id: UInt64
@@ -1006,9 +1075,11 @@ extension Folkmoot {
         /// Users learn this and `quietTime` only of themselves.
         public let hidesReceipts: Bool
         public let quietTime: Folkmoot.QuietTime?
+        /// The account was deleted, and has no name.
+        public let isErased: Bool
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 10 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 11 else { throw FolkmootError.wrongAnswer }
             user = try fields[0].asText()
             name = try fields[1].asText()
             status = try fields[2].asText()
@@ -1019,6 +1090,7 @@ extension Folkmoot {
             isDisabled = try fields[7].asFlag()
             hidesReceipts = try fields[8].asFlag()
             quietTime = try fields[9].asOptional { try Folkmoot.QuietTime($0.asItems(), calls) }
+            isErased = try fields[10].asFlag()
         }
     }
 
@@ -2215,6 +2287,37 @@ extension Folkmoot.Group {
             Datum.text(value: self.id),
             Datum.text(value: user),
             Datum.flag(value: accept)
+        ])
+    }
+
+    /// Reports a message to the moderators, with a `text` of at most 300 characters. Pass what the user saw as
+    /// `quote`, in case that the author has just recalled it. In a direct chat, moderators get the messages
+    /// around it only with `withContext`. `reason` is one of `spam`, `harassment`, `hate`, `violence`,
+    /// `sexual`, `illegal`, `other`.
+    public func reportMessage(
+        _ seq: UInt64,
+        reason: String,
+        text: String = "",
+        quote: String = "",
+        withContext: Bool = false
+    ) async throws {
+        _ = try await calls.call("Group.report_message", [
+            Datum.text(value: self.id),
+            Datum.whole(value: seq),
+            Datum.text(value: reason),
+            Datum.text(value: text),
+            Datum.text(value: quote),
+            Datum.flag(value: withContext)
+        ])
+    }
+
+    /// Reports this group to the moderators. `reason` is one of `spam`, `harassment`, `hate`, `violence`,
+    /// `sexual`, `illegal`, `other`.
+    public func report(reason: String, text: String = "") async throws {
+        _ = try await calls.call("Group.report", [
+            Datum.text(value: self.id),
+            Datum.text(value: reason),
+            Datum.text(value: text)
         ])
     }
 

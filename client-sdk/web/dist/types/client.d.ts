@@ -15,6 +15,7 @@ import { type MemberPage, type MemberQuery } from "./members.js";
 import { People } from "./people.js";
 import type { FileData } from "./platform/platform.js";
 import { Push } from "./push.js";
+import { Reports } from "./reports.js";
 import { type SearchOptions, type SearchPage } from "./search_pages.js";
 import { type Reply, type ReplyCase, type Request } from "./session.js";
 import type { Store } from "./store/store.js";
@@ -28,6 +29,8 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
     readonly people: People;
     /** Notifications for this device while the user has no session in use. */
     readonly push: Push;
+    /** Reports to the moderators, and their notices. */
+    readonly reports: Reports;
     private constructor();
     /** Makes a client, which connects in the background. You can open groups and send messages at once. */
     static connect(options: ConnectOptions): Folkmoot;

@@ -15,7 +15,9 @@ export declare function bodyHash(salt: Uint8Array, body: Uint8Array): Uint8Array
 export declare function link(previous: Uint8Array, header: Uint8Array, hash: Uint8Array): Uint8Array;
 /** Seals an entry that follows the chain value `previous`, as the home of a group does. For tests. */
 export declare function seal(previous: Uint8Array, header: Uint8Array, salt: Uint8Array, body: Uint8Array): SealedEntry;
-/** Returns whether the entry follows the chain value `previous`. */
+/** The same entry without nick and body, as after the erasure of a person. */
+export declare function blanked({ header: whole, chain }: SealedEntry): SealedEntry;
+/** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
 export declare function follows(sealed: SealedEntry, previous: Uint8Array): boolean;
 /** The kind of an entry, named as in `folkmoot log --json`. */
 export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";

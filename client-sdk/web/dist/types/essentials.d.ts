@@ -27,6 +27,7 @@ export type { MemberPage, MemberQuery, Reactor, ReactorPage, ReactorQuery, Reade
 export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.js";
 export type { ThreadPage, ThreadQuery } from "./messages.js";
 export type { BanPage, Moderation } from "./moderation.js";
+export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.js";
 export type { Outgoing, SendState } from "./outbox.js";
 export type { NewPacket, Packet } from "./packets.js";
 export type { Notice } from "./own_values.js";
@@ -36,6 +37,7 @@ export { forwardedCopies } from "./posts.js";
 export type { Presence, PresenceWatch } from "./presence.js";
 export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken } from "./push.js";
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.js";
+export { REPORT_TEXT_MAX, type Reports, type ReportsEvents, type ReportTarget } from "./reports.js";
 export type { Reaction } from "./responses.js";
 export type { Cursor, Member } from "./roster.js";
 export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.js";

@@ -49,6 +49,8 @@ export interface GroupSettings {
     readonly data?: AppData | undefined;
     /** The group was dissolved. Members can still read it and leave it. */
     readonly dissolved: boolean;
+    /** A moderator has frozen the group. Nobody can write or join; members can read, recall and leave. */
+    readonly frozen?: boolean | undefined;
     /** The group is a direct chat: both members pin messages. */
     readonly direct: boolean;
     /** Replies are unread only for those who follow their thread: see `group.threads`. */

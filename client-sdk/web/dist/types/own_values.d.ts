@@ -1,5 +1,6 @@
 /** What the user keeps for themselves about groups, as this client knows it. This module does no I/O. */
 import type { OwnState } from "./gen/folkmoot/v1/own_pb.js";
+import { type ModeratorNotice } from "./moderator_notice.js";
 /** A line in a group that only this user sees. */
 export interface Notice {
     readonly id: string;
@@ -30,6 +31,8 @@ export interface Kept {
     readonly draft: string;
     readonly hidden: readonly Range[];
     readonly notices: readonly Notice[];
+    /** Only in the user's private group. */
+    readonly moderatorNotices?: readonly ModeratorNotice[];
     readonly mutedUntil: number;
     readonly folder?: string | undefined;
     readonly markedUnread?: boolean | undefined;

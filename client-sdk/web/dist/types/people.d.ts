@@ -22,6 +22,8 @@ export interface Details {
     readonly hidesReceipts?: true;
     /** Set if the user is disabled, and so reads no messages. */
     readonly disabled?: true;
+    /** Set if the account was deleted. It has no name then. */
+    readonly erased?: true;
     /** The kind of the user, such as `guest`, if the server has kinds. */
     readonly kind?: string;
     /** When the account ends, in milliseconds since 1970. */

@@ -6,6 +6,7 @@ import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, 
 import type { EnterMeeting, LeaveMeeting, Meet, Meeting } from "./nearby_pb.js";
 import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
 import type { GetPush, PushOffer, SetPush } from "./push_pb.js";
+import type { AnswerNotice, SendReport } from "./reports_pb.js";
 import type { Search, SearchResults } from "./search_pb.js";
 import type { DeleteNote, GetNote, GetNotes, Notes, WriteNote } from "./notes_pb.js";
 import type { EditScheduled, GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
@@ -492,6 +493,18 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
          */
         value: GetBan;
         case: "getBan";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SendReport send_report = 400;
+         */
+        value: SendReport;
+        case: "sendReport";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AnswerNotice answer_notice = 401;
+         */
+        value: AnswerNotice;
+        case: "answerNotice";
     } | {
         case: undefined;
         value?: undefined;
@@ -1336,6 +1349,13 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      * @generated from field: bool removes_mention_of_all = 245;
      */
     removesMentionOfAll: boolean;
+    /**
+     * For an edit that changes only the text: the seq of the message or edit from which it repeats the
+     * rest. If a later edit has replaced that, the answer is `conflict`.
+     *
+     * @generated from field: uint64 based_on = 260;
+     */
+    basedOn: bigint;
 };
 /**
  * Describes the message folkmoot.v1.Send.
@@ -2387,6 +2407,12 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      * @generated from field: bool hides_receipts = 150;
      */
     hidesReceipts: boolean;
+    /**
+     * in answers to GetDetails: the user has deleted their account
+     *
+     * @generated from field: bool erased = 440;
+     */
+    erased: boolean;
     /**
      * the user cannot connect; only in the answer to GetDetails
      *

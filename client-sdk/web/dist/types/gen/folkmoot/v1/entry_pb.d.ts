@@ -1,6 +1,8 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
+import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { PushValue } from "./push_pb.js";
+import type { AuthorCasesValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
 import type { ScheduledValue } from "./scheduled_pb.js";
 import type { StickersValue } from "./stickers_pb.js";
@@ -226,6 +228,24 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: bool removes_mention_of_all = 245;
      */
     removesMentionOfAll: boolean;
+    /**
+     * a recall that makes its target, of any kind, and the edits of that blank
+     *
+     * @generated from field: bool forgets = 460;
+     */
+    forgets: boolean;
+    /**
+     * an erasure has removed nick and body, so the chain cannot be computed
+     *
+     * @generated from field: bool blank = 461;
+     */
+    blank: boolean;
+    /**
+     * with `forgets`: the target is no message, or was recalled before
+     *
+     * @generated from field: bool only_forgets = 462;
+     */
+    onlyForgets: boolean;
 };
 /**
  * Describes the message folkmoot.v1.EntryHeader.
@@ -281,7 +301,7 @@ export type SealedEntry = Message<"folkmoot.v1.SealedEntry"> & {
      */
     body: Uint8Array;
     /**
-     * H(salt, body), only if salt and body were erased
+     * H(salt, body), only if salt and body were erased; in a blank entry a checksum
      *
      * @generated from field: bytes body_hash = 4;
      */
@@ -1410,6 +1430,18 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: repeated folkmoot.v1.GroupFeature off = 260;
      */
     off: GroupFeature[];
+    /**
+     * by a moderator: members only read, leave and recall
+     *
+     * @generated from field: bool frozen = 420;
+     */
+    frozen: boolean;
+    /**
+     * timestamp of the latest Freeze
+     *
+     * @generated from field: fixed64 frozen_hlc = 421;
+     */
+    frozenHlc: bigint;
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
@@ -1811,6 +1843,12 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      * @generated from field: fixed64 quiet_hlc = 242;
      */
     quietHlc: bigint;
+    /**
+     * when EraseUser disabled the user for ever; 0: never
+     *
+     * @generated from field: uint64 erased_ms = 440;
+     */
+    erasedMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.PersonValue.
@@ -2170,6 +2208,12 @@ export type PrivateNotice = Message<"folkmoot.v1.PrivateNotice"> & {
      * @generated from field: string bot = 7;
      */
     bot: string;
+    /**
+     * only in notices of the moderators, which belong to the user's self group
+     *
+     * @generated from field: folkmoot.v1.CaseNotice about = 400;
+     */
+    about?: CaseNotice;
 };
 /**
  * Describes the message folkmoot.v1.PrivateNotice.
@@ -2213,6 +2257,12 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
      * @generated from field: folkmoot.v1.PacketValue packet = 5;
      */
     packet?: PacketValue;
+    /**
+     * the latest edit without `based_on`; from apply version 16 on
+     *
+     * @generated from field: uint64 replaced_by = 260;
+     */
+    replacedBy: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ReactionsValue.
@@ -2663,6 +2713,48 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: FollowersValue;
         case: "followers";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.CaseValue case = 400;
+         */
+        value: CaseValue;
+        case: "case";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.CasePlaceValue case_place = 401;
+         */
+        value: CasePlaceValue;
+        case: "casePlace";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AuthorCasesValue author_cases = 402;
+         */
+        value: AuthorCasesValue;
+        case: "authorCases";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.CaseCountValue case_count = 403;
+         */
+        value: CaseCountValue;
+        case: "caseCount";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SweepValue sweep = 440;
+         */
+        value: SweepValue;
+        case: "sweep";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.ForgottenValue forgotten = 441;
+         */
+        value: ForgottenValue;
+        case: "forgotten";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.TraceValue trace = 442;
+         */
+        value: TraceValue;
+        case: "trace";
     } | {
         case: undefined;
         value?: undefined;

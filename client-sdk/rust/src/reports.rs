@@ -1,0 +1,99 @@
+//! Reports to the moderators of the cluster.
+
+use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{ReportReason, SendReport};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
+
+/// What [`Client::report`] sends.
+#[derive(Debug, Clone, PartialEq)]
+#[must_use]
+pub struct Report {
+    request: SendReport,
+    is_of_message: bool,
+}
+
+impl Report {
+    /// Reports a message. Moderators get a copy, which stays if its author recalls it.
+    pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
+        let mut report = Self::group(group, reason);
+        (report.request.seq, report.is_of_message) = (seq, true);
+        report
+    }
+
+    /// Reports a whole group.
+    pub fn group(group: GroupId, reason: ReportReason) -> Self {
+        let mut report = Self::new(reason);
+        report.request.group = group.to_bytes();
+        report
+    }
+
+    /// Reports a person, with their name, picture and status.
+    pub fn person(user: UserId, reason: ReportReason) -> Self {
+        let mut report = Self::new(reason);
+        report.request.user = user.to_bytes();
+        report
+    }
+
+    /// Adds the words of the user: at most 300 characters.
+    pub fn text(mut self, text: impl Into<String>) -> Self {
+        self.request.text = text.into();
+        self
+    }
+
+    /// Adds the first 4,000 characters of the message as the user saw it. Moderators get them only
+    /// if the message is encrypted, or was recalled meanwhile.
+    pub fn quote(mut self, shown: &str) -> Self {
+        self.request.quote = shown.chars().take(QUOTE_MAX).collect();
+        self
+    }
+
+    /// In a direct chat, moderators also get the five entries before and after the message. In other
+    /// groups they always do.
+    pub fn with_context(mut self) -> Self {
+        self.request.with_context = true;
+        self
+    }
+
+    fn new(reason: ReportReason) -> Self {
+        Self {
+            request: SendReport {
+                reason: reason.into(),
+                ..SendReport::default()
+            },
+            is_of_message: false,
+        }
+    }
+}
+
+impl Client {
+    /// Sends a report. Repeating it changes nothing. [`Client::moderator_notices`] has the decision.
+    ///
+    /// # Errors
+    /// When this user cannot see what is reported or is its author, has sent 20 reports in a day
+    /// (`TooManyRequests`), or no edge answered in time.
+    pub async fn report(&self, report: Report) -> Result<()> {
+        // The whole group would be reported.
+        if report.is_of_message && report.request.seq == 0 {
+            return Err(Fault::new(Code::Invalid, "no message has the seq 0").into());
+        }
+        check_length(&report.request.text)?;
+        match self.call(Request::SendReport(report.request)).await? {
+            Body::Ok(_) => Ok(()),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+}
+
+/// The edge would close the session instead of reading a very large request.
+pub(crate) fn check_length(text: &str) -> Result<()> {
+    if text.chars().count() > REPORT_TEXT_MAX {
+        let detail = format!("the text can have {REPORT_TEXT_MAX} characters");
+        return Err(Fault::new(Code::TooLarge, detail).into());
+    }
+    Ok(())
+}

@@ -1,0 +1,35 @@
+import { Emitter } from "./emitter.js";
+import { type ModeratorNotice, type ReportReason } from "./moderator_notice.js";
+import type { Session } from "./session.js";
+/** Characters in the text of a report, and in the answer to a moderator. */
+export declare const REPORT_TEXT_MAX = 300;
+/** A message, a group without `seq`, or a person. */
+export type ReportTarget = {
+    readonly group: string;
+    readonly seq?: number;
+    /** The text as the user saw it. Moderators get it only if the message is encrypted, or was recalled meanwhile. */
+    readonly quote?: string | undefined;
+    /** In a direct chat, moderators also get the five entries before and after. In other groups they always do. */
+    readonly withContext?: boolean | undefined;
+} | {
+    readonly user: string;
+};
+export type ReportsEvents = {
+    notices: readonly ModeratorNotice[];
+};
+export declare class Reports extends Emitter<ReportsEvents> {
+    #private;
+    /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
+    constructor(session: () => Session);
+    /**
+     * Sends a report, with a text of at most 300 characters. Repeating it changes nothing. After 20 in a day, it rejects
+     * with `too_many_requests`.
+     */
+    send(target: ReportTarget, reason: ReportReason, text?: string): Promise<void>;
+    /** The latest decisions about this user and about their reports, oldest first. A change makes a new array. */
+    get notices(): readonly ModeratorNotice[];
+    /** Sets `seen` of a notice, on all devices. */
+    markSeen(id: string): Promise<void>;
+    /** Objects to a decision with at most 300 characters, so that moderators look again. It needs `mayAnswer`, and ends it. */
+    answer(id: string, text: string): Promise<void>;
+}

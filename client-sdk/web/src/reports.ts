@@ -1,0 +1,99 @@
+/** Reports to the moderators of the cluster, and their notices. */
+import { create } from "@bufbuild/protobuf";
+import { hexToBytes } from "@noble/hashes/utils.js";
+import { Emitter } from "./emitter.ts";
+import { Code, FolkmootError } from "./errors.ts";
+import { AnswerNoticeSchema, SendReportSchema } from "./gen/folkmoot/v1/reports_pb.ts";
+import { groupIdBytes, userIdBytes } from "./ids.ts";
+import { REPORT_QUOTE_MAX } from "./limits.ts";
+import { type ModeratorNotice, REPORT_REASONS, type ReportReason } from "./moderator_notice.ts";
+import type { Session } from "./session.ts";
+
+/** Characters in the text of a report, and in the answer to a moderator. */
+export const REPORT_TEXT_MAX = 300;
+
+/** A message, a group without `seq`, or a person. */
+export type ReportTarget =
+  | {
+      readonly group: string;
+      readonly seq?: number;
+      /** The text as the user saw it. Moderators get it only if the message is encrypted, or was recalled meanwhile. */
+      readonly quote?: string | undefined;
+      /** In a direct chat, moderators also get the five entries before and after. In other groups they always do. */
+      readonly withContext?: boolean | undefined;
+    }
+  | { readonly user: string };
+
+export type ReportsEvents = {
+  notices: readonly ModeratorNotice[];
+};
+
+const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, "invalid", why, false);
+
+/** A server would end the session instead of reading a very large request. */
+function checkLength(text: string): void {
+  if ([...text].length <= REPORT_TEXT_MAX) return;
+  throw new FolkmootError(Code.TooLarge, "too_large", `the text can have ${REPORT_TEXT_MAX} characters`, false);
+}
+
+function targetToWire(target: ReportTarget) {
+  if (!("group" in target)) return { user: userIdBytes(target.user) };
+  const { group, seq = 0, quote = "", withContext = false } = target;
+  // An unsent message has no seq, and its whole group would be reported.
+  if ("seq" in target && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid("a message is named by its seq");
+  const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
+  return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, withContext };
+}
+
+export class Reports extends Emitter<ReportsEvents> {
+  readonly #session: () => Session;
+  #notices: readonly ModeratorNotice[] = [];
+
+  /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
+  constructor(session: () => Session) {
+    super();
+    this.#session = session;
+  }
+
+  /**
+   * Sends a report, with a text of at most 300 characters. Repeating it changes nothing. After 20 in a day, it rejects
+   * with `too_many_requests`.
+   */
+  async send(target: ReportTarget, reason: ReportReason, text = ""): Promise<void> {
+    const number = REPORT_REASONS.indexOf(reason) + 1;
+    if (number === 0) throw invalid(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
+    checkLength(text);
+    const value = create(SendReportSchema, { ...targetToWire(target), reason: number, text });
+    await this.#session().request({ case: "sendReport", value }, "ok");
+  }
+
+  /** The latest decisions about this user and about their reports, oldest first. A change makes a new array. */
+  get notices(): readonly ModeratorNotice[] {
+    return this.#notices;
+  }
+
+  /** Sets `seen` of a notice, on all devices. */
+  markSeen(id: string): Promise<void> {
+    return this.#answer(id, "");
+  }
+
+  /** Objects to a decision with at most 300 characters, so that moderators look again. It needs `mayAnswer`, and ends it. */
+  async answer(id: string, text: string): Promise<void> {
+    if (text.trim() === "") throw invalid("an answer needs a text");
+    checkLength(text);
+    await this.#answer(id, text);
+  }
+
+  /** @internal */
+  take(notices: readonly ModeratorNotice[], now: number): void {
+    const current = notices.filter(({ until }) => until > now);
+    if (JSON.stringify(current) === JSON.stringify(this.#notices)) return;
+    this.#notices = current;
+    this.emit("notices", current);
+  }
+
+  async #answer(id: string, text: string): Promise<void> {
+    const value = create(AnswerNoticeSchema, { id: hexToBytes(id), text });
+    await this.#session().request({ case: "answerNotice", value }, "ok");
+  }
+}
