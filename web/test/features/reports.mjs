@@ -1,21 +1,50 @@
 // A moderator's work in the console of a real node. FOLKMOOT is the path of the program.
+// With OWNER_STEPS=1, an owner then sets a check and waits for the certificate of an erasure.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { AppServer } from "../app_server.mjs";
 import { Browser } from "../browser.mjs";
-import { command, office, step, User } from "../user.mjs";
+import { apiOf, step, User } from "../user.mjs";
 
 const MARKUP = "<img src=x> cheap pills";
+const PASSWORD = "a long enough secret";
 
-test("a moderator works through reports, sets filters and erases a person", { timeout: 600_000 }, async (t) => {
-  const {
-    server: { node },
-    ids,
-    group,
-    post,
-  } = await office(t, {}, ["--purge-every", "1", "--outgoing-networks", "127.0.0.1"]);
+/** Ada owns the cluster, and Mia is a moderator. Bob writes into a group with Ann. */
+async function startOffice(t) {
+  const flags = ["--purge-every", "1", "--outgoing-networks", "127.0.0.1"];
+  const server = await AppServer.start({ accounts: true, flags });
+  t.after(() => server.stop());
+  const { node, url } = server;
+  const signUp = async (way, fields) => {
+    const answer = await fetch(`${url}v1/sign-in/${way}`, {
+      method: "POST",
+      headers: { origin: new URL(url).origin, "content-type": "application/json" },
+      body: JSON.stringify({ ...fields, password: PASSWORD }),
+    });
+    if (answer.status === 503) return sleep(200).then(() => signUp(way, fields));
+    assert.ok(answer.ok, await answer.clone().text());
+    return answer.json();
+  };
+  const ada = await signUp("owner", { link: await node.prints(/#owner=(\S+)/), name: "Ada", team: "Works" });
+  const mia = await signUp("invitation", { link: ada.invitation, name: "Mia" });
+  await node.post("/v1/roles", { user: mia.user, role: "moderator" });
+  const api = await apiOf(server);
+  const ids = { ada: ada.user, mia: mia.user };
+  for (const [sub, name] of Object.entries({ ann: "Ann", bob: "Bob" })) {
+    ids[sub] = (await api("POST", "users", { sub, name })).id;
+  }
+  const { id: group } = await api("POST", "groups", { name: "Office", owner: ids.bob, members: [ids.ann] });
+  const post = async (text, more = {}) =>
+    (await api("POST", `groups/${group}/messages?as=sub:bob`, { text, ...more })).seq;
+  return { node, url, ids, group, post };
+}
+
+test("a moderator works through reports and sets filters", { timeout: 600_000 }, async (t) => {
+  const { node, url, ids, group, post } = await startOffice(t);
   const ann = await node.connect("ann");
   const { key } = await node.post("/v1/keys", { name: "photos", scopes: ["post"] });
   const uploaded = await fetch(`http://${node.local}/v1/groups/${group}/files?name=offer.png`, {
@@ -29,9 +58,11 @@ test("a moderator works through reports, sets filters and erases a person", { ti
   for (const text of ["second offer", "third offer", "fourth offer"]) seqs.push(await post(text));
   for (const seq of seqs) await ann.reports.send({ group, seq }, "spam", "He does this every day");
 
-  const [link] = /http\S+/.exec((await command(node, "console")).stdout);
-  const user = await User.start(t, Browser, link, 1280, 800);
+  const user = await User.start(t, Browser, `${url}console/`, 1280, 800);
   const { browser } = user;
+  await user.write("Mia", "[name=name]");
+  await user.write(PASSWORD, "[name=password]");
+  await browser.press("Enter");
   const open = (address) => browser.value(`void (location.hash = "#/${address}")`);
   const openSeqs = () =>
     browser.value(
@@ -127,6 +158,49 @@ test("a moderator works through reports, sets filters and erases a person", { ti
     await user.reads("new for 24 hours");
   });
 
+  await step("a frozen group takes no message", async () => {
+    await open(`groups/${group}`);
+    await user.press("Freeze");
+    await user.write("A wave of spam", "dialog [name=reason]");
+    await confirm("Freeze");
+    await assert.rejects(post("Hello?"), /frozen/);
+    await user.press("Unfreeze");
+    await user.reads("Members can write again", ".notes");
+    await post("Hello!");
+  });
+
+  await step("a moderator reaches neither an owner, their own case nor the record", async () => {
+    for (const person of [ids.ada, ids.mia]) await ann.reports.send({ user: person }, "other");
+    const ask = (path, body) => {
+      const init = body && {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify(body),
+      };
+      return browser.value(`fetch("/admin/v1/${path}", ${JSON.stringify(init)})
+        .then(async (answer) => ({ ...(await answer.json()), status: answer.status }))`);
+    };
+    const { cases, records } = await ask("cases");
+    assert.deepEqual(
+      cases.map(({ author }) => author.id),
+      [ids.ada],
+    );
+    assert.deepEqual((await ask(`cases/${cases[0].id}`)).allowed, ["dismiss"]);
+    assert.equal((await ask(`cases/${cases[0].id}/decide`, { decision: "disable" })).status, 400);
+    assert.equal((await ask(`people/${ids.ada}/sweep`, { seconds: 60 })).status, 403);
+    for (const way of ["log", "export"]) {
+      assert.equal((await ask(`groups/${records[0].id}/${way}?reason=curious`)).status, 403);
+    }
+    await open(`people/${ids.bob}`);
+    await user.reads("Dismissed", ".table");
+    await user.lacks(".problem");
+  });
+
+  assert.deepEqual(user.faults, []);
+  if (!process.env.OWNER_STEPS) return;
+  await node.post("/v1/roles", { user: ids.mia, role: "owner" });
+  await open("filters");
+
   await step("the test of a broken check says why", async () => {
     const check = createServer((_, response) => response.writeHead(500, { connection: "close" }).end());
     await new Promise((resolve) => check.listen(0, "127.0.0.1", resolve));
@@ -143,17 +217,6 @@ test("a moderator works through reports, sets filters and erases a person", { ti
     await user.press("Send a test");
     await user.reads("500", ".notes");
     await user.shot("console-check");
-  });
-
-  await step("a frozen group takes no message", async () => {
-    await open(`groups/${group}`);
-    await user.press("Freeze");
-    await user.write("A wave of spam", "dialog [name=reason]");
-    await confirm("Freeze");
-    await assert.rejects(post("Hello?"), /frozen/);
-    await user.press("Unfreeze");
-    await user.reads("Members can write again", ".notes");
-    await post("Hello!");
   });
 
   await step("an erasure waits for a hold, and ends with a certificate", async () => {

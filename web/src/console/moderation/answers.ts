@@ -29,6 +29,8 @@ export interface CaseFile {
   type: string;
   size: number;
   path: string | null;
+  /** Otherwise `path` leads to the original, which goes with its message. */
+  copied: boolean;
   /** The path of the small picture. Its sender can make it show something else than the file. */
   preview?: string | null;
 }

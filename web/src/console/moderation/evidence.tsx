@@ -39,7 +39,7 @@ function Attachment({ file }: { file: CaseFile }) {
             {name}
           </a>
         )}
-        <span>{url === undefined ? words.notCopied : file.size > 0 && bytes(file.size)}</span>
+        <span>{file.copied ? file.size > 0 && bytes(file.size) : words.notCopied}</span>
       </small>
       {file.preview && (
         <div className="row case-preview">
