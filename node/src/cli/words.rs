@@ -159,7 +159,7 @@ fn separated<'a>(args: &'a ArgMatches, name: &str) -> Option<Vec<&'a str>> {
 }
 
 async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
-    let mut body = json!({});
+    let mut body = json!({ "add": args.get_flag("add") });
     for field in ["name", "action", "message"] {
         body[field] = json!(args.get_one::<String>(field));
     }
@@ -170,13 +170,6 @@ async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         body["words"] = read_file(api, path, args)
             .await
             .with_context(|| format!("cannot read {path}"))?;
-    }
-    if args.get_flag("add")
-        && let Some(held) = find(api, text(args, "name")).await?
-    {
-        for field in ENTRIES {
-            body[field] = [items(&held[field]), items(&body[field])].concat().into();
-        }
     }
     if let Some(names) = separated(args, "groups") {
         let mut groups = Vec::new();

@@ -24,7 +24,7 @@ pub struct Settings {
 }
 
 /// Words, and what happens to a text with one of them.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct WordList {
     pub name: String,

@@ -109,6 +109,11 @@ pub(in crate::admin) struct ListChange {
     exceptions: Option<Vec<String>>,
     groups: Option<Vec<String>>,
     message: Option<String>,
+    /// Keeps the words, parts and exceptions that the list has.
+    #[serde(default)]
+    add: bool,
+    /// The list as the caller has read it; empty: there was none.
+    before: Option<WordList>,
 }
 
 pub(in crate::admin) async fn set_list(
@@ -117,17 +122,30 @@ pub(in crate::admin) async fn set_list(
 ) -> Answer {
     let edit = |settings: &mut Settings| {
         let wanted = wanted.clone();
-        let held = take_list(settings, &wanted.name).unwrap_or_default();
+        let stored = take_list(settings, &wanted.name);
+        let held = stored.clone().unwrap_or_default();
+        let entries = |held: Vec<String>, given: Option<Vec<String>>| match given {
+            Some(given) if wanted.add => [held, given].concat(),
+            given => given.unwrap_or(held),
+        };
         let mut list = WordList {
             name: wanted.name,
             action: wanted.action.unwrap_or(held.action),
-            words: wanted.words.unwrap_or(held.words),
-            parts: wanted.parts.unwrap_or(held.parts),
-            exceptions: wanted.exceptions.unwrap_or(held.exceptions),
+            words: entries(held.words, wanted.words),
+            parts: entries(held.parts, wanted.parts),
+            exceptions: entries(held.exceptions, wanted.exceptions),
             groups: wanted.groups.unwrap_or(held.groups),
             message: wanted.message.unwrap_or(held.message),
         };
         list.tidy();
+        // A repetition finds its own result.
+        if let (Some(stored), Some(before)) = (stored, wanted.before)
+            && stored != before
+            && stored != list
+        {
+            let detail = "somebody has changed this list meanwhile: read it again";
+            return Err(Fault::new(Code::Conflict, detail));
+        }
         let shown = json!(list);
         let place = settings
             .lists
