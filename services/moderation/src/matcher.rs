@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use aho_corasick::{AhoCorasick, BuildError};
 use foldhash::fast::FixedState;
@@ -9,17 +10,57 @@ use folkmoot_wire::words::{is_written_without_spaces, search_form};
 
 /// The form in which lists and texts are compared.
 pub(crate) fn compared_form(text: &str) -> String {
-    visible_form(text, search_form)
+    let table = &*COMMON_FORMS;
+    visible_form(text, |letter| lone_form(table, letter), search_form)
 }
 
 /// As [`compared_form`], but with accents.
 pub(crate) fn accented_form(text: &str) -> String {
-    visible_form(text, str::to_lowercase)
+    visible_form(text, |_| None, str::to_lowercase)
 }
 
-/// The text in lower case, with single spaces, and without invisible characters. Only words beyond
-/// ASCII go through `fold`, which is slow.
-fn visible_form(text: &str, fold: fn(&str) -> String) -> String {
+/// The usual letters of the Latin, Greek, Cyrillic, Hebrew and Arabic scripts beyond ASCII.
+fn is_common(letter: char) -> bool {
+    matches!(letter,
+        '\u{400}'..='\u{45f}' | '\u{c0}'..='\u{d6}' | '\u{d8}'..='\u{f6}' | '\u{f8}'..='\u{17f}'
+        | '\u{391}'..='\u{3a1}' | '\u{3a3}'..='\u{3ce}' | '\u{5d0}'..='\u{5ea}'
+        | '\u{621}'..='\u{63f}' | '\u{641}'..='\u{64a}')
+}
+
+/// The search forms of these letters and of visible ASCII, if they are single characters.
+static COMMON_FORMS: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
+    let form = |letter: char| {
+        let form = search_form(&letter.to_string()).parse().ok();
+        form.filter(|_| is_common(letter) || letter.is_ascii_graphic())
+    };
+    ('\0'..='\u{64a}').map(form).collect()
+});
+
+/// The search form of a character, in a word whose characters all have one here.
+fn lone_form(table: &[Option<char>], letter: char) -> Option<char> {
+    match letter {
+        // Chinese, Japanese and Korean, with their stops.
+        '\u{4e00}'..='\u{9fff}'
+        | '\u{3001}'
+        | '\u{3002}'
+        | '\u{3041}'..='\u{3096}'
+        | '\u{30a1}'..='\u{30fc}'
+        | '\u{ac00}'..='\u{d7a3}'
+        | '“'
+        | '”' => Some(letter),
+        // ASCII in full width.
+        '\u{ff01}'..='\u{ff5e}' => table[letter as usize - 0xfee0],
+        _ => *table.get(letter as usize)?,
+    }
+}
+
+/// The text in lower case, with single spaces, and without invisible characters. Only words with a
+/// character that `fold_one` does not know go through `fold`, which is slow.
+fn visible_form(
+    text: &str,
+    fold_one: impl Fn(char) -> Option<char>,
+    fold: fn(&str) -> String,
+) -> String {
     // Without an early end, the compiler checks many bytes at once.
     let is_plain = |text: &str| {
         text.bytes()
@@ -37,6 +78,12 @@ fn visible_form(text: &str, fold: fn(&str) -> String) -> String {
             form.push_str(word);
             continue;
         }
+        let start = form.len();
+        let push = |letter| fold_one(letter).map(|folded| form.push(folded));
+        if word.chars().try_for_each(push).is_some() {
+            continue;
+        }
+        form.truncate(start);
         let letters = word.chars().filter(|letter| !is_invisible(*letter));
         visible.clear();
         // Phones type the curly apostrophe.
@@ -65,6 +112,7 @@ fn is_in_word(letter: char) -> bool {
         '\0'..='\x7f' => IS_ALPHANUMERIC[letter as usize],
         // The scripts of India join letters with marks. The gap has their full stops.
         '\u{900}'..='\u{963}' | '\u{966}'..='\u{dff}' => true,
+        _ if is_common(letter) => true,
         _ => !is_written_without_spaces(letter) && letter.is_alphanumeric(),
     }
 }
@@ -101,25 +149,39 @@ impl<T> Pattern<T> {
             tag,
         }
     }
+
+    /// A whole word that every match begins with.
+    fn first_word(&self) -> Option<&str> {
+        let (first, _) = self.text.split_once(|letter| !is_in_word(letter))?;
+        self.begins_word.then_some(first)
+    }
 }
 
 /// Finds patterns, each of which has a tag.
 pub(crate) struct Matcher<T> {
     /// Single whole words, which are most of a list. One look-up for each word of a text touches
-    /// far less memory than one step of an automaton for each byte.
+    /// far less memory than one step of an automaton for each byte. The first words of phrases are
+    /// here too, without a tag.
     single: HashMap<String, Vec<T>, FixedState>,
     others: Vec<Pattern<T>>,
     automaton: AhoCorasick,
+    /// Whether one of the others can match a text that has no word of `single`.
+    has_open_patterns: bool,
 }
 
 impl<T: Copy> Matcher<T> {
     pub(crate) fn new(patterns: impl Iterator<Item = Pattern<T>>) -> Result<Self, BuildError> {
         let mut single: HashMap<String, Vec<T>, FixedState> = HashMap::default();
-        let mut others = Vec::new();
+        let (mut others, mut has_open_patterns) = (Vec::new(), false);
         for pattern in patterns.filter(|pattern| !pattern.text.is_empty()) {
             if pattern.begins_word && pattern.ends_word && pattern.text.chars().all(is_in_word) {
                 single.entry(pattern.text).or_default().push(pattern.tag);
             } else {
+                if let Some(first) = pattern.first_word() {
+                    single.entry(first.to_owned()).or_default();
+                } else {
+                    has_open_patterns = true;
+                }
                 others.push(pattern);
             }
         }
@@ -128,13 +190,17 @@ impl<T: Copy> Matcher<T> {
             single,
             others,
             automaton,
+            has_open_patterns,
         })
     }
 
     /// Calls `found` with the tag and the place of each match.
     pub(crate) fn find(&self, form: &str, mut found: impl FnMut(T, Range<usize>)) {
+        let mut others_may_match = self.has_open_patterns;
         let mut look_up = |word: Range<usize>| {
-            for tag in self.single.get(&form[word.clone()]).into_iter().flatten() {
+            let tags = self.single.get(&form[word.clone()]);
+            others_may_match |= tags.is_some();
+            for tag in tags.into_iter().flatten() {
                 found(*tag, word.clone());
             }
         };
@@ -148,7 +214,7 @@ impl<T: Copy> Matcher<T> {
             }
         }
         look_up(start..form.len());
-        if self.others.is_empty() {
+        if !others_may_match {
             return;
         }
         for place in self.automaton.find_overlapping_iter(form) {
@@ -159,6 +225,42 @@ impl<T: Copy> Matcher<T> {
             if !is_within_word {
                 found(pattern.tag, place.range());
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tables_agree_with_the_rules() {
+        for letter in '\0'..='\u{ffff}' {
+            assert!(!is_common(letter) || letter.is_alphanumeric(), "{letter}");
+            if lone_form(&COMMON_FORMS, letter).is_some() {
+                let text = format!("É{letter}{letter}가{letter} {letter}\u{200b}\u{3099}");
+                assert_eq!(
+                    compared_form(&text),
+                    visible_form(&text, |_| None, search_form)
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_phrase_is_found_with_or_without_a_whole_first_word() {
+        for (entry, text, expected) in [
+            ("buy now", "so, buy now!", 1),
+            ("buy now", "buy or rebuy now", 0),
+            ("buy now*", "buy nowhere", 1),
+            ("*buy now", "rebuy now", 1),
+            ("qq群", "加qq群吧", 1),
+            ("$5 off", "a$5 off", 1),
+        ] {
+            let matcher = Matcher::new([Pattern::new(entry, true, ())].into_iter());
+            let mut count = 0;
+            matcher.expect("small").find(text, |(), _| count += 1);
+            assert_eq!(count, expected, "{entry} in {text}");
         }
     }
 }

@@ -98,8 +98,7 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Adds a list that refuses words of 7 to 10 letters. Every tenth entry is a phrase, which
-    /// makes a node read each message twice.
+    /// Adds a list that refuses words of 7 to 10 letters. Every tenth entry is a phrase.
     async fn set_words(&mut self, count: u16) -> anyhow::Result<()> {
         let entry = |number: u16| {
             let bits = (u64::from(number) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
