@@ -48,10 +48,10 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// for all groups count.
     ///
     /// # Errors
-    /// `forbidden`.
-    fn admit_texts(
+    /// `forbidden` or `busy`.
+    async fn admit_texts(
         &self,
-        author: Option<UserId>,
+        author: UserId,
         group: Option<GroupId>,
         texts: &[&str],
     ) -> Result<(), Fault>;

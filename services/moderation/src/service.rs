@@ -14,11 +14,12 @@ use folkmoot_ports::{ClusterPort, MediaService, restored};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use prost::Message;
 
 use crate::check::{Checker, Question};
-use crate::reports::Reports;
+use crate::reports::{Report, Reports};
 use crate::settings::{self, Action, Check, Settings};
 use crate::texts::{self, has_content, judged_append};
 use crate::verdict::Verdict;
@@ -195,6 +196,35 @@ impl Moderation {
         checker.call(check, question).await.map(drop)
     }
 
+    /// Judges the name of an account that does not exist yet.
+    ///
+    /// # Errors
+    /// `invalid`, with the message of the list.
+    pub fn check_name(&self, name: &str) -> Result<(), Fault> {
+        let refuses = |found: &Match| found.list.action == Action::Refuse;
+        // Other matches are counted once the account exists.
+        if let Some(rules) = self.rules.load_full()
+            && rules.words.find(None, name).iter().any(refuses)
+            && let Verdict::Refuse(why) = self.by_words(&rules, None, &[name])
+        {
+            return Err(Fault::new(Code::Invalid, format!("name: {why}")));
+        }
+        Ok(())
+    }
+
+    /// Opens the case that a list wants for the name of a new account.
+    pub async fn report_name(&self, user: UserId, name: &str) {
+        if let Some(rules) = self.rules.load_full()
+            && let Verdict::Report(why) = self.by_words(&rules, None, &[name])
+        {
+            let Some(report) = self.reports.reserve(why) else {
+                tracing::warn!(%user, "too many reports wait: moderators get no case for this name");
+                return;
+            };
+            report.about_person(user, name).open_afterwards().await;
+        }
+    }
+
     fn question_id(&self) -> String {
         let mut id = [0; 16];
         self.cluster_port.random(&mut id);
@@ -286,23 +316,21 @@ impl Moderation {
     }
 
     /// Acts on the verdict about texts that make no entry now.
-    fn admit(
+    async fn admit(
         &self,
         verdict: Verdict,
-        author: Option<UserId>,
+        author: UserId,
         texts: impl FnOnce() -> String,
     ) -> Result<(), Fault> {
-        match (verdict, author) {
-            (Verdict::Refuse(why), _) => Err(Fault::new(Code::Forbidden, why)),
-            (Verdict::Wait, _) => Err(busy()),
-            (Verdict::Report(why), Some(author)) => {
-                self.reports
-                    .reserve(why)
-                    .ok_or_else(busy)?
-                    .about_person(author, &texts());
-                Ok(())
+        match verdict {
+            Verdict::Allow => Ok(()),
+            Verdict::Report(why) => {
+                let report = self.reports.reserve(why).ok_or_else(busy)?;
+                let case = report.about_person(author, &texts());
+                case.open_first().await.then_some(()).ok_or_else(busy)
             }
-            (Verdict::Allow | Verdict::Report(_), _) => Ok(()),
+            Verdict::Wait => Err(busy()),
+            Verdict::Refuse(why) => Err(Fault::new(Code::Forbidden, why)),
         }
     }
 }
@@ -359,7 +387,7 @@ impl ModerationService for Moderation {
             match (verdict, judged_append(&op)) {
                 (Verdict::Wait, _) => break,
                 (Verdict::Refuse(detail), Some(append)) => {
-                    proposed.push(refusal(&op, append, detail))
+                    proposed.push(refusal(&op, append, detail));
                 }
                 (Verdict::Report(why), Some(append)) => {
                     let Some(report) = self.reports.reserve(why) else {
@@ -371,6 +399,12 @@ impl ModerationService for Moderation {
                 (Verdict::Allow, _) | (_, None) => proposed.push(op),
             }
         }
+        if let Some(&(first, ..)) = reports.first()
+            && self.reports.are_unreachable().await
+        {
+            proposed.truncate(first);
+            reports.clear();
+        }
         let mut results = if proposed.is_empty() {
             Vec::new()
         } else if reports.is_empty() {
@@ -380,15 +414,7 @@ impl ModerationService for Moderation {
         } else {
             // In a task of its own, so that a sender who hangs up does not escape the report.
             let cluster_port = Arc::clone(&self.cluster_port);
-            let task = tokio::spawn(async move {
-                let results = cluster_port.propose_many(group, proposed, false).await;
-                for (place, append, report) in reports {
-                    if let Some(Ok(outcome)) = results.get(place) {
-                        report.about_entry(group, &append, outcome);
-                    }
-                }
-                results
-            });
+            let task = tokio::spawn(propose_and_report(cluster_port, group, proposed, reports));
             task.await.unwrap_or_default()
         };
         results.resize_with(count, || Err(busy()));
@@ -402,25 +428,49 @@ impl ModerationService for Moderation {
         message: &Append,
     ) -> Result<(), Fault> {
         let verdict = self.review(group, sub, &[Some(message)]).await.pop();
-        let author = UserId::from_slice(&message.sender).ok();
-        self.admit(verdict.unwrap_or(Verdict::Wait), author, || {
-            texts::of(message).join(" ")
-        })
+        let author = UserId::from_slice(&message.sender).map_err(|_| Code::Internal)?;
+        let written = || texts::of(message).join(" ");
+        self.admit(verdict.unwrap_or(Verdict::Wait), author, written)
+            .await
     }
 
-    fn admit_texts(
+    async fn admit_texts(
         &self,
-        author: Option<UserId>,
+        author: UserId,
         group: Option<GroupId>,
         texts: &[&str],
     ) -> Result<(), Fault> {
-        match self.rules.load().as_ref() {
-            Some(rules) => self.admit(self.by_words(rules, group, texts), author, || {
-                texts.join(" ")
-            }),
-            None => Ok(()),
+        let Some(rules) = self.rules.load_full() else {
+            return Ok(());
+        };
+        let verdict = self.by_words(&rules, group, texts);
+        self.admit(verdict, author, || texts.join(" ")).await
+    }
+}
+
+/// Each report comes with the place of its command, and its append.
+async fn propose_and_report(
+    cluster_port: Arc<dyn ClusterPort>,
+    group: GroupId,
+    ops: Vec<Op>,
+    reports: Vec<(usize, Append, Report)>,
+) -> Vec<Result<Outcome, Fault>> {
+    let mut results = cluster_port.propose_many(group, ops, false).await;
+    let mut openings = Vec::new();
+    for (place, append, report) in reports {
+        if let Some(Ok(outcome)) = results.get(place)
+            && let Some(case) = report.about_entry(group, &append, outcome)
+        {
+            openings.push(async move { (place, case.open_afterwards().await) });
         }
     }
+    for (place, is_open) in join_all(openings).await {
+        if !is_open {
+            // Unlike `busy`, this says that the command may have succeeded.
+            results[place] = Err(Code::Deadline.into());
+        }
+    }
+    results
 }
 
 fn is_encrypted(append: &Append) -> bool {

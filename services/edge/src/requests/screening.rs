@@ -32,7 +32,9 @@ pub(super) async fn admit(
     };
     // Clients repeat the user's name when they join, or change another setting.
     texts.retain(|text| *text != session.recipient.name.lock().as_str());
-    moderation.admit_texts(Some(session.user), GroupId::from_slice(group).ok(), &texts)
+    moderation
+        .admit_texts(session.user, GroupId::from_slice(group).ok(), &texts)
+        .await
 }
 
 fn is_post(request: &Request) -> bool {

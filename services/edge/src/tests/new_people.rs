@@ -52,7 +52,7 @@ impl ModerationService for OnlyLimits {
         Ok(())
     }
 
-    fn admit_texts(&self, _: Option<UserId>, _: Option<GroupId>, _: &[&str]) -> Result<(), Fault> {
+    async fn admit_texts(&self, _: UserId, _: Option<GroupId>, _: &[&str]) -> Result<(), Fault> {
         Ok(())
     }
 }

@@ -5,19 +5,22 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use folkmoot_client::{
-    Card, Carrier, Code, Group, NewGroup, NewPoll, Packet, Post, Settings, Upload,
+    Card, Carrier, Code, Event, Group, GroupId, NewGroup, NewPoll, Packet, Post, SendOptions,
+    Settings, Upload,
 };
 use folkmoot_wire::limits::words::SETTING_BYTES;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Cipher, Sent};
+use folkmoot_wire::proto::{Cipher, Hello, Kind, Sent};
 use serde_json::json;
 
+use super::super::accounts::{self, Browser};
 use super::super::api::App;
 use super::super::http_server::{respond, serve_with};
 use super::super::node::Cluster;
 use super::super::people::{connect, make_group, runtime};
 use super::super::raw::{Raw, message};
+use super::super::tentative::Person;
 use super::*;
 
 #[track_caller]
@@ -63,11 +66,107 @@ fn join_with_full_lists(cluster: &mut Cluster) {
     first_rule(cluster.join("us", &[]), &["words", "rm", "full"]);
 }
 
+/// Does not wait: a case is stored before its sender has the answer.
+#[track_caller]
+fn assert_case(node: &Node, group: GroupId, seq: u64) {
+    let queue = page(node, "/v1/cases", |_| true);
+    let id = format!("{group}/{seq}");
+    assert!(
+        texts(&queue["cases"], "id").contains(&id.as_str()),
+        "{queue}"
+    );
+}
+
+fn change_one_list_together(nodes: [&Node; 2]) {
+    std::thread::scope(|scope| {
+        for (word, node) in ["a", "b", "c", "d"].into_iter().zip(nodes.repeat(2)) {
+            scope.spawn(move || node.json(&["words", "set", "both", "--add", "--words", word]));
+        }
+    });
+    // A change answers with the newest list.
+    let read = |node| post(node, "/v1/word-lists", &json!({ "name": "both" }));
+    let [before, _] = nodes.map(read);
+    assert_eq!(items(&before["words"]).len(), 4, "{before}");
+    let save = |node: &Node, word: &str| {
+        let list = json!({ "name": "both", "words": [word], "before": before });
+        ask(node, "POST /v1/word-lists", &list).0
+    };
+    let statuses = std::thread::scope(|scope| {
+        let other = scope.spawn(|| save(nodes[1], "e"));
+        [save(nodes[0], "f"), other.join().expect("a status")]
+    });
+    assert!(matches!(statuses, [200, 409] | [409, 200]), "{statuses:?}");
+    nodes[0].json(&["words", "rm", "both"]);
+}
+
+/// The first node is the home of the group.
+async fn stay_frozen_without_the_home(cluster: &mut Cluster, id: GroupId, name: &str) {
+    let us = &cluster.nodes[1];
+    let mut bob = Person::new(connect(us, "bob", Carrier::Quic).await, id, "Bob").await;
+    let mut ann = Raw::connect(us, Carrier::Quic).await;
+    let hello = Hello {
+        version_min: 1,
+        version_max: 1,
+        token: us.at.token("ann"),
+        device: 2,
+        features: vec!["tentative".into()],
+        ..Hello::default()
+    };
+    ann.ask(Request::Hello(hello)).await.expect("written");
+    assert!(matches!(ann.frame().await, Some(Body::Welcome(_))));
+    us.json(&["group", "freeze", name]);
+    // The copy that has this post also knows of the freeze.
+    let (desk, path) = (
+        App::new(us, "desk", "messages"),
+        format!("/v1/groups/{id}/messages"),
+    );
+    assert_eq!(desk.post(&path, json!({ "text": "closed" })).await.0, 201);
+    bob.read("closed").await;
+    cluster.nodes[0].kill();
+    let leave = SendOptions::of(Kind::Leave, Vec::new());
+    let _receipt = bob.group.submit(leave).await.expect("queued");
+    bob.see(|event| matches!(event, Event::Accepted { .. }).then_some(()))
+        .await;
+    let answer = send(&mut ann, &message(id, 4, "hello")).await;
+    assert!(answer.is_err(), "{answer:?}");
+}
+
+#[test]
+fn the_lists_judge_the_name_of_a_new_account() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (node, link) = accounts::start(folder.path(), &[]);
+    runtime().block_on(async {
+        let (_, team) = accounts::found_team(&node, &link).await;
+        first_rule(
+            &node,
+            &["words", "set", "ads", "--words=casino", "--message=no ads"],
+        );
+        node.json(&["words", "set", "watch", "--words=pills", "--action=report"]);
+        let invitation = accounts::text(&team["invitation"]);
+        let mut eve = Browser::new(&node);
+        let (status, answer) = eve.accept(&invitation, "Best Casino").await;
+        assert!(
+            status == 400 && answer.to_string().contains("name: no ads"),
+            "{answer}"
+        );
+        accounts::ok(eve.accept(&invitation, "Best Pills").await);
+        let user = eve.connect(&node).await.user();
+        let case = json!({ "decision": "dismiss" });
+        accounts::as_owner(
+            &node,
+            &format!("/cases/{}/0/decide", user.self_group()),
+            case,
+        )
+        .await;
+    });
+}
+
 #[test]
 fn nobody_receives_a_refused_word_and_each_message_keeps_its_answer() {
     let mut cluster = Cluster::start(&["eu"], &[]);
     join_with_full_lists(&mut cluster);
     let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
+    change_one_list_together([eu, us]);
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("casino.csv");
     let rows: Vec<String> = (0..10_000)
@@ -200,10 +299,16 @@ fn nobody_receives_a_refused_word_and_each_message_keeps_its_answer() {
         );
 
         let reported = group.send("tea and pills").await.expect("delivered").seq;
-        page(us, "/v1/cases", |all| all["cases"][0]["seq"] == reported);
+        assert_case(us, id, reported);
+        ann.people().set_status("pills").await.expect("set");
+        assert_case(us, ann.user().self_group(), 0);
         page(eu, "/v1/moderation", |all| all["lists"][1]["matches"] == 1);
         us.json(&["words", "rm", "ads"]);
         assert!(send(&mut raw, &late).await.is_err());
+        // As after a crash: the message is stored, and only its repetition can open the case.
+        us.json(&["words", "set", "watch", "--add", "--words=early"]);
+        assert_eq!(send(&mut raw, &early).await.map(|sent| sent.seq), Ok(seq));
+        assert_case(us, id, seq);
         us.json(&["group", "freeze", &name]);
         refused(group.send("hello").await, "frozen");
         us.json(&["group", "freeze", &name, "--undo"]);
@@ -219,6 +324,7 @@ fn nobody_receives_a_refused_word_and_each_message_keeps_its_answer() {
             ]
         );
     });
+    runtime().block_on(stay_frozen_without_the_home(&mut cluster, id, &name));
 }
 
 #[test]
@@ -265,7 +371,7 @@ fn without_the_check_messages_arrive_or_wait_as_set() {
         let group = ann.group(id);
         refused(group.send("refuse").await, r#"no, "ann""#);
         let reported = group.send("report").await.expect("delivered").seq;
-        page(&node, "/v1/cases", |all| all["cases"][0]["seq"] == reported);
+        assert_case(&node, id, reported);
 
         is_up.store(false, Ordering::Relaxed);
         group.send("unchecked").await.expect("delivered");
