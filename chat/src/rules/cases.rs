@@ -23,6 +23,8 @@ use crate::state::sequence::committed;
 pub const OPEN_PLACES: u64 = 0;
 /// ...and the decided ones.
 const DECIDED_PLACES: u64 = 1;
+/// How often files can follow their reports into one case.
+const LATE_COPIES: usize = 4 * CASE_COPIES;
 
 /// Whether a report must bring evidence. Exactly these reports open a case.
 #[must_use]
@@ -139,11 +141,14 @@ fn count_place(record: &mut Group, place: RowKey, change: i32) -> Result<(), App
 }
 
 /// Adds a report to its case. Answers with the entry if it has stored the evidence.
+/// A command without a report brings files that an earlier one could not wait for.
 pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     let mut case = Case::read(record, file.id.clone())?;
     let now_ms = record.proposed().millis();
     let needs_evidence = needs_evidence(&case.value, &file, now_ms);
-    let mut report = file.report.unwrap_or_default();
+    let Some(mut report) = file.report else {
+        return add_files(record, case, &file.evidence);
+    };
     report.at_ms = now_ms;
     check_length("text", &report.text, REPORT_TEXT_MAX)?;
     if !needs_evidence {
@@ -172,10 +177,15 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
         // The group has a new owner.
         list_for_author(record, &case, false)?;
         case.value.may_answer = false;
+        // Otherwise `lift` would enable the wrong person.
+        for verdict in &mut case.value.verdicts {
+            verdict.disables = false;
+        }
     }
     let value = &mut case.value;
-    if value.copies.len() >= CASE_COPIES {
-        value.copies.remove(1);
+    let first = late_copies(value);
+    if value.copies.len() - first >= CASE_COPIES {
+        value.copies.remove(first + 1);
     }
     value.copies.push(header.seq);
     (value.open, value.copied_ms, value.copied_edit) = (true, now_ms, file.edit);
@@ -183,6 +193,28 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     make_room(value, &report.reporter);
     add_report(value, report);
     case.note_news(record);
+    case.store(record)?;
+    committed(&header)
+}
+
+/// The number of copies with only files. They stand before the oldest copy, so that the last one
+/// still gives the case its place.
+fn late_copies(case: &CaseValue) -> usize {
+    let oldest = (0..case.copies.len()).min_by_key(|position| case.copies[*position]);
+    oldest.unwrap_or(0)
+}
+
+/// Neither opens the case nor moves it in the queue.
+fn add_files(record: &mut Group, mut case: Case, evidence: &[u8]) -> Answer {
+    if case.place.is_none() {
+        return refuse(Code::NotFound, "there is no such case");
+    }
+    if late_copies(&case.value) >= LATE_COPIES {
+        return refuse(Code::TooLarge, "the case takes no further files");
+    }
+    let body = [&case.news("copied")[..], evidence].concat();
+    let header = records::append_evidence(record, body.into())?;
+    case.value.copies.insert(0, header.seq);
     case.store(record)?;
     committed(&header)
 }

@@ -1,12 +1,16 @@
 //! Files reports in the record of this node's region, so that a region that is cut off takes them.
 
+mod late_copies;
+
+use std::sync::Arc;
+
 use folkmoot_chat::{check_room, needs_evidence};
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::reports::{EDIT_PAGES, EDITS_BYTES, EVIDENCE_WAIT, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::{
     CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind, ReportReason,
-    ReportedProfile, SealedEntry, command, row,
+    ReportedProfile, SealedEntry, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, limits, text};
@@ -19,6 +23,7 @@ use crate::evidence::{self, is_message, one_message, original_files, own_region,
 use crate::{ClusterPort, MediaService};
 
 pub use folkmoot_chat::OPEN_PLACES;
+pub use late_copies::LateCopies;
 
 /// A report. The caller has checked that the reporter may see the group.
 #[derive(Debug, Clone)]
@@ -95,8 +100,8 @@ pub async fn count_open(port: &dyn ClusterPort, record: GroupId) -> Result<u32, 
 /// # Errors
 /// As [`file()`].
 pub async fn report_by_rule(
-    port: &dyn ClusterPort,
-    media: Option<&dyn MediaService>,
+    port: &Arc<dyn ClusterPort>,
+    media: Option<&Arc<dyn MediaService>>,
     group: GroupId,
     seq: u64,
     text: &str,
@@ -124,14 +129,15 @@ pub async fn report_by_rule(
 /// `target_not_found` for a message that the reporter cannot see, `invalid` for their own, `busy` if
 /// the queue is full; or when the group or the record does not answer.
 pub async fn file(
-    port: &dyn ClusterPort,
-    media: Option<&dyn MediaService>,
+    port: &Arc<dyn ClusterPort>,
+    media: Option<&Arc<dyn MediaService>>,
     new: NewReport,
     copying: &Mutex<()>,
 ) -> Result<(), Fault> {
-    let record = GroupId::reports(own_region(port)?);
+    let record = GroupId::reports(own_region(&**port)?);
+    let store = media.map(|media| &**media);
     let mut filing = Filing {
-        port,
+        port: &**port,
         record,
         op: FileReport::default(),
         evidence: Evidence::default(),
@@ -144,14 +150,20 @@ pub async fn file(
         let waited = timeout_at(Instant::now() + EVIDENCE_WAIT, copying.lock()).await;
         if filing.lacks_evidence().await? {
             turn = waited.ok();
-            filing.complete_evidence(media).await;
+            filing.complete_evidence(store).await;
         }
     }
     let outcome = port
         .propose(record, command::Op::FileReport(filing.op))
         .await?;
     drop(turn);
-    evidence::name_copies(media, &filing.evidence, &outcome);
+    evidence::name_copies(store, &filing.evidence, &outcome);
+    let NewReport { group, seq, .. } = filing.new;
+    if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result)
+        && let Some(late) = LateCopies::of(record, group, seq, &[filing.evidence])
+    {
+        late.keep_trying(Arc::clone(port), Arc::clone(media));
+    }
     Ok(())
 }
 
@@ -272,8 +284,8 @@ impl Filing<'_> {
         Ok(lacks)
     }
 
-    /// Adds what can be had in time. A report without its files is better than none, and the case
-    /// shows which ones it lacks.
+    /// Adds what can be had in time. A report without its files is better than none: they follow
+    /// as [`LateCopies`].
     async fn complete_evidence(&mut self, media: Option<&dyn MediaService>) {
         let deadline = Instant::now() + EVIDENCE_WAIT;
         let (group, record) = (self.new.group, self.record);

@@ -281,3 +281,30 @@ fn cases_go_with_their_evidence_after_180_days() {
     let has_evidence = |value: &Bytes| value.windows(EVIDENCE.len()).any(|part| part == EVIDENCE);
     assert!(!dump(&*home.store).values().any(has_evidence));
 }
+
+#[test]
+fn late_files_open_no_case_and_push_out_no_copy() {
+    let mut home = new_home();
+    let late = || {
+        Op::FileReport(FileReport {
+            report: None,
+            ..report_of(7, None)
+        })
+    };
+    run(&mut home, late());
+    assert!(home.row(record(), RowKey::Case(group(1), 7)).is_none());
+    file(&mut home, 7, 2);
+    judge(&mut home, 7, CaseDecision::Remove);
+    for _ in 0..=LATE_COPIES {
+        run(&mut home, late());
+    }
+    let kept = case(&home, 7).copies;
+    assert_eq!((open_cases(&home), kept.len()), (0, LATE_COPIES + 1));
+    let edited = |edit| FileReport {
+        edit,
+        ..report_of(7, Some(user(2)))
+    };
+    file_all(&mut home, (8..20).map(edited));
+    let copies = case(&home, 7).copies;
+    assert!(copies.starts_with(&kept) && copies.len() == LATE_COPIES + CASE_COPIES);
+}

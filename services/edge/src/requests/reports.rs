@@ -83,10 +83,10 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         quote: request.quote,
     };
     let (media, copying) = (
-        core.options.media.as_deref(),
+        core.options.media.as_ref(),
         core.report_quota.copying(group, seq),
     );
-    cases::file(&*core.cluster_port, media, new, copying).await
+    cases::file(&core.cluster_port, media, new, copying).await
 }
 
 /// The first entry that the user sees. `None`: the user sees only a name and a picture.

@@ -81,8 +81,15 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
         .block_on(eve.group(id).post(message))
         .expect("sent")
         .seq;
+    let mut upload = runtime
+        .block_on(Upload::open(&folder.path().join("a.png")))
+        .expect("a file");
+    let file = runtime
+        .block_on(eve.group(id).upload(&mut upload))
+        .expect("uploaded");
+    let message = Post::text("and more").attach(file);
     let later = runtime
-        .block_on(eve.group(id).send("and more"))
+        .block_on(eve.group(id).post(message))
         .expect("sent")
         .seq;
     let _open = runtime.block_on(bob.group(id).view()).expect("a view");
@@ -141,6 +148,16 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
     let case = page(us, &path, |case| case["open"] == true);
     assert_eq!(texts(&case["versions"], "text"), ["and more"]);
     assert_eq!(texts(&case["earlier"], "decision"), ["remove"]);
+
+    let is_copied = |case: &Value| case["versions"][0]["files"][0]["copied"] == true;
+    assert!(!is_copied(&case));
+    cluster.nodes[0].again();
+    let us = &cluster.nodes[1];
+    let case = page(us, &path, is_copied);
+    assert_eq!(
+        download(&runtime, us, &case["versions"][0]["files"][0]).0,
+        "image/png"
+    );
 }
 
 #[test]
@@ -210,9 +227,12 @@ fn each_decision_takes_effect() {
     ] {
         decide(seq, decision);
         assert_eq!(say(eve), Err(Some(code)));
+        if code == Code::Muted {
+            runtime.block_on(eve.group(id).leave()).expect("left");
+        }
         decide(seq, "lift");
+        runtime.block_on(eve.group(id).join("eve")).expect("no ban");
     }
-    runtime.block_on(eve.group(id).join("eve")).expect("no ban");
     say(eve).expect("no mute");
     for (decision, connects) in [("disable", false), ("lift", true)] {
         decide(seqs[3], decision);

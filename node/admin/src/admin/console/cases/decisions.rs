@@ -7,21 +7,24 @@ use axum::Json;
 use axum::extract::{Extension, Path, State};
 use bytes::Bytes;
 use folkmoot_ports::access::{self, Change};
+use folkmoot_ports::cases::LateCopies;
 use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
 use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
 use folkmoot_wire::id::Class;
-use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
+use folkmoot_wire::limits::reports::{DAY_MS, EVIDENCE_WAIT, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
-    MuteBody, RecallAll, SealedEntry, SetDetails, outcome,
+    MuteBody, RecallAll, SealedEntry, SetDetails, outcome, row,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, UserId, expiry};
 use prost::Message;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tokio::time::timeout;
 
 use super::found::{Case, Subject};
 use super::shown::decision_name;
@@ -157,6 +160,7 @@ pub(in crate::admin) async fn decide(
         case: &case,
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
+    Box::pin(measures.copy_missing_files()).await;
     Box::pin(measures.take(&verdict, since_ms)).await?;
     let open = note(&lookup, &case, &verdict).await?;
     let id = case.subject.to_string();
@@ -222,14 +226,14 @@ impl Measures<'_> {
         match verdict.decision() {
             Decision::Mute => {
                 self.on_member(Kind::Mute, MuteBody { until_ms, reason })
-                    .await?
+                    .await?;
             }
             Decision::Ban => {
                 self.on_member(Kind::Ban, BanBody { until_ms, reason })
-                    .await?
+                    .await?;
             }
             Decision::RemoveAll => {
-                erasure::begin_sweep(self.port(), self.author()?, since_ms).await?
+                erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
             }
             Decision::Remove if seq == 0 => self.clear_profile().await?,
             Decision::Remove | Decision::Disable => {}
@@ -263,18 +267,47 @@ impl Measures<'_> {
     async fn lift(&self) -> Result<(), Fault> {
         for verdict in in_force(self.case) {
             let lifted = match verdict.decision() {
-                Decision::Mute => self.on_member(Kind::Mute, MuteBody::default()).await,
+                Decision::Mute => self.end_mute().await,
                 Decision::Ban => self.on_member(Kind::Unban, ()).await,
                 Decision::Freeze => self.set_frozen(false).await,
                 _ => self.set_disabled(false).await,
             };
-            // Only members have a mute that can be changed.
-            match verdict.decision() {
-                Decision::Mute => unless(&[Code::Dissolved, Code::Invalid], lifted)?,
-                _ => unless(&[Code::Dissolved], lifted)?,
-            }
+            unless(&[Code::Dissolved], lifted)?;
         }
         Ok(())
+    }
+
+    async fn end_mute(&self) -> Result<(), Fault> {
+        match self.on_member(Kind::Mute, MuteBody::default()).await {
+            Err(fault) if fault.code == Code::Invalid => {}
+            ended => return ended,
+        }
+        let (group, key) = (self.case.subject.group, RowKey::Member(self.author()?));
+        let found = self
+            .lookup
+            .in_group(group, self.port().row_at_home(group, key))
+            .await?;
+        if let Some(row::Value::Member(member)) = found.and_then(|found| found.value)
+            && member.authority.unwrap_or_default().muted_until_ms > self.port().wall_ms()
+        {
+            let detail = "the mute stays: it cannot end while the author is banned from the group, or owns it";
+            return Err(Fault::new(Code::Invalid, detail));
+        }
+        Ok(())
+    }
+
+    /// The node that took the report may have stopped before it had all files. A store that does not
+    /// answer must not keep abuse visible, so the measure follows in any case.
+    async fn copy_missing_files(&self) {
+        let (Subject { group, seq }, record) = (self.case.subject, self.case.parts[0].0);
+        let copies = self.case.evidence(self.lookup).await.unwrap_or_default();
+        let kept: Vec<_> = copies.into_iter().map(|(_, evidence)| evidence).collect();
+        if let Some((media, _)) = &self.admin.running.node.media
+            && let Some(mut late) = LateCopies::of(record, group, seq, &kept)
+            && timeout(EVIDENCE_WAIT, late.attempt(self.port(), &**media)).await != Ok(true)
+        {
+            tracing::warn!(%group, seq, "a case is decided without a copy of some of its files");
+        }
     }
 
     async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
@@ -331,7 +364,7 @@ impl Measures<'_> {
         match (act(self.lookup, group, recall).await, self.case.author()) {
             // It has expired.
             (recalled, _) if stored.is_empty() => {
-                unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?
+                unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?;
             }
             // An ordinary recall reaches neither a dissolved group nor a notice.
             (Err(fault), Some(author))
