@@ -20,7 +20,7 @@ use crate::backups::Backups;
 use crate::node::Node;
 use crate::questions;
 pub use local::Purged;
-use local::{LocalPurges, Question};
+use local::{LocalPurges, Question, reason};
 
 /// The topic that asks a node whether it has purged its files since a sweep.
 const PURGED: &str = "erasure_purged";
@@ -95,11 +95,11 @@ impl Erasures {
         for (node, answer) in questions::ask_all(&self.node.cluster, PURGED, &question).await {
             let unknown = |fault: Fault| Purged {
                 purged_ms: None,
-                detail: fault.to_string(),
+                detail: reason(fault),
             };
             status.nodes.insert(node.0, answer.unwrap_or_else(unknown));
         }
-        status.backup_error = self.note(user).await.err().map(|fault| fault.detail);
+        status.backup_error = self.note(user).await.err().map(reason);
         status
     }
 

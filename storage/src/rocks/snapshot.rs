@@ -22,8 +22,9 @@ self_cell!(
     }
 );
 
-/// How often a rewrite looks whether the snapshots have ended, and the pause in between.
-const LOOKS: u32 = 200;
+/// How often a rewrite looks whether the snapshots have ended, and the pause in between. While a
+/// voter is down, its leader nearly always has one: each attempt to reach it takes seconds.
+const LOOKS: u32 = 6_000;
 const LOOK_AGAIN: Duration = Duration::from_millis(10);
 
 type Slot = Arc<RwLock<Option<OwnedSnapshot>>>;
@@ -60,7 +61,7 @@ impl Snapshots {
         })
     }
 
-    /// Waits a moment for the end of the snapshots that exist now. Returns whether they have ended.
+    /// Waits a minute for the end of the snapshots that exist now. Returns whether they have ended.
     pub(super) fn outlast(&self) -> bool {
         let next = self.0.lock().next;
         for _ in 0..LOOKS {

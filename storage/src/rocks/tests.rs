@@ -234,7 +234,7 @@ fn a_rewrite_that_breaks_off_is_an_error() {
 }
 
 #[test]
-fn a_deleted_key_leaves_the_manifest_too_but_not_while_a_snapshot_shows_it() {
+fn a_deleted_key_leaves_the_manifest_too_once_no_snapshot_shows_it() {
     const NICK: &str = "q7zt0vxkb3mwc9rf";
     fn has_nick(path: &std::path::Path) -> bool {
         match std::fs::read_dir(path) {
@@ -256,8 +256,11 @@ fn a_deleted_key_leaves_the_manifest_too_but_not_while_a_snapshot_shows_it() {
     let mut batch = Batch::new();
     batch.delete(Table::Index, NICK);
     store.write(batch).unwrap();
-    assert!(rewrite(Table::Index).is_err() && has_nick(folder.path()));
-    drop(snapshot);
+    assert!(has_nick(folder.path()));
+    std::thread::spawn(move || {
+        std::thread::sleep(std::time::Duration::from_millis(300));
+        drop(snapshot);
+    });
     rewrite(Table::Index).unwrap();
     rewrite(Table::Node).unwrap();
     store.close().unwrap();

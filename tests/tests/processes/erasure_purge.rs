@@ -107,7 +107,12 @@ async fn check_history(node: &Node, group: GroupId, erased: UserId) {
     let theirs = view.messages().filter(|it| it.sender() == Some(erased));
     let nicks: Vec<&str> = theirs.map(|message| message.nick()).collect();
     assert!(nicks.len() >= 5 && nicks.concat().is_empty(), "{nicks:?}");
-    let again = connect(node, &unique("sub"), Carrier::Quic).await;
+    // A token from the second of the erasure creates no user.
+    let sign_in = async || {
+        let client = people::builder(node, &unique("sub"), Carrier::Quic);
+        client.connect().await.ok()
+    };
+    let again = people::until("a new user", sign_in).await;
     assert_ne!(again.user(), erased);
 }
 

@@ -46,6 +46,14 @@ pub(super) struct LocalPurges {
     detail: Mutex<String>,
 }
 
+/// The text of a code is meant for clients, and would mislead an operator.
+pub(super) fn reason(fault: Fault) -> String {
+    match fault.detail.is_empty() {
+        true => fault.to_string(),
+        false => fault.detail,
+    }
+}
+
 fn store_fault(error: &StoreError) -> Fault {
     Fault::new(Code::Internal, error.to_string())
 }
@@ -141,7 +149,7 @@ impl LocalPurges {
         let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
         let mut pause = RETRY;
         while let Err(fault) = step().await {
-            let why = fault.to_string();
+            let why = reason(fault);
             if std::mem::replace(&mut *self.detail.lock(), why.clone()) != why {
                 tracing::warn!(why, "an erasure waits for this node: trying again");
             }

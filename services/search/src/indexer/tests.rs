@@ -349,11 +349,7 @@ async fn a_requested_purge_says_whether_words_are_left() {
         let status = indexer.status();
         (status.state, status.messages) == (IndexState::Ready, 2)
     });
-    let has_word = || {
-        let index = Arc::clone(&indexer.coverage().unwrap().index);
-        let term = Term::from_field_text(index.fields.words, "secret");
-        index.reader.searcher().doc_freq(&term).unwrap() > 0
-    };
+    let has_word = || node.may_have("secret");
     node.append(group(1), Kind::Recall, 1, "");
     assert!(!indexer.purge().await && has_word(), "the disk is full");
     FREE.store(u64::MAX, Ordering::Relaxed);
