@@ -135,6 +135,22 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     assert.equal(shown.name, "Ada Lovelace");
   });
 
+  await t.test("a person deletes their account and starts anew, and the erasure of a former account keeps the later one", async () => {
+    provider.people.set("zoe", { name: "Zoe" });
+    const zoe = new Visitor("zoe");
+    const first = await signIn(zoe);
+    await command(eu, ["provider", "attach", "company", first.user, "somebody-else"]);
+    const second = await signIn(zoe);
+    assert.ok(second.user && second.user !== first.user, second.error?.message);
+    await command(eu, ["user", "erase", first.user, "--yes", "--wait"]);
+    assert.equal((await signIn(zoe)).user, second.user);
+    assert.equal((await call(zoe, us, "/v1/sign-in/delete-account", {})).status, 200);
+    assert.equal(await isSignedIn(zoe), false);
+    await until("the erasure", async () => (await command(eu, ["user", "sweep", second.user, "--status"])).sweep.state === "done");
+    const third = await signIn(zoe);
+    assert.ok(third.user && ![first.user, second.user].includes(third.user), third.error?.message);
+  });
+
   await t.test("only a person with a role adds a passkey, which opens only the console, after an owner's link", async () => {
     await signIn(bob);
     assert.equal((await call(bob, us, "/v1/sign-in/passkeys/new", {})).status, 403);

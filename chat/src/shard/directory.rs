@@ -10,7 +10,7 @@ use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
     ClaimPushToken, CreateSelf, ForgetSubjects, ResolveUser, Resolved, StoredUser, Swept, outcome,
 };
-use folkmoot_wire::{Code, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use crate::answer::{Answer, answer, invalid, refuse};
 use crate::state::State;
@@ -36,6 +36,19 @@ pub fn directory_place(realm: &str, subject: &str) -> (u16, [u8; 16]) {
     (slot as u16, key)
 }
 
+/// Checks that a token from this time may create a user. Otherwise the open client of an erased user
+/// would connect again, and bring their `sub` back.
+///
+/// # Errors
+/// `token_expired` if it is older than the erasure that the directory has `found`.
+pub fn check_token_age(found: &StoredUser, token_ms: Option<u64>) -> Result<(), Fault> {
+    if token_ms.is_some_and(|ms| ms < found.erased_ms) {
+        let detail = "this token may be that of an erased user: a new user needs a later `iat`";
+        return Err(Fault::new(Code::TokenExpired, detail));
+    }
+    Ok(())
+}
+
 /// Answers with the id of a user. A new user gets the proposed one, and a self group.
 pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
     if resolve.subject.is_empty() {
@@ -52,8 +65,17 @@ pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
         let held: StoredUser = value::decode_value(bytes)?;
         return resolved(held.user, false);
     }
+    if let Some(bytes) = state
+        .view
+        .get(Table::Users, &keys::users::erasure(slot, &hash))?
+    {
+        check_token_age(&value::decode_value(bytes)?, resolve.token_ms)?;
+    }
     let user = candidate.to_bytes();
-    let record = StoredUser { user: user.clone() };
+    let record = StoredUser {
+        user: user.clone(),
+        erased_ms: 0,
+    };
     state
         .view
         .put(Table::Users, key, value::encode_value(&record));
@@ -74,7 +96,7 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
             return resolved(owner.user, false);
         }
     }
-    let record = StoredUser { user };
+    let record = StoredUser { user, erased_ms: 0 };
     state
         .view
         .put(Table::Users, key, value::encode_value(&record));
@@ -87,6 +109,7 @@ pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answ
     if forget.meta_version < state.applied.cut_fence {
         return refuse(Code::Busy, "the holds have changed");
     }
+    UserId::from_slice(&forget.user).map_err(invalid)?;
     let (first, to) = keys::users::range(forget.first_slot as u16, forget.last_slot as u16);
     let (from, most) = (first.max(forget.from), limits::erasure::SUBJECTS);
     let mut page = state
@@ -95,6 +118,17 @@ pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answ
         .into_iter();
     for (key, stored) in page.by_ref().take(most) {
         if value::decode_value::<StoredUser>(stored)?.user == forget.user {
+            let (slot, hash) = keys::users::parse(&key)?;
+            let near = keys::users::erasure(slot, &hash);
+            let held = state
+                .view
+                .get(Table::Users, &near)?
+                .map(value::decode_value);
+            let mut erasure: StoredUser = held.transpose()?.unwrap_or_default();
+            erasure.erased_ms = erasure.erased_ms.max(forget.now_ms);
+            state
+                .view
+                .put(Table::Users, near, value::encode_value(&erasure));
             state.view.delete(Table::Users, key);
         }
     }

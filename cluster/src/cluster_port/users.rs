@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_chat::directory_place;
+use folkmoot_chat::{check_token_age, directory_place};
 use folkmoot_ports::{ClusterPort, erasure};
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
@@ -26,12 +26,18 @@ impl NodePort {
         &self,
         realm: &str,
         subject: &str,
+        token_ms: Option<u64>,
     ) -> Result<UserId, Fault> {
         // Every session starts here, and needs stamps from then on.
         self.stamps.begun().await;
-        let user = match timeout(LOOK_UP_WAIT, self.look_up_user(realm, subject)).await {
+        let user = match timeout(LOOK_UP_WAIT, self.look_up_user(realm, subject, token_ms)).await {
             Ok(Ok(Some(user))) => user,
-            _ => self.propose_user(realm, subject, self.new_id()?).await?,
+            // A proposal would be refused too, but would write the subject into the journal.
+            Ok(Err(fault)) if fault.code == Code::TokenExpired => return Err(fault),
+            _ => {
+                self.propose_user(realm, subject, self.new_id()?, token_ms)
+                    .await?
+            }
         };
         self.users
             .insert((realm.to_owned(), subject.to_owned()), user);
@@ -42,6 +48,7 @@ impl NodePort {
         &self,
         realm: &str,
         subject: &str,
+        token_ms: Option<u64>,
     ) -> Result<Option<UserId>, Fault> {
         if let Some(user) = self.known_user(realm, subject) {
             if !erasure::is_outdated(self, user).await {
@@ -68,6 +75,7 @@ impl NodePort {
                 }
             }
         };
+        check_token_age(&found, token_ms)?;
         Ok(UserId::from_slice(&found.user).ok())
     }
 
@@ -87,6 +95,7 @@ impl NodePort {
         realm: &str,
         subject: &str,
         candidate: UserId,
+        token_ms: Option<u64>,
     ) -> Result<UserId, Fault> {
         let placement = self.view.placement();
         let shard = placement
@@ -98,6 +107,7 @@ impl NodePort {
                 realm: realm.to_owned(),
                 subject: subject.to_owned(),
                 candidate: candidate.to_bytes(),
+                token_ms,
             })),
         };
         let outcome = self.router.propose(shard, vec![command]).await?.pop();

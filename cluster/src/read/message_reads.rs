@@ -50,13 +50,16 @@ impl LocalReads {
         })
     }
 
-    /// Looks a user up in the directory. Without a user, the answer is empty.
+    /// Looks a user up in the directory. Without a user, the answer has at most the time of an erasure.
     ///
     /// # Errors
     /// When the store fails.
     pub fn user(&self, wanted: &LookUpUser) -> Result<StoredUser, Fault> {
         let (slot, hash) = directory_place(&wanted.realm, &wanted.subject);
-        let found = self.store.get(Table::Users, &keys::users::key(slot, &hash));
+        let found = match self.store.get(Table::Users, &keys::users::key(slot, &hash)) {
+            Ok(None) => (self.store).get(Table::Users, &keys::users::erasure(slot, &hash)),
+            found => found,
+        };
         match found.map_err(storage)? {
             Some(stored) => value::decode_value(stored).map_err(storage),
             None => Ok(StoredUser::default()),

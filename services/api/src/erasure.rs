@@ -46,7 +46,7 @@ impl Erasure {
 /// Erase a user
 ///
 /// Ends all access at once, and then deletes the user's messages, name and `sub`. Nobody can undo it.
-/// Stop issuing tokens first: a valid token with the same `sub` creates a new user.
+/// Stop issuing tokens first: a later token with the same `sub` creates a new user.
 #[utoipa::path(
     delete, path = "/v1/users/{user}",
     params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),

@@ -15,6 +15,15 @@ pub fn key(slot: u16, hash: &[u8; 16]) -> Bytes {
     Bytes::from(key)
 }
 
+/// The key with the time of the latest erasure near a user. It keeps only 16 bits of the slot and the
+/// hash, so that it does not tell who was erased.
+#[must_use]
+pub fn erasure(slot: u16, hash: &[u8; 16]) -> Bytes {
+    let mut part = [0; 16];
+    part[0] = hash[0];
+    key(slot, &part)
+}
+
 /// The keys of the directory slots `from..=to`.
 #[must_use]
 pub fn range(from: u16, to: u16) -> (Bytes, Bytes) {

@@ -13,7 +13,7 @@ use super::people::{builder, runtime, until};
 pub const SECRET: &str = "a secret of the application, long enough";
 
 /// Signs a token as the server of an application does.
-fn token(sub: &str, claim: &Value) -> String {
+pub fn token(sub: &str, claim: &Value) -> String {
     let part = |value: Value| URL_SAFE_NO_PAD.encode(value.to_string());
     let claims = json!({
         "sub": sub, "iss": "shop", "aud": "chat", "exp": u32::MAX, "folkmoot_user": claim,

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::accounts::{self, Browser, PASSWORD, assert_refused, ok, text};
 use super::api::App;
-use super::directory::{SECRET, sign_in};
+use super::directory::{SECRET, sign_in, token};
 use super::log::entries;
 use super::node::{Cluster, Node, until};
 use super::people::{self, connect, runtime};
@@ -42,7 +42,7 @@ fn log_at(node: &Node, group: &Group) -> Option<String> {
 
 #[test]
 fn a_sweep_and_an_erasure_outlast_their_leader() {
-    let (count, each) = (size("SWEEP_GROUPS", 20), size("SWEEP_MESSAGES", 70));
+    let (count, each) = (size("SWEEP_GROUPS", 3), size("SWEEP_MESSAGES", 260));
     let limits = ["--groups-daily=100000", "--sends-burst=1000000"];
     let mut cluster = Cluster::start(&["eu"; 3], &[FLAGS, limits].concat());
     let runtime = runtime();
@@ -135,7 +135,7 @@ fn an_erasure_waits_for_a_region_and_refuses_what_it_has_accepted() {
     let runtime = runtime();
     let shop = App::new(&cluster.nodes[0], "shop", "users");
     let create = || ok(runtime.block_on(shop.post("/v1/users", json!({ "sub": "zoe" }))));
-    let old = create();
+    let (old, dated) = (create(), cluster.nodes[0].at.token("zoe"));
     let (user, claim) = (text(&old["id"]), &old["folkmoot_user"]);
     let (near, far, cat, mut zoe) = runtime.block_on(async {
         let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
@@ -182,7 +182,19 @@ fn an_erasure_waits_for_a_region_and_refuses_what_it_has_accepted() {
     until("the handover", || {
         (us.metric("folkmoot_tentative_messages", &[])? < 1.0).then_some(())
     });
-    // The old claim, and then the cache of the node, name the erased user.
+    for (node, earlier) in cluster.nodes.iter().zip([dated, token("zoe", claim)]) {
+        let opened = runtime.block_on(accounts::open(node, &earlier));
+        assert_eq!(opened.err(), Some(Code::TokenExpired));
+    }
+    // `iat` has whole seconds.
+    let eu = &cluster.nodes[0];
+    until("a later token", || {
+        runtime
+            .block_on(accounts::open(eu, &eu.at.token("zoe")))
+            .ok()
+            .map(drop)
+    });
+    // The old claim names the erased user.
     for node in &cluster.nodes[..2] {
         let new = runtime
             .block_on(sign_in(node, "zoe", claim))

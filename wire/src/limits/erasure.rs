@@ -11,5 +11,7 @@ pub const SUBJECTS: usize = 4_000;
 pub const TRACE_ROWS: u64 = super::CONTACT_ROWS / 2;
 /// Number of sweeps that the leader of a shard runs. Further ones wait.
 pub const SWEEPS: usize = 1_000;
+/// After an erasure, a token without `iat` counts as this old, in milliseconds.
+pub const UNDATED_TOKEN_MS: u64 = 3_600_000;
 /// How long the HTTP API and the hooks may still name the `sub` of an erased user.
 pub const SUB_CACHED: std::time::Duration = std::time::Duration::from_mins(5);

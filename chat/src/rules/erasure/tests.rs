@@ -503,14 +503,15 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
         group: Bytes::new(),
         op: Some(op),
     };
-    let resolve = |n: usize| {
+    let resolve = |n: usize, ms| {
         of_shard(Op::ResolveUser(ResolveUser {
             realm: "shop".into(),
             subject: n.to_string(),
             candidate: user(1 + (n % 2) as u8).to_bytes(),
+            token_ms: Some(ms),
         }))
     };
-    let all: Vec<Command> = (0..SUBJECTS + 100).map(resolve).collect();
+    let all: Vec<Command> = (0..SUBJECTS + 100).map(|n| resolve(n, 7)).collect();
     home.run(all[..SUBJECTS].to_vec());
     // From here on, the store is behind apply.
     let mut apply = |commands| {
@@ -528,6 +529,7 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
         let forget = ForgetSubjects {
             user: ann().to_bytes(),
             last_slot: 255,
+            now_ms: 7,
             from,
             ..ForgetSubjects::default()
         };
@@ -540,6 +542,11 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
         from = swept.next;
         assert_eq!(from.is_empty(), is_last);
     }
+    let older = apply(vec![resolve(0, 6), resolve(1, 6)]);
+    assert_eq!(
+        (got(&older[0]), got(&older[1])),
+        (Got::No(Code::TokenExpired), Got::Done)
+    );
     for (n, outcome) in apply(all).into_iter().enumerate() {
         let is_new =
             matches!(outcome.result, Some(outcome::Result::Resolved(found)) if found.minted);

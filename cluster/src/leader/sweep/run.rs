@@ -292,6 +292,7 @@ impl<'a> Run<'a> {
                     meta_version: scope.meta_version()?,
                     first_slot: range.from,
                     last_slot: range.to,
+                    now_ms: self.node.port.wall_ms(),
                     from,
                 });
                 from = swept(self.propose_to(ShardId(range.shard), forget).await?)?.next;

@@ -13,7 +13,6 @@ use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
 use folkmoot_ports::access::By;
-use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
 use folkmoot_wire::proto::meta_command::Op;
@@ -219,12 +218,7 @@ struct AccountForm {
 
 impl AccountForm {
     fn account(&self, running: &Running) -> Result<NewAccount, Refusal> {
-        let admitted = running
-            .node
-            .moderation
-            .admit_texts(None, None, &[&self.name]);
-        admitted
-            .map_err(|refusal| Fault::new(Code::Invalid, format!("name: {}", refusal.detail)))?;
+        running.node.moderation.check_name(&self.name)?;
         let email = self.email.as_deref().unwrap_or_default();
         NewAccount::new(&self.name, &self.password, email)
     }
@@ -357,6 +351,8 @@ async fn use_invitation(
     let group = entered.group.to_string();
     let entry = Entry::by_person(entered.user, "account.create").target(group.as_str());
     record(&running, entry.from(client)).await;
+    let moderation = &running.node.moderation;
+    moderation.report_name(entered.user, &form.name).await;
     let extra = json!({ "group": group, "asked": entered.asked });
     begin(&running, &headers, entered.user, entered.proof, extra).await
 }

@@ -140,7 +140,13 @@ async fn ask_directory(core: &Core, identity: &Identity) -> Result<UserId, Fault
     let Some(_admitted) = core.user_lookups.enter().await else {
         return Err(core.retry_within(limits::GREETING_WAIT, Code::Busy));
     };
-    core.cluster_port.resolve_user(realm, subject).await
+    let port = &core.cluster_port;
+    // Not as old as any: that would keep other new users with such tokens out for ever.
+    let undated_ms = port
+        .wall_ms()
+        .saturating_sub(limits::erasure::UNDATED_TOKEN_MS);
+    let issued_ms = identity.issued_ms.unwrap_or(undated_ms);
+    port.resolve_token(realm, subject, issued_ms).await
 }
 
 impl Session {

@@ -119,6 +119,7 @@ impl ClusterPort for World {
                 realm: realm.to_owned(),
                 subject: subject.to_owned(),
                 candidate: candidate.to_bytes(),
+                token_ms: None,
             })),
         };
         match self.apply(vec![resolve]).pop().unwrap().result {
