@@ -1,6 +1,8 @@
 /** What a conversation shows before its first message. */
 import { useChat, useConversation } from "../chat.ts";
+import { useWhyClosed } from "../group/closed.ts";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
+import { useMayWrite } from "../group/may_write.ts";
 import { useHost } from "../host.ts";
 import { useMe, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -23,6 +25,9 @@ export function Welcome({ group }: { group: Group }) {
   const peer = conversation?.peer;
   const isPrivate = isOnlyForOwner(settings);
   const isOn = useFeatures(group);
+  const isClosed = useWhyClosed(group) !== undefined;
+  const mayWrite = useMayWrite(group) && !isClosed;
+  const caption = isPrivate ? words().onlyForYou : settings?.topic || (mayWrite && t.nothingYet);
   const hasRight = useRights().may("invite") && isOn("members");
   const mayAdd =
     hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
@@ -42,8 +47,9 @@ export function Welcome({ group }: { group: Group }) {
         picture={settings?.picture ?? conversation?.picture}
       />
       <strong dir="auto">{title}</strong>
-      <p dir="auto">{isPrivate ? words().onlyForYou : settings?.topic || t.nothingYet}</p>
+      {caption && <p dir="auto">{caption}</p>}
       {!isPrivate &&
+        !isClosed &&
         steps.map(
           ([icon, text, run]) =>
             run && (
