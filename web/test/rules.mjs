@@ -51,3 +51,16 @@ test("deleted messages in a row share one line, but the first message of a threa
   assert.deepEqual(lines("dddtddddw"), [3, 1, 4, 1]);
   assert.deepEqual(lines(`w${"d".repeat(5_000)}w`), [1, 5_000, 1]);
 });
+
+test("removed spam does not count as rows, so the loading of older messages pauses in it", async () => {
+  const { fillsTimeline } = await appModule("timeline/rows.ts");
+  const fills = (recalled, replies) => fillsTimeline({ recalled, replies, entry: { kind: "message" } });
+  assert.deepEqual([fills(false, 0), fills(true, 1), fills(true, 0)], [true, true, false]);
+});
+
+test("a refusal has the operator's words, but not the general English ones of its code", async () => {
+  const { forbiddenInWords } = await appModule("texts/refusals.ts");
+  const texts = { errors: { forbidden: "Nein." } };
+  assert.equal(forbiddenInWords("keine Werbung", texts), "Nein. Keine Werbung");
+  assert.equal(forbiddenInWords("your role in the group does not allow this", texts), "Nein.");
+});

@@ -14,5 +14,7 @@ export function knownRefusal(message: string, t: Texts): string | undefined {
 
 /** Only the message of `forbidden` says why, and the operator may have written it. */
 export function forbiddenInWords(message: string, t: Texts): string {
+  // The code's general message. The repetition of a refused text gets it too, whatever the role.
+  if (message === "your role in the group does not allow this") return t.errors.forbidden ?? message;
   return `${t.errors.forbidden} ${message.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())}`;
 }

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import type { Group } from "../sdk.ts";
-import { isInTimeline } from "./rows.ts";
+import { fillsTimeline } from "./rows.ts";
 
 const PAGE = 200;
 /** After so many entries without a row, the user decides whether to go on. */
@@ -17,7 +17,7 @@ export function useOlder(group: Group, isWanted: boolean): { isLoading: boolean;
   const [resumedAt, setResumedAt] = useState(Infinity);
   const first = group.entries[0]?.seq;
   const isMissing = isWanted && first !== undefined && !group.complete;
-  const firstRow = isMissing ? (group.view.messages.find(isInTimeline)?.seq ?? (group.tip?.seq ?? 0) + 1) : 0;
+  const firstRow = isMissing ? (group.view.messages.find(fillsTimeline)?.seq ?? (group.tip?.seq ?? 0) + 1) : 0;
   const isPaused = isMissing && Math.min(firstRow, resumedAt) - first >= WITHOUT_ROWS_MOST;
   const mayLoad = isMissing && !isPaused && !isLoading;
   useEffect(() => {

@@ -46,9 +46,15 @@ const belongsTo = (thread: number | undefined, unsent: { thread?: number | undef
 export const seqOf = (row: Row): number =>
   row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind : row.kind === "deleted" ? row.seq : Infinity;
 
-/** How many deleted messages a row can give to a shared one. The first message of a thread stays: it leads to its replies. */
+/** The first message of a thread stays: it leads to its replies. */
+const mayFold = ({ recalled, replies }: Message): boolean => recalled && replies === 0;
+
+/** Whether a message makes the timeline longer. Thousands of deleted ones can share one row. */
+export const fillsTimeline = (message: Message): boolean => isInTimeline(message) && !mayFold(message);
+
+/** How many deleted messages a row can give to a shared one. */
 const deletedIn = (row: Row | undefined): number =>
-  row?.kind === "deleted" ? row.count : Number(row?.kind === "message" && row.message.recalled && row.message.replies === 0);
+  row?.kind === "deleted" ? row.count : Number(row?.kind === "message" && mayFold(row.message));
 
 /** Adds a row, and folds the deleted messages at the end, so that removed spam leaves one line. */
 function pushFolded(rows: Row[], row: Row): void {
