@@ -317,8 +317,13 @@ impl Filing<'_> {
 
     async fn context(&self) -> Result<Vec<SealedEntry>, Fault> {
         let new = &self.new;
+        let message = self.evidence.versions.first();
+        let header = message.and_then(|message| message.decode_header().ok());
+        let answered = header.map_or([0; 2], |header| [header.thread, header.reply_to]);
         match new.with_context {
-            true => evidence::context(self.port, new.group, new.seq, new.visible_from).await,
+            true => {
+                evidence::context(self.port, new.group, new.seq, answered, new.visible_from).await
+            }
             false => Ok(Vec::new()),
         }
     }

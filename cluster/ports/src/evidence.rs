@@ -195,10 +195,12 @@ pub(crate) fn name_copies(
 }
 
 /// The messages around the entry `seq`, as members see them now. With 0: the last ones of the group.
+/// `answered`: the root of its thread and the message that it quotes; 0: none.
 pub(crate) async fn context(
     port: &dyn ClusterPort,
     group: GroupId,
     seq: u64,
+    answered: [u64; 2],
     visible_from: u64,
 ) -> Result<Vec<SealedEntry>, Fault> {
     let newest = port.head(group).await?.unwrap_or_default().seq.max(seq);
@@ -208,8 +210,11 @@ pub(crate) async fn context(
     };
     let first = middle.saturating_sub(CONTEXT_ENTRIES).max(visible_from);
     let around = (first..=newest.min(middle + CONTEXT_ENTRIES)).filter(|other| *other != seq);
-    let seqs: Vec<u64> = around.collect();
-    let found = all_messages(port, group, seqs).await?;
+    let earlier = answered
+        .into_iter()
+        .filter(|other| (visible_from.max(1)..first).contains(other));
+    let seqs: BTreeSet<u64> = earlier.chain(around).collect();
+    let found = all_messages(port, group, seqs.into_iter().collect()).await?;
     let shown = |message: &SealedEntry| {
         let mut changes = found.changes.iter();
         let edit = changes.find(|change| change.edited_message() == Some(seq_of(message)));

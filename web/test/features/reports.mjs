@@ -95,6 +95,7 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
     await user.sees(`document.querySelector(".evidence img").naturalWidth > 0`, "the photo");
     await user.reads("Good morning");
     await user.reads("He does this every day");
+    await user.lacks(".decisions [name=ban]"); // Bob owns the group.
     await inspect("case");
     await user.write("Rule ", "[name=reason]");
     await browser.press("1");
@@ -117,7 +118,7 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
 
   await step("a key does not overrule a colleague who was faster", async () => {
     await node.post(`/v1/cases/${group}/${seqs[1]}/decide`, { decision: "dismiss" });
-    await browser.press("4");
+    await browser.press("2");
     await user.reads("Dismissed", ".page-head .tag");
     await user.sees(`document.querySelector(".decisions .problem")`, "the refusal");
     await browser.press("n");
@@ -180,7 +181,16 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
       return browser.value(`fetch("/admin/v1/${path}", ${JSON.stringify(init)})
         .then(async (answer) => ({ ...(await answer.json()), status: answer.status }))`);
     };
-    const { cases, records } = await ask("cases");
+    const list = { name: "common", words: ["the"], action: "report" };
+    assert.equal((await ask("word-lists", list)).status, 403);
+    assert.equal((await ask("word-lists", { ...list, groups: [group] })).status, 200);
+    assert.equal((await ask("word-lists", { name: "common", groups: [] })).status, 403);
+    await node.post("/v1/word-lists", { name: "common", groups: [] });
+    assert.equal((await ask("word-lists", { name: "common", words: ["a"], add: true })).status, 403);
+    assert.equal((await ask("word-lists/common/remove", {})).status, 403);
+    await node.post("/v1/word-lists/common/remove", {});
+    const { cases, records, open: count } = await ask("cases");
+    assert.deepEqual([count, records[0].open], [1, 1]);
     assert.deepEqual(
       cases.map(({ author }) => author.id),
       [ids.ada],

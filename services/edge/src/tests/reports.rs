@@ -96,6 +96,27 @@ async fn the_copy_has_all_edits_and_only_what_the_reporter_sees() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_reply_comes_with_its_root_and_quote_if_the_reporter_sees_them() {
+    let (world, mut ann, mut bob, _, _) = chatting().await;
+    let group = ann.create("new", |new| new.history_from_join = true).await;
+    let secret = ann.say(group, "secret").await;
+    bob.join(group, "bob").await;
+    let (root, quoted) = (ann.say(group, "root").await, ann.say(group, "quoted").await);
+    for _ in 0..7 {
+        ann.say(group, "other").await;
+    }
+    for reply_to in [quoted, secret] {
+        let mut reply = ann.entry(group, Kind::Message, text("an insult"));
+        (reply.thread, reply.reply_to) = (root, reply_to);
+        let seq = ann.send(reply).await.seq;
+        report(&mut bob, spam(group, seq)).await.unwrap();
+    }
+    let copies = copies(&world, record()).await;
+    assert_eq!(texts(&copies[0].context[..2]), ["root", "quoted"]);
+    assert_eq!(texts(&copies[1].context[..2]), ["root", "other"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_reporter_chooses_what_moderators_see_of_a_direct_chat() {
     let (world, mut ann, mut bob, _, _) = chatting().await;
     let open = OpenDirect {

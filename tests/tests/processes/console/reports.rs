@@ -250,17 +250,45 @@ fn each_decision_takes_effect() {
         decide(0, decision);
         assert_eq!(say(bob), Err(Some(code)));
     }
+    assert_eq!(status(seqs[4], json!({ "decision": "ban" })), 400);
     decide(seqs[4], "remove");
     remain(48);
     decide(seqs[5], "remove_all");
     remain(0);
-    assert_eq!(
-        items(&queue(&format!("?author={}", eve.user()))["cases"]).len(),
-        6
-    );
+    assert_eq!(queue("")["open"], 0);
+    let history = queue(&format!("?author={}", eve.user()));
+    assert!(history.to_string().contains("remove_all"), "{history}");
     page(&node, &format!("/v1/cases/{id}/0"), |case| {
         case["profile"]["name"] == "Lounge"
     });
+    a_person_loses_their_name(&runtime, &node, bob, eve);
+    reads_and_decisions_are_audited(&node);
+}
+
+fn a_person_loses_their_name(runtime: &Runtime, node: &Node, reporter: &Client, author: &Client) {
+    let user = author.user();
+    report(runtime, reporter, &Report::person(user, Spam));
+    let path = format!("/v1/cases/{}/0", user.self_group());
+    for decision in ["remove", "disable"] {
+        post(
+            node,
+            &format!("{path}/decide"),
+            &json!({ "decision": decision }),
+        );
+    }
+    let person = format!("/v1/people/{user}");
+    page(node, &person, |shown| {
+        shown["name"]
+            .as_str()
+            .is_some_and(|name| name.starts_with("User "))
+    });
+    page(node, &path, |case| case["author"]["disabled"] == true);
+    post(node, &format!("{person}/erase"), &json!({}));
+    let case = page(node, &path, |case| case["author"]["erased"] == true);
+    assert_eq!(case["allowed"], json!(["dismiss"]));
+}
+
+fn reads_and_decisions_are_audited(node: &Node) {
     let audit = node.json(&["audit"]).to_string();
     assert!(
         audit.contains("case.decide") && audit.contains("case.read"),

@@ -54,6 +54,8 @@ export interface Decided {
   until_ms: number | null;
 }
 export interface Case extends CaseSummary, Gathered {
+  /** `null`: unknown. */
+  author: CaseSummary["author"] & { disabled: boolean | null; erased: boolean | null };
   comments: { reporter: Named | null; reason: string; text: string; at_ms: number }[];
   /** The message, then its edits. */
   versions: Line[];

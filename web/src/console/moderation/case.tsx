@@ -4,7 +4,7 @@ import { useAnswer } from "../api.ts";
 import { moment } from "../format.ts";
 import { Button } from "../parts/controls.tsx";
 import { nameOf, PersonLink } from "../parts/names.tsx";
-import { Card, type Crumb, Loaded, Notice, NotReached, Page, When } from "../parts/page.tsx";
+import { Card, type Crumb, Loaded, Notice, NotReached, Page, Tag, When } from "../parts/page.tsx";
 import { addressOf } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
@@ -97,7 +97,14 @@ export function CasePage({ id }: { id: string }) {
     <Page
       title={titleOf(shown)}
       above={[REPORTS]}
-      tags={<Reasons of={shown} />}
+      tags={
+        <>
+          <Reasons of={shown} />
+          {shown.author.disabled && (
+            <Tag tone="critical">{shown.author.erased ? words.authorErased : words.authorDisabled}</Tag>
+          )}
+        </>
+      }
       help={<Place of={shown} />}
       actions={outcomeBefore() && <LastDecision />}
     >

@@ -43,6 +43,8 @@ export const reports = {
     other: text("Other", "其他"),
     rule: text("Found by a filter", "过滤规则命中"),
   } as Readonly<Record<string, string>>,
+  authorDisabled: text("The author is disabled", "作者已停用"),
+  authorErased: text("The author’s account is deleted", "作者的账号已删除"),
   objection: text("Objection", "申诉"),
   objects: text("The author has objected", "作者提出了申诉"),
 
@@ -102,7 +104,7 @@ export const reports = {
     dissolve: text("Dissolve", "解散"),
     lift: text("Take back", "解除处罚"),
   },
-  profile: text("picture and status", "头像和状态"),
+  profile: text("name, picture and status", "名字、头像和状态"),
   uphold: text("Let it stand", "维持原决定"),
   decided: {
     dismiss: text("Dismissed", "已驳回"),

@@ -10,6 +10,7 @@ use folkmoot_moderation::settings::{Action, Check, OnFailure, Settings, WordList
 use folkmoot_moderation::{Words, spreadsheet};
 use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::words as limits;
 use folkmoot_wire::proto::{ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, version};
@@ -18,7 +19,7 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::lookup::{Lookup, joined};
-use crate::access::{self, Caller};
+use crate::access::{self, Caller, Right};
 use crate::admin::hooks;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::Wanted;
@@ -118,12 +119,14 @@ pub(in crate::admin) struct ListChange {
 
 pub(in crate::admin) async fn set_list(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Json(wanted): Json<ListChange>,
 ) -> Answer {
     let edit = |settings: &mut Settings| {
         let wanted = wanted.clone();
         let stored = take_list(settings, &wanted.name);
         let held = stored.clone().unwrap_or_default();
+        check_may_change(&caller, &held)?;
         let entries = |held: Vec<String>, given: Option<Vec<String>>| match given {
             Some(given) if wanted.add => [held, given].concat(),
             given => given.unwrap_or(held),
@@ -138,6 +141,7 @@ pub(in crate::admin) async fn set_list(
             message: wanted.message.unwrap_or(held.message),
         };
         list.tidy();
+        check_may_change(&caller, &list)?;
         // A repetition finds its own result.
         if let (Some(stored), Some(before)) = (stored, wanted.before)
             && stored != before
@@ -156,6 +160,25 @@ pub(in crate::admin) async fn set_list(
     Ok(Json(change(&admin, edit).await?))
 }
 
+/// With a common word, a list that reports from direct chats lets its maker read them.
+fn check_may_change(caller: &Caller, list: &WordList) -> Result<(), Fault> {
+    let mut groups = list
+        .groups
+        .iter()
+        .filter_map(|id| id.parse::<GroupId>().ok());
+    let is_private = list.groups.is_empty() || groups.any(|group| group.class() != Class::Group);
+    if list.action != Action::Report || !is_private {
+        return Ok(());
+    }
+    caller.require(Right::ManageAccess).map_err(|fault| {
+        let detail = format!(
+            "a list that reports, and is not limited to groups, shows direct chats; {}",
+            fault.detail
+        );
+        Fault::new(fault.code, detail)
+    })
+}
+
 fn take_list(settings: &mut Settings, name: &str) -> Option<WordList> {
     let place = settings.lists.iter().position(|list| list.name == name)?;
     Some(settings.lists.remove(place))
@@ -163,6 +186,7 @@ fn take_list(settings: &mut Settings, name: &str) -> Option<WordList> {
 
 pub(in crate::admin) async fn remove_list(
     State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
     Path(name): Path<String>,
 ) -> Answer {
     let missing = || {
@@ -172,7 +196,7 @@ pub(in crate::admin) async fn remove_list(
         )
     };
     change(&admin, |settings| {
-        take_list(settings, &name).ok_or_else(missing)
+        check_may_change(&caller, &take_list(settings, &name).ok_or_else(missing)?)
     })
     .await?;
     Ok(Json(json!({})))

@@ -2,10 +2,10 @@
 //! and each step can be repeated.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
-use bytes::Bytes;
 use folkmoot_ports::access::{self, Change};
 use folkmoot_ports::cases::LateCopies;
 use folkmoot_ports::evidence::one_message;
@@ -16,22 +16,27 @@ use folkmoot_wire::limits::reports::{DAY_MS, EVIDENCE_WAIT, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
-    MuteBody, RecallAll, SealedEntry, SetDetails, outcome, row,
+    MuteBody, RecallAll, SealedEntry, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, UserId, expiry};
+use futures_util::future::join_all;
 use prost::Message;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
-use super::found::{Case, Subject};
+use super::found::{Case, Current, Subject};
 use super::shown::decision_name;
+use super::{profile, queue};
 use crate::access::{Caller, Right};
 use crate::admin::console::groups::act;
 use crate::admin::console::lookup::Lookup;
 use crate::admin::state::{Admin, Refusal};
+
+/// How long `remove_all` goes through the queue for other cases of its author.
+const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -63,15 +68,29 @@ fn in_force(case: &Case) -> Vec<&CaseVerdict> {
 }
 
 /// What this caller can decide about this case.
-pub(super) fn allowed(admin: &Admin, caller: &Caller, case: &Case) -> Vec<Decision> {
+pub(super) fn allowed(
+    admin: &Admin,
+    caller: &Caller,
+    case: &Case,
+    current: &Current,
+) -> Vec<Decision> {
     let Subject { group, seq } = case.subject;
     let (is_message, in_group) = (seq > 0, group.class() == Class::Group);
+    let is_erased = current
+        .author
+        .as_ref()
+        .is_some_and(|person| person.erased_ms > 0);
+    let place = current.group.as_ref();
+    let is_live = in_group && place.is_none_or(|place| !place.dissolved);
+    let is_owner = place.is_some_and(|place| place.owner == case.newest().author);
     let acts_on_author = case.author().is_some_and(|author| {
-        caller.user != Some(author)
+        !is_erased
+            && caller.user != Some(author)
             && caller.may(Right::ManagePeople)
             && caller.check_acts_on(&admin.running, author).is_ok()
     });
-    let (on_member, lasting) = (is_message && in_group && acts_on_author, in_force(case));
+    let on_member = is_message && is_live && !is_owner && acts_on_author;
+    let lasting = in_force(case);
     let lifts_all = acts_on_author || lasting.iter().all(|one| one.decision() == Decision::Freeze);
     let all = [
         (Decision::Dismiss, true),
@@ -83,7 +102,7 @@ pub(super) fn allowed(admin: &Admin, caller: &Caller, case: &Case) -> Vec<Decisi
         (Decision::Ban, on_member),
         (Decision::Disable, acts_on_author),
         (Decision::RemoveAll, acts_on_author),
-        (Decision::Freeze, in_group && !is_message),
+        (Decision::Freeze, is_live && !is_message),
         (Decision::Dissolve, in_group && !is_message),
         (Decision::Lift, !lasting.is_empty() && lifts_all),
     ];
@@ -138,7 +157,8 @@ pub(in crate::admin) async fn decide(
         let detail = "the case has a newer decision, answer or copy: look at it again";
         return Err(Fault::new(Code::Conflict, detail).into());
     }
-    let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case))?;
+    let current = case.current(&lookup).await;
+    let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case, &current))?;
     let now_ms = lookup.cluster.wall_ms();
     let person = caller.user.map(|user| user.to_string());
     let verdict = CaseVerdict {
@@ -162,13 +182,25 @@ pub(in crate::admin) async fn decide(
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
     Box::pin(measures.copy_missing_files()).await;
     Box::pin(measures.take(&verdict, since_ms)).await?;
-    let open = note(&lookup, &case, &verdict).await?;
+    if decision == Decision::RemoveAll {
+        // These come first, so that they do not push this case out of the author's history.
+        let closing = Box::pin(measures.close_others(&verdict, since_ms));
+        if !matches!(timeout(OTHER_CASES_WAIT, closing).await, Ok(Ok(()))) {
+            tracing::warn!("other cases of a swept author may stay open");
+        }
+    }
+    let open = note(&lookup, &case, &verdict, true).await?;
     let id = case.subject.to_string();
     Ok(lookup.answer(json!({ "id": id, "decision": wanted.decision, "open": open })))
 }
 
 /// Notes the decision in each region. Returns whether news keeps the case open.
-async fn note(lookup: &Lookup<'_>, case: &Case, verdict: &CaseVerdict) -> Result<bool, Fault> {
+async fn note(
+    lookup: &Lookup<'_>,
+    case: &Case,
+    verdict: &CaseVerdict,
+    tells_author: bool,
+) -> Result<bool, Fault> {
     // Always the same region deals with the author, who thus has one answer.
     let teller = case
         .values()
@@ -182,7 +214,7 @@ async fn note(lookup: &Lookup<'_>, case: &Case, verdict: &CaseVerdict) -> Result
             }),
             verdict: Some(verdict.clone()),
             news_ms: value.news_ms,
-            tells_author: position == teller.unwrap_or(0),
+            tells_author: tells_author && position == teller.unwrap_or(0),
         });
         if let Err(fault) = lookup.change(*record, op).await {
             let region = lookup.region_name(record.region());
@@ -235,7 +267,9 @@ impl Measures<'_> {
             Decision::RemoveAll => {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
             }
-            Decision::Remove if seq == 0 => self.clear_profile().await?,
+            Decision::Remove if seq == 0 => {
+                Box::pin(profile::clear(self.lookup, self.author()?)).await?
+            }
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,
             Decision::Dissolve => {
@@ -338,14 +372,47 @@ impl Measures<'_> {
         self.lookup.change(self.case.subject.group, op).await
     }
 
-    async fn clear_profile(&self) -> Result<(), Fault> {
-        let op = Op::SetDetails(SetDetails {
-            hlc: self.port().stamp()?.as_u64(),
-            picture: Some(Bytes::new()),
-            status: Some(String::new()),
-            ..SetDetails::default()
-        });
-        self.lookup.change(self.case.subject.group, op).await
+    /// Closes the cases about the author's other messages since this time. One that fails stays in
+    /// the queue, and so does one with an answer, which somebody has to read.
+    async fn close_others(&self, verdict: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
+        let removal = CaseVerdict {
+            decision: Decision::Remove as i32,
+            disables: false,
+            ..verdict.clone()
+        };
+        let mut next = Some(String::new());
+        while let Some(page) = next {
+            let (cases, fields) = queue::read(self.lookup, self.caller, &page).await?;
+            let mut closings = Vec::new();
+            for case in &cases {
+                if case.author() == self.case.author()
+                    && case.subject != self.case.subject
+                    && case.subject.seq > 0
+                    && case.values().all(|value| value.answer.is_empty())
+                {
+                    closings.push(Measures { case, ..*self }.close_swept(&removal, since_ms));
+                }
+            }
+            for fault in join_all(closings).await.into_iter().filter_map(Result::err) {
+                tracing::warn!(%fault, "another case of a swept author stays open");
+            }
+            next = fields["next"].as_str().map(str::to_owned);
+        }
+        Ok(())
+    }
+
+    /// Does not rely on the sweep, because the reporters hear at once that the message is gone.
+    async fn close_swept(self, removal: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
+        let copies = self.case.evidence(self.lookup).await?;
+        let header = copies
+            .iter()
+            .find_map(|(_, copy)| copy.versions.first()?.decode_header().ok());
+        if header.is_some_and(|header| header.time_ms() >= since_ms) {
+            Box::pin(self.copy_missing_files()).await;
+            Box::pin(self.remove_message()).await?;
+            note(self.lookup, self.case, removal, false).await?;
+        }
+        Ok(())
     }
 
     async fn remove_message(&self) -> Result<(), Fault> {

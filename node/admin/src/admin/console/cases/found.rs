@@ -7,7 +7,9 @@ use std::fmt;
 use folkmoot_ports::evidence::evidence_of;
 use folkmoot_ports::{all_messages, cases};
 use folkmoot_wire::limits::reports::CASE_HISTORY;
-use folkmoot_wire::proto::{CaseId, CaseValue, CaseVerdict, Evidence, row};
+use folkmoot_wire::proto::{
+    CaseId, CaseValue, CaseVerdict, Evidence, GroupValue, PersonValue, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::join_all;
@@ -48,6 +50,19 @@ pub(super) struct Case {
     pub subject: Subject,
     /// Each record that has the case, with its row. Never empty.
     pub parts: Vec<(GroupId, CaseValue)>,
+}
+
+/// The author and the group of a case as they are now. `None`: unknown.
+pub(super) struct Current {
+    pub author: Option<PersonValue>,
+    pub group: Option<GroupValue>,
+}
+
+/// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
+/// only one who can decide.
+pub(super) fn may_see(caller: &Caller, case: &CaseValue) -> bool {
+    let person = caller.user.or(caller.key_maker);
+    person.is_none_or(|person| person.to_bytes() != case.author) || caller.may(Right::ManageAccess)
 }
 
 /// `None` for a region that does not answer. The lookup names it in `unreached`.
@@ -99,11 +114,26 @@ impl Case {
         }
     }
 
-    /// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
-    /// only one who can decide.
     pub(super) fn is_for(&self, caller: &Caller) -> bool {
-        let person = caller.user.or(caller.key_maker);
-        person.is_none() || person != self.author() || caller.may(Right::ManageAccess)
+        may_see(caller, self.newest())
+    }
+
+    pub(super) async fn current(&self, lookup: &Lookup<'_>) -> Current {
+        let author = async {
+            match lookup
+                .row(self.author()?.self_group(), RowKey::Person)
+                .await
+            {
+                Ok(Some(row::Value::Person(person))) => Some(person),
+                _ => None,
+            }
+        };
+        let (author, group) =
+            tokio::join!(Box::pin(author), Box::pin(lookup.group(self.subject.group)));
+        Current {
+            author,
+            group: group.ok(),
+        }
     }
 
     pub(super) fn values(&self) -> impl Iterator<Item = &CaseValue> {

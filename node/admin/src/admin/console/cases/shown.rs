@@ -204,6 +204,30 @@ fn extras(content: Content) -> Vec<String> {
         content.forwarded_from,
         content.data,
     ]);
-    texts.retain(|text| !text.is_empty());
+    // The sender sets `fallback`, so only what the text really repeats is left out.
+    let repeated = if content.fallback {
+        content.text.as_str()
+    } else {
+        ""
+    };
+    texts.retain(|text| !repeated.contains(text.as_str()));
     texts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_poll_shows_once_and_its_text_hides_no_option() {
+        let mut content = Content {
+            text: "Tea? yes".into(),
+            fallback: true,
+            ..Content::default()
+        };
+        let poll = content.poll.get_or_insert_default();
+        poll.question = "Tea?".into();
+        poll.options = vec!["yes".into(), "buy pills".into()];
+        assert_eq!(extras(content), ["buy pills"]);
+    }
 }

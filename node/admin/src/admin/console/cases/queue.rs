@@ -1,0 +1,113 @@
+//! Pages through the open cases of all regions.
+
+use std::collections::BTreeMap;
+
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::cases::{self, OPEN_PLACES};
+use folkmoot_wire::proto::{CaseValue, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Fault, GroupId};
+use futures_util::future::{join_all, try_join_all};
+use serde_json::{Value, json};
+
+use super::found::{self, Case, Subject};
+use crate::access::Caller;
+use crate::admin::console::lookup::{Lookup, bad_page, next_page, page_start};
+
+/// Cases in a page of the queue.
+const PAGE: usize = 50;
+
+/// An open case of one region.
+struct Queued {
+    record: GroupId,
+    /// Its place in the queue of the record.
+    entry: u64,
+    subject: Subject,
+    value: CaseValue,
+}
+
+/// A page of the open cases, the oldest first, and the other fields of its answer.
+pub(super) async fn read(
+    lookup: &Lookup<'_>,
+    caller: &Caller,
+    page: &str,
+) -> Result<(Vec<Case>, Value), Fault> {
+    // For each region, the last place that earlier pages have shown.
+    let mut places: BTreeMap<u16, u64> = match page {
+        "" => BTreeMap::new(),
+        page => serde_json::from_slice(&page_start(page)?).map_err(|_| bad_page())?,
+    };
+    let records = cases::records(&*lookup.cluster.cluster_port);
+    let mut reads = Vec::new();
+    for record in &records {
+        let after = places.get(&record.region().0).copied().unwrap_or(0);
+        reads.push(queue_of(lookup, *record, after));
+    }
+    let (mut all, mut counts, mut total) = (Vec::new(), Vec::new(), 0);
+    for (record, read) in records.iter().zip(join_all(reads).await) {
+        let open = found::unless_silent(read)?.map(|(open, queued)| {
+            // The count must not give away a case about the caller.
+            let hidden = queued
+                .iter()
+                .filter(|one| !found::may_see(caller, &one.value))
+                .count();
+            all.extend(queued);
+            open.saturating_sub(hidden as u32)
+        });
+        total += open.unwrap_or(0);
+        let region = lookup.region_name(record.region());
+        counts.push(json!({ "region": region, "id": record.to_string(), "open": open }));
+    }
+    all.sort_by_key(|queued| queued.value.copied_ms);
+    let has_more = all.len() > PAGE;
+    let mut joined: Vec<Case> = Vec::new();
+    for queued in all.into_iter().take(PAGE) {
+        places.insert(queued.record.region().0, queued.entry);
+        if queued.value.open && found::may_see(caller, &queued.value) {
+            found::join(&mut joined, queued.subject, queued.record, queued.value);
+        }
+    }
+    let next = next_page(json!(places).to_string().as_bytes()).filter(|_| has_more);
+    // A case that several regions have counts once, as far as this page shows it.
+    let repeated: usize = joined.iter().map(|case| case.parts.len() - 1).sum();
+    let open = total.saturating_sub(repeated as u32);
+    Ok((
+        joined,
+        json!({ "open": open, "records": counts, "next": next }),
+    ))
+}
+
+/// The number of open cases in a record, and a little more than a page of them.
+async fn queue_of(
+    lookup: &Lookup<'_>,
+    record: GroupId,
+    after: u64,
+) -> Result<(u32, Vec<Queued>), Fault> {
+    let port = &*lookup.cluster.cluster_port;
+    let open = lookup
+        .in_group(record, cases::count_open(port, record))
+        .await?;
+    if open == 0 {
+        return Ok((0, Vec::new()));
+    }
+    let after = RowKey::CasePlace(OPEN_PLACES, after).to_bytes();
+    let page = port.rows(record, Some(RowKind::CasePlace), after, PAGE as u32 + 1);
+    let mut reads = Vec::new();
+    for row in lookup.in_group(record, page).await?.0 {
+        if let Ok(RowKey::CasePlace(OPEN_PLACES, entry)) = RowKey::from_slice(&row.key)
+            && let Some(row::Value::CasePlace(place)) = row.value
+            && let Some(subject) = place.id.as_ref().and_then(Subject::of)
+        {
+            reads.push(async move {
+                let value = subject.read(lookup, record).await?.unwrap_or_default();
+                Ok::<Queued, Fault>(Queued {
+                    record,
+                    entry,
+                    subject,
+                    value,
+                })
+            });
+        }
+    }
+    Ok((open, try_join_all(reads).await?))
+}
