@@ -9,6 +9,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_ports::erasure::progress;
 use folkmoot_ports::erasure_proof::ErasureProof;
+use folkmoot_ports::{ClusterPort, holds};
+use folkmoot_storage::StoreError;
 use folkmoot_wire::proto::SweepValue;
 use folkmoot_wire::{Code, Fault, UserId};
 use parking_lot::Mutex;
@@ -85,6 +87,11 @@ impl Erasures {
         self.local.run().await;
     }
 
+    /// Lets this node purge its files after these sweeps: each is a person and the time of its end.
+    pub(crate) fn purge_here(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
+        self.local.note_all(sweeps)
+    }
+
     /// Asks all nodes about an erasure whose sweep has ended. Those that have not purged will.
     pub async fn status(&self, user: UserId, sweep: &SweepValue) -> Status {
         let question = Question {
@@ -92,7 +99,12 @@ impl Erasures {
             ended_ms: sweep.ended_ms,
         };
         let mut status = Status::default();
-        for (node, answer) in questions::ask_all(&self.node.cluster, PURGED, &question).await {
+        let cluster = &self.node.cluster;
+        let answers = match require_no_released_copies(&*cluster.cluster_port).await {
+            Ok(()) => questions::ask_all(cluster, PURGED, &question).await,
+            Err(fault) => BTreeMap::from([(cluster.me(), Err(fault))]),
+        };
+        for (node, answer) in answers {
             let unknown = |fault: Fault| Purged {
                 purged_ms: None,
                 detail: reason(fault),
@@ -124,6 +136,33 @@ impl Erasures {
         };
         written.map_err(|error| Fault::new(Code::Unavailable, format!("{error:#}")))
     }
+}
+
+/// Fails from the end of the last hold until its copies are erased: an earlier purge would leave them.
+async fn require_no_released_copies(port: &dyn ClusterPort) -> Result<(), Fault> {
+    let placement = port.placement();
+    let retention = placement.state().retention.as_ref();
+    if retention.is_none_or(|retention| !retention.holds.is_empty()) {
+        return Ok(());
+    }
+    for record in holds::records(&placement) {
+        let unknown = |fault: Fault| {
+            let detail = format!("cannot look for the copies of ended holds in {record}: {fault}");
+            Fault::new(fault.code, detail)
+        };
+        let head = port.confirmed_head(record).await.map_err(unknown)?;
+        let (mut after, last) = (0, head.map_or(0, |head| head.seq));
+        while after < last {
+            let page = holds::copies(port, record, after, last).await;
+            let (copies, end) = page.map_err(unknown)?;
+            if !copies.is_empty() {
+                let detail = "the copies of an ended hold are not erased yet";
+                return Err(Fault::new(Code::Busy, detail));
+            }
+            after = end;
+        }
+    }
+    Ok(())
 }
 
 #[async_trait]

@@ -116,6 +116,18 @@ async fn check_history(node: &Node, group: GroupId, erased: UserId) {
     assert_ne!(again.user(), erased);
 }
 
+/// A restore to a time after the certificate writes the person's rows, and then deletes them.
+fn check_replayed_erasure(backup: &Backup, at: &str, user: &str) {
+    let restored = backup.restore("later", &[at]);
+    assert!(restored.status.success(), "{restored:?}");
+    let node = backup.start("later", Running::anywhere(), &[]);
+    assert_eq!(status(&node, user)["state"], "certified");
+    until("a restored store without the person", || {
+        let found = traces(&node.data);
+        (!STORED.iter().any(|it| found.contains_key(it))).then_some(())
+    });
+}
+
 #[test]
 fn an_erased_person_leaves_all_files_and_no_restore_brings_them_back() {
     let flags = ["--shards=1", "--voters=1", "--purge-every=1"];
@@ -165,10 +177,13 @@ fn an_erased_person_leaves_all_files_and_no_restore_brings_them_back() {
         by_name.expect("a page")["entries"][0]["action"],
         "person.token"
     );
+    let after = moment();
+    eu.json(&["backup", "now"]);
     // The new home verifies the blank entries too.
     eu.json(&["group", "rehome", &group_id, "us"]);
     runtime.block_on(check_history(us, group, user));
     drop(cluster);
+    check_replayed_erasure(&backup, &after, &id);
 
     let restored = backup.restore("new", &[&before]);
     assert!(restored.status.success(), "{restored:?}");

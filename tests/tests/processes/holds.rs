@@ -176,8 +176,9 @@ fn a_hold_keeps_what_a_person_deletes_until_it_ends() {
     eu.json(&["hold", "end", "all"]);
     eu.json(&["hold", "end", "case"]);
     certificate(eu, &user);
-    leave_all_disks(
-        &cluster,
-        &[PERSON, FIRST, EDITED, FILE, TIMED, EXPIRED, REMOVED],
-    );
+    for node in &cluster.nodes {
+        let copied = found_in(&node.data, &[FIRST, EDITED, REMOVED]);
+        assert_eq!(copied, BTreeMap::new());
+    }
+    leave_all_disks(&cluster, &[PERSON, FILE, TIMED, EXPIRED]);
 }

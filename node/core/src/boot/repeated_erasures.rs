@@ -22,6 +22,7 @@ use folkmoot_wire::proto::{EraseUser, SweepWait, command};
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::{Instant, sleep};
 
+use crate::erasures::Erasures;
 use crate::node::Node;
 
 /// The file in the data folder.
@@ -71,30 +72,39 @@ impl RepeatedErasures {
     }
 
     /// Returns when the node may serve. After an interruption, the next start continues.
-    pub(super) async fn run(&self, node: &Node) -> anyhow::Result<()> {
+    pub(super) async fn run(&self, node: &Node, erasures: &Erasures) -> anyhow::Result<()> {
         if self.people.is_empty() {
             return Ok(());
         }
         tracing::info!("repeating the erasures that the backup has noted");
-        tokio::select! {
-            () = self.erase_all(&*node.cluster.cluster_port) => {}
+        let ended = tokio::select! {
+            ended = self.erase_all(&*node.cluster.cluster_port) => ended,
             why = node.failed() => anyhow::bail!("the node stopped: {why}"),
-        }
+        };
+        // The restore has written the former values too, also if it has replayed a whole erasure.
+        // That one has its certificate, so no sweep asks for a purge.
+        let noted = erasures.purge_here(&ended);
+        noted.context("cannot note the erasures in the store")?;
         let removed = std::fs::remove_file(&self.file);
         removed.with_context(|| format!("cannot delete {}", self.file.display()))?;
         self.is_done.store(true, Ordering::Release);
         Ok(())
     }
 
-    async fn erase_all(&self, port: &dyn ClusterPort) {
+    /// Returns the people whose sweep has ended, each with that time.
+    async fn erase_all(&self, port: &dyn ClusterPort) -> Vec<(UserId, u64)> {
+        let mut ended = Vec::new();
         let (mut left, mut logged) = (self.people.clone(), Instant::now());
         while !left.is_empty() {
             sleep(LOOK_EVERY).await;
             let mut why = String::new();
             for (user, all_groups) in std::mem::take(&mut left) {
-                if let Err(fault) = check_erased(port, user, all_groups).await {
-                    why = format!("{user}: {fault}");
-                    left.push((user, all_groups));
+                match check_erased(port, user, all_groups).await {
+                    Ok(ended_ms) => ended.extend(ended_ms.map(|ms| (user, ms))),
+                    Err(fault) => {
+                        why = format!("{user}: {fault}");
+                        left.push((user, all_groups));
+                    }
                 }
             }
             if !left.is_empty() && logged.elapsed() >= LOG_EVERY {
@@ -107,31 +117,44 @@ impl RepeatedErasures {
                 );
             }
         }
+        ended
     }
 }
 
-/// Begins the erasure if necessary. Fails until the sweep has done what it can do now.
-async fn check_erased(port: &dyn ClusterPort, user: UserId, all_groups: bool) -> Result<(), Fault> {
+/// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the time
+/// of its end, if it has ended.
+async fn check_erased(
+    port: &dyn ClusterPort,
+    user: UserId,
+    all_groups: bool,
+) -> Result<Option<u64>, Fault> {
     // The person, or even their region, may be younger than the restored time.
     let home = user.self_group();
     let has_home = (port.placement().shard_of_slot(home.region(), home.slot())).is_some();
     if !has_home {
-        return Ok(());
+        return Ok(None);
     }
     let sweep = progress(port, user).await?;
     let sweep = sweep.filter(|sweep| sweep.erases && (sweep.all_groups || !all_groups));
     let Some(sweep) = sweep else {
         return match erase(port, user, all_groups).await {
-            Err(fault) if fault.code == Code::NotFound => Ok(()),
+            Err(fault) if fault.code == Code::NotFound => Ok(None),
             begun => begun.and(Err(Code::Busy.into())),
         };
     };
-    let reached = sweep.progress.unwrap_or_default();
-    // Neither ends while the node waits.
-    let must_wait = matches!(reached.waits_for(), SweepWait::Hold | SweepWait::Packets);
-    match sweep.ended_ms > 0 || must_wait {
-        true => Ok(()),
-        false => Err(Fault::new(Code::Busy, reached.detail)),
+    if sweep.ended_ms > 0 {
+        return Ok(Some(sweep.ended_ms));
+    }
+    let (reached, placement) = (sweep.progress.unwrap_or_default(), port.placement());
+    let holds = placement.state().retention.as_ref();
+    // Neither ends while the node waits. The progress can be older than the end of a hold.
+    match reached.waits_for() {
+        SweepWait::Packets => Ok(None),
+        SweepWait::Hold if holds.is_some_and(|holds| holds.holds_user(&user)) => {
+            tracing::warn!(%user, "a restored hold keeps an erased person, and members see their messages: see `folkmoot hold ls`");
+            Ok(None)
+        }
+        _ => Err(Fault::new(Code::Busy, reached.detail)),
     }
 }
 

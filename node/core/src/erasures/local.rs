@@ -69,8 +69,20 @@ impl LocalPurges {
 
     pub(super) fn answer(&self, question: &Question) -> Result<Purged, Fault> {
         let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
-        let erasure = [&user.as_bytes()[..], &question.ended_ms.to_be_bytes()].concat();
+        let erasure = erasure_id(user, question.ended_ms);
         self.look_up(erasure).map_err(|error| store_fault(&error))
+    }
+
+    /// Notes erasures durably, because nobody may ask about them. One purge serves them all.
+    pub(super) fn note_all(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
+        let (store, mut batch) = (&self.node.cluster.store, Batch::new());
+        for (user, ended_ms) in sweeps {
+            let erasure = erasure_id(*user, *ended_ms);
+            batch.put(Table::Node, keys::node::waiting_erasure(&erasure), erasure);
+        }
+        store.write(batch)?;
+        self.has_work.notify_one();
+        store.sync()
     }
 
     fn look_up(&self, erasure: Vec<u8>) -> Result<Purged, StoreError> {
@@ -157,6 +169,10 @@ impl LocalPurges {
             pause = longest.min(pause * 2);
         }
     }
+}
+
+fn erasure_id(user: UserId, ended_ms: u64) -> Vec<u8> {
+    [&user.as_bytes()[..], &ended_ms.to_be_bytes()].concat()
 }
 
 fn user_of((_, erasure): &(Bytes, Bytes)) -> Option<UserId> {
