@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::limits::erasure::RECALLS;
+use folkmoot_wire::limits::erasure::{DELETED_ROWS, RECALLS};
 use folkmoot_wire::proto::{
     ContactValue, EntryHeader, ForgetUser, ForgottenValue, GroupKind, GroupValue, Kind, MemberSelf,
     MemberStatus, MemberValue, OwnValue, RecallAll, Role, RoleBody, Swept, outcome,
@@ -115,11 +115,14 @@ pub(crate) fn check_append(group: &mut Group, request: &Request) -> Checked<()> 
 pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     let user = UserId::from_slice(&forget.user).map_err(invalid)?;
     holds::require_known_holds(group, forget.meta_version)?;
-    let Some(value) = group.value()? else {
+    let Some(mut value) = group.value()? else {
         return swept(Swept::default());
     };
     if forget.if_present && !is_present(group, user)? {
         return swept(Swept::default());
+    }
+    if is_personal(group, user, &value)? {
+        empty_personal(group, &mut value)?;
     }
     if group.id().self_user().is_some_and(|other| other != user) {
         forget_contact(group, user, &forget.notices_in)?;
@@ -153,6 +156,38 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     Ok(group.raw_row(RowKey::Member(user))?.is_some()
         || group.raw_row(RowKey::Scheduled(user))?.is_some()
         || applicants::has_asked(group, user)?)
+}
+
+/// Whether the group has room only for this user, like their saved messages.
+fn is_personal(group: &mut Group, user: UserId, value: &GroupValue) -> Result<bool, ApplyError> {
+    let is_for_one = match value.kind() {
+        GroupKind::Group => value.member_cap == 1,
+        _ => group.id() == GroupId::direct(&user, &user),
+    };
+    Ok(is_for_one
+        && value.owner == user.to_bytes()
+        && value.member_count == u32::from(group.member(user)?.is_member()))
+}
+
+/// Deletes what a group with other members would keep.
+fn empty_personal(group: &mut Group, value: &mut GroupValue) -> Checked<()> {
+    if group.is_leaving()? {
+        return refuse(Code::Busy, "the group is moving to another region");
+    }
+    for kind in [
+        RowKind::Profile,
+        RowKind::Note,
+        RowKind::NoteVersions,
+        RowKind::Stickers,
+    ] {
+        for key in group.row_keys(&[kind as u8], DELETED_ROWS)? {
+            group.delete(key)?;
+        }
+    }
+    (value.name, value.data, value.picture) = (String::new(), String::new(), Bytes::new());
+    let age = group.next_age(value)?;
+    (value.seq, value.quiet) = (age.seq, age.quiet);
+    Ok(group.put_value(age, value.clone())?)
 }
 
 /// Empties what this self group has of another user, with the name that its user has given them.
@@ -230,6 +265,8 @@ fn leave(
         };
         Age::of(&group.commit_system(header, Bytes::new())?)
     };
+    // First, so that this departure does not begin the erasure again.
+    group.put(RowKey::Forgotten(user), ForgottenValue {})?;
     members::depart(group, user, &member, age, MemberStatus::Left)?;
     Ok(true)
 }

@@ -116,6 +116,10 @@ pub(super) fn depart(
     if was_member {
         threads::unfollow_all(group, user)?;
         group_list::remove(group, user, age)?;
+        // Their list notes no departure, but the log may have their name and their notices.
+        if before.authority.only_added && !group.has_forgotten(user)? {
+            group.send_trace(user, user);
+        }
     }
     Ok(())
 }

@@ -90,11 +90,12 @@ pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
         friends_only: true,
         ..person
     })?;
+    let may_lack_traces = !has_room_for_traces(group)?;
     update(group, |sweep| {
         *sweep = SweepValue {
             run: sweep.run + 1,
             erases: true,
-            all_groups: erase.all_groups,
+            all_groups: erase.all_groups || may_lack_traces,
             since_ms: widened(sweep, u64::MAX),
             begun_ms: now_ms,
             ..SweepValue::default()
@@ -219,11 +220,15 @@ pub(crate) fn receive_trace(group: &mut Group, trace: &TraceEffect) -> Result<()
     if let (Ok(about), Ok(user)) = (
         GroupId::from_slice(&trace.group),
         UserId::from_slice(&trace.user),
-    ) && group.head()?.unwrap_or_default().rows_count < TRACE_ROWS
+    ) && has_room_for_traces(group)?
     {
         group.put(RowKey::Trace(about, user), TraceValue {})?;
     }
     Ok(())
+}
+
+fn has_room_for_traces(group: &mut Group) -> Result<bool, ApplyError> {
+    Ok(group.head()?.unwrap_or_default().rows_count < TRACE_ROWS)
 }
 
 fn run_again(sweep: &mut SweepValue) {

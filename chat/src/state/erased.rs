@@ -28,7 +28,8 @@ impl Group<'_> {
         }
     }
 
-    /// Lets the erasure of `author` find a text that no log has: in a row of `holder` about this group.
+    /// Lets the erasure of `author` find a text to which their list of groups does not lead: in this
+    /// group, or in the row of another `holder` about it.
     pub(crate) fn send_trace(&mut self, author: UserId, holder: UserId) {
         if self.supports(version::APPLY_MODERATION) {
             let trace = TraceEffect {

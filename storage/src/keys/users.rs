@@ -15,12 +15,13 @@ pub fn key(slot: u16, hash: &[u8; 16]) -> Bytes {
     Bytes::from(key)
 }
 
-/// The key with the time of the latest erasure near a user. It keeps only 16 bits of the slot and the
-/// hash, so that it does not tell who was erased.
+/// The key with the time of the latest erasure near a user. It keeps only 24 bits of the slot and the
+/// hash. More would single out a phone number; with fewer, many new users would share the key of an
+/// erased one.
 #[must_use]
 pub fn erasure(slot: u16, hash: &[u8; 16]) -> Bytes {
     let mut part = [0; 16];
-    part[0] = hash[0];
+    part[..2].copy_from_slice(&hash[..2]);
     key(slot, &part)
 }
 

@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use folkmoot_client::{Carrier, Group, Packet, SendOptions};
-use folkmoot_wire::Code;
+use folkmoot_wire::{Code, Slot, UserId};
 use futures_util::stream::{self, StreamExt};
 use serde_json::{Value, json};
 
@@ -142,7 +142,9 @@ fn an_erasure_waits_for_a_region_and_refuses_what_it_has_accepted() {
         let zoe = sign_in(eu, "zoe", claim).await;
         let near = open_group(&zoe).await;
         near.send("secret at home").await.expect("sent");
-        // The oldest member is disabled, so the next one inherits.
+        // The oldest member does not exist and the next is disabled, so the third inherits.
+        let nobody = UserId::new(zoe.user().region(), Slot(1), [1; 11]);
+        near.add(nobody, "").await.expect("added");
         let bob = connect(eu, "bob", Carrier::Quic).await;
         bob.group(near.id()).join("Bob").await.expect("joined");
         let cat = connect(eu, "cat", Carrier::Quic).await;

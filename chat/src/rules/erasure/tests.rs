@@ -2,17 +2,18 @@
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_crdt::note::Note;
 use folkmoot_storage::{Batch, log};
 use folkmoot_wire::entry::APPEND_PACKET;
-use folkmoot_wire::limits::erasure::{DELETED_ROWS, RECALLS, SUBJECTS};
+use folkmoot_wire::limits::erasure::{DELETED_ROWS, RECALLS, SUBJECTS, TRACE_ROWS};
 use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     AddScheduled, AdvanceSweep, Append, AskToJoin, BeginSweep, ChangeAccount, Command, CreateBody,
-    EraseUser, FenceCuts, ForgetSubjects, ForgetUser, GroupKind, Invite, JoinBody, Kind,
+    EditNote, EraseUser, FenceCuts, ForgetSubjects, ForgetUser, GroupKind, Invite, JoinBody, Kind,
     MemberStatus, PacketRules, PacketState, Payment, PaymentStep, RecallAll, RenameBody,
-    ResolveUser, Role, ScheduledMessage, SetAccess, SetContact, SetInvite, SetOwn, SettlePacket,
-    SweepProgress, SweepValue, Swept, Tell, outcome, row,
+    ResolveUser, Role, ScheduledMessage, SetAccess, SetContact, SetInvite, SetOwn, SetSticker,
+    SettlePacket, Sticker, SweepProgress, SweepValue, Swept, Tell, WriteNote, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, version};
@@ -267,6 +268,83 @@ fn a_left_group_loses_the_nick_and_the_scheduled_messages() {
     // Followers merge the new rows into the old ones.
     for (old, new) in before.iter().zip(rows_of(&*home.store, group(2))) {
         assert_eq!(folkmoot_wire::row::merge(old, &new), Ok(new));
+    }
+}
+
+#[test]
+fn a_group_to_which_somebody_was_only_added_leaves_a_trace() {
+    let mut home = home();
+    for id in [group(2), group(3)] {
+        home.open_group(id, user(2), &[]);
+        home.act(id, Kind::Join, user(2), ann(), &JoinBody::default());
+        assert_eq!(rename(&mut home, id), Got::Seq(3));
+    }
+    home.on(group(2), Kind::Leave, ann(), 0);
+    deliver(&mut home);
+    let trace = RowKey::Trace(group(2), ann());
+    assert!(home.row(ann().self_group(), trace).is_some());
+    erase(&mut home);
+    forget(&mut home, group(3), None);
+    deliver(&mut home);
+    assert_eq!((sweep(&home).run, sweep(&home).all_groups), (1, false));
+}
+
+#[test]
+fn without_room_for_traces_an_erasure_reads_all_groups() {
+    let mut home = home();
+    let draft = |n: u64| Command {
+        group: ann().self_group().to_bytes(),
+        op: Some(Op::SetOwn(SetOwn {
+            group: GroupId::new(RegionId(1), Slot(n as u16), [1; 11]).to_bytes(),
+            draft: Some("a".into()),
+            ..SetOwn::default()
+        })),
+    };
+    home.run((0..TRACE_ROWS).map(draft).collect());
+    erase(&mut home);
+    assert!(sweep(&home).all_groups);
+}
+
+#[test]
+fn saved_messages_lose_their_notes_and_other_groups_keep_them() {
+    let mut home = home();
+    for (id, kind, member_cap, stays) in [
+        (group(2), GroupKind::Group, 1, false),
+        (GroupId::direct(&ann(), &ann()), GroupKind::Direct, 0, false),
+        (group(3), GroupKind::Group, 2, true),
+    ] {
+        let body = CreateBody {
+            kind: kind as i32,
+            name: SECRET.into(),
+            member_cap,
+            ..CreateBody::default()
+        };
+        assert_eq!(home.act(id, Kind::Create, ann(), ann(), &body), Got::Seq(1));
+        let mut note = Note::load(&Vec::<Bytes>::new()).expect("empty");
+        let change = note.splice(&[1; 8], (0, 0), SECRET).expect("fits");
+        let write = Op::EditNote(EditNote {
+            user: ann().to_bytes(),
+            write: Some(WriteNote {
+                id: 7,
+                write: 1,
+                changes: vec![change.expect("a change").into()],
+                ..WriteNote::default()
+            }),
+        });
+        let sticker = Op::SetSticker(SetSticker {
+            user: ann().to_bytes(),
+            sticker: Some(Sticker {
+                name: SECRET.into(),
+                ..Sticker::default()
+            }),
+            removed: false,
+        });
+        for op in [write, sticker] {
+            assert_eq!(run(&mut home, id, op), Got::Done);
+        }
+        assert!(!forget(&mut home, id, None));
+        assert_eq!(has_secret(&home, id), stays);
+        assert_eq!(home.row(id, RowKey::Note(7)).is_some(), stays);
     }
 }
 
@@ -547,6 +625,8 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
         (got(&older[0]), got(&older[1])),
         (Got::No(Code::TokenExpired), Got::Done)
     );
+    let others = apply((0..200).map(|n| resolve(2 * SUBJECTS + n, 6)).collect());
+    assert!(others.iter().all(|outcome| got(outcome) == Got::Done));
     for (n, outcome) in apply(all).into_iter().enumerate() {
         let is_new =
             matches!(outcome.result, Some(outcome::Result::Resolved(found)) if found.minted);

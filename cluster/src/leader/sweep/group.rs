@@ -21,8 +21,9 @@ use parking_lot::Mutex;
 use super::Sweeper;
 use super::places::Place;
 
-/// Of each role, this many of the oldest members can become the owner.
-const HEIRS: usize = 32;
+/// Of each role, this many of the oldest members can become the owner. In an old group, many of them
+/// are disabled.
+const HEIRS: usize = 1_000;
 
 /// What a sweep removes.
 pub(super) struct Scope<'a> {
@@ -118,20 +119,25 @@ impl Scope<'_> {
 
     /// The oldest admin, or else the oldest member, whose access has no end.
     async fn heir(&self, group: GroupId) -> Result<Option<UserId>, Fault> {
+        let mut unknown = None;
         for role in [Role::Admin, Role::Member] {
             for user in self.oldest(group, role).await? {
                 let row = match self.node.port.row(user.self_group(), RowKey::Person).await {
-                    // An admin can add an id that nobody has.
                     Err(fault) if fault.code == Code::NotFound => continue,
                     row => row?,
                 };
+                // An admin can add an id that nobody has. Users of early releases lack the row too.
+                if row.is_none() {
+                    unknown.get_or_insert(user);
+                    continue;
+                }
                 let person = person_of(row);
                 if !person.disabled && person.until_ms == 0 {
                     return Ok(Some(user));
                 }
             }
         }
-        Ok(None)
+        Ok(unknown)
     }
 
     /// Those who have had a role for the longest time. Muted members come last.

@@ -36,9 +36,9 @@ pub(super) async fn known(
 ) -> Result<BTreeMap<GroupId, Place>, Fault> {
     let (own, placement) = (user.self_group(), port.placement());
     let mut places: BTreeMap<GroupId, Place> = BTreeMap::new();
-    let mut kinds = vec![RowKind::Listed, RowKind::Departure];
+    let mut kinds = vec![RowKind::Listed, RowKind::Departure, RowKind::Trace];
     if erases {
-        kinds.extend([RowKind::Own, RowKind::Contact, RowKind::Trace]);
+        kinds.extend([RowKind::Own, RowKind::Contact]);
         places.entry(own).or_default().is_certain = true;
     }
     // Users choose the ids in some rows, and the sweep would wait for ever for a home.
@@ -60,7 +60,9 @@ pub(super) async fn known(
                         (other.self_group(), None)
                     }
                     Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
-                    Ok(RowKey::Trace(group, holder)) if can_exist(holder.self_group()) => {
+                    Ok(RowKey::Trace(group, holder))
+                        if erases && can_exist(holder.self_group()) =>
+                    {
                         (holder.self_group(), Some(group.to_bytes()))
                     }
                     _ => continue,
