@@ -106,7 +106,7 @@ test: deps-build deps-node
 		'nice -n 19 make web-checks script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
 
 test-all:
-	@BROWSERS=both KAFKA=tansu $(MAKE) test
+	@BROWSERS=both OWNER_STEPS=1 KAFKA=tansu $(MAKE) test
 	@$(MAKE) bench phones monitoring upgrade
 	@env -u FOLKMOOT -u FOLKMOOT_FFI $(MAKE) artifacts install-test
 	@AUDIT=strict $(MAKE) audit

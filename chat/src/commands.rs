@@ -14,11 +14,12 @@ use crate::rules::{
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
     roles, row_commands, settings, slow, timers, tombstones,
 };
+use crate::rules::{case_notices, cases, erasure, freeze, holds, sweeps};
 use crate::rules::{features, notes, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
-use crate::state::{State, Step};
+use crate::state::{State, Step, dedup};
 
 /// What a build answers to a command that it does not know.
 const NO_OPERATION: &str = "the command has no operation";
@@ -78,6 +79,7 @@ commands! {
         SelfRows:       row_commands::merge_selves, APPLY_OLDEST;
         Collect:        tombstones::collect,        APPLY_OLDEST;
         CutLog:         cut::cut,                   APPLY_RETENTION, NO_OPERATION;
+        DropCopies:     holds::drop_copies,         APPLY_MODERATION, NO_OPERATION;
         Delivery:       deliveries::deliver,        APPLY_OLDEST;
         // Changes nothing before `AskToJoin` has made an applicant.
         TurnDown:       applicants::turn_down,      APPLY_OLDEST;
@@ -112,10 +114,22 @@ commands! {
         SetKind:        person::set_kind,           APPLY_TEAMS, "not all nodes support kinds of users yet: try again after the upgrade";
         SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS, "not all nodes support quiet times yet: try again after the upgrade";
         SetOff:         features::set_off,          APPLY_TEAMS, "not all nodes can turn features off yet: try again after the upgrade";
+        Refuse:         dedup::refusals::refuse_once, APPLY_MODERATION, "not all nodes support word lists yet: try again after the upgrade";
+        Freeze:         freeze::set,                APPLY_MODERATION, "not all nodes can freeze groups yet: try again after the upgrade";
         SetThread:      threads::mark,              APPLY_THREADS, "not all nodes support followed threads yet: try again after the upgrade";
         SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
+        BeginSweep:     sweeps::begin,              APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
+        EraseUser:      sweeps::erase_user,         APPLY_MODERATION, "not all nodes support erasure yet: try again after the upgrade";
+        AdvanceSweep:   sweeps::advance,            APPLY_MODERATION, NO_OPERATION;
+        ForgetUser:     erasure::forget_user,       APPLY_MODERATION, NO_OPERATION;
+        RecallAll:      erasure::recall_all,        APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
         AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
         AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
+        FileReport:     cases::report,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
+        DecideCase:     cases::decide,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
+        AnswerCase:     cases::answer,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
+        MarkNotice:     case_notices::mark,         APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
+        KeepEvidence:   records::keep,              APPLY_MODERATION, "not all nodes support evidence yet: try again after the upgrade";
         ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
     }
     // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
@@ -141,12 +155,16 @@ commands! {
         DueDone:         acks::due_done,              APPLY_OLDEST;
         KeepPositions:   positions::keep,             APPLY_CHAT, NO_OPERATION;
         FenceCuts:       fence_cuts,                  APPLY_RETENTION, "not all nodes support retention yet: try again after the upgrade";
+        FenceRecalls:    fence_cuts,                  APPLY_MODERATION, NO_OPERATION;
+        ForgetSubjects:  directory::forget_subjects,  APPLY_MODERATION, NO_OPERATION;
         ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS, "not all nodes know the owners of push tokens yet";
     }
 }
 
 /// Runs the rule for the kind of entry that an append asks for.
 fn judge(group: &mut Group, request: &Request) -> Answer {
+    erasure::check_append(group, request)?;
+    freeze::check_change(group, request)?;
     match request.kind {
         Kind::Message | Kind::Action => messages::post(group, request),
         Kind::Notice => messages::notice(group, request),

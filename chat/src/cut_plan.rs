@@ -113,7 +113,10 @@ impl<'a> Planner<'a> {
             read,
             group,
             head,
-            period: Period::of(&group, &value, head, &limits),
+            period: match group.is_reports() {
+                true => Period::of_reports(),
+                false => Period::of(&group, &value, head, &limits),
+            },
             value,
             limits,
             now_ms,

@@ -8,6 +8,7 @@ use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::{Code, ShardId};
 
 use crate::answer::{Answer, done, refuse};
+use crate::rules::sweeps;
 use crate::rules::{contacts, create, group_list, invites, private};
 use crate::state::group::Group;
 
@@ -27,6 +28,8 @@ pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
     // order, so any of them can come first.
     create::create_self(group, user)?;
     match &delivery.effect {
+        Some(effect) if !sweeps::admit_effect(group, effect)? => {}
+        Some(Effect::Trace(effect)) => sweeps::receive_trace(group, effect)?,
         Some(Effect::Listed(effect)) => group_list::receive(group, effect)?,
         Some(Effect::Contact(effect)) => contacts::receive(group, effect)?,
         Some(Effect::Invite(effect)) => invites::receive(group, effect)?,

@@ -34,13 +34,16 @@ pub mod testing;
 
 pub use answer::{ApplyError, encode_outcomes};
 pub use machine::ChatMachine;
+pub use rules::cases::{OPEN_PLACES, check_room, needs_evidence};
+pub use rules::erasure::is_swept;
+pub use rules::holds::has_held_member;
 pub use rules::invites::{invitation, is_valid, may_invite};
 pub use rules::members::departure;
 pub use rules::posting::{begins_thread, may_post, may_set, needs_home};
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
-pub use shard::directory::{PUSH_TOKEN_REALM, directory_place};
-pub use state::dues::{Due, dues, task_id};
+pub use shard::directory::{PUSH_TOKEN_REALM, check_token_age, directory_place};
+pub use state::dues::{Due, SWEEPS_MS, dues, task_id};
 pub use state::home_records::{
     HomeRecord, away, away_groups, home_record, home_records, moved_groups,
 };

@@ -11,6 +11,7 @@ pub mod leader;
 pub mod meetings;
 pub mod peers;
 pub mod presence;
+pub mod purges;
 pub mod questions;
 pub mod read;
 mod reconciler;

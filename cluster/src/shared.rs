@@ -12,6 +12,7 @@ use crate::deps::{Parts, StartError};
 use crate::environment::{Clock, Random, Stamps};
 use crate::follow::followers::Followers;
 use crate::peers::rpc_client::RpcClient;
+use crate::purges::Purges;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
 use crate::read::read_router::{HistoryFetches, ReadRouter};
@@ -37,6 +38,7 @@ pub(crate) struct Shared {
     pub(crate) reads: Arc<LocalReads>,
     pub(crate) leases: Arc<AuthorityLeases>,
     pub(crate) read_router: Arc<ReadRouter>,
+    pub(crate) purges: Arc<Purges>,
     pub(crate) stamps: Arc<Stamps>,
     pub(crate) store: Arc<dyn Store>,
     pub(crate) random: Arc<dyn Random>,
@@ -116,6 +118,7 @@ impl Shared {
             reads,
             leases,
             read_router,
+            purges: Arc::new(Purges::new(parts.purge_every)),
             stamps,
             store: Arc::clone(&parts.store),
             random: Arc::clone(&parts.random),

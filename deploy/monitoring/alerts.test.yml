@@ -65,6 +65,23 @@ tests:
               summary: Prometheus gets metrics from no node
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#a-node-does-not-answer
 
+  - name: reports wait for half a day, although their shard changes its leader
+    interval: 1m
+    input_series:
+      - series: folkmoot_open_cases{instance="a"}
+        values: 2x300 0x500
+      - series: folkmoot_open_cases{instance="b"}
+        values: 0x302 2x500
+    alert_rule_test:
+      - { alertname: FolkmootReportsWait, eval_time: 11h, exp_alerts: [] }
+      - alertname: FolkmootReportsWait
+        eval_time: 13h
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Reports wait for a moderator
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#reports-that-wait
+
   - name: each finding raises one alert, and advice none
     interval: 1m
     input_series:

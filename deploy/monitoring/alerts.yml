@@ -175,6 +175,13 @@ groups:
         annotations:
           summary: "The cluster has no backup"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#findings'
+      - alert: FolkmootReportsWait
+        expr: sum by (job) (max_over_time(folkmoot_open_cases[5m])) > 0
+        for: 12h
+        labels: { severity: warning }
+        annotations:
+          summary: "Reports wait for a moderator"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
         expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
         for: 15m

@@ -47,6 +47,15 @@ impl Period {
         }
     }
 
+    /// The period of a record of reports.
+    #[must_use]
+    pub fn of_reports() -> Self {
+        Self {
+            keep_ms: Some(crate::limits::reports::CASE_KEEP_MS),
+            ..Self::default()
+        }
+    }
+
     /// Whether entries of the group can expire as it is now.
     #[must_use]
     pub fn is_limited(&self) -> bool {
@@ -194,13 +203,11 @@ impl SettingsChange {
 }
 
 impl Retention {
-    /// Whether a hold stops the deletions in this group.
+    /// Whether a hold stops the deletions in this group, whoever its members are.
     #[must_use]
     pub fn is_held(&self, group: &GroupId) -> bool {
         without!(HoldStopsCuts => { return false; });
-        let is_group = |id: &bytes::Bytes| id[..] == group.as_bytes()[..];
-        let mut holds = self.holds.iter();
-        holds.any(|hold| hold.groups.is_empty() || hold.groups.iter().any(is_group))
+        self.holds.iter().any(|hold| hold.names(group))
     }
 }
 

@@ -134,6 +134,8 @@ const PLACED_LEN: usize = 16;
 const RECORD: [u8; 10] = [0; 10];
 const RECORD_SLOT: Slot = Slot(0x0a0d);
 const AUDIT_LOG: u8 = 1;
+const REPORTS: u8 = 2;
+const HELD_COPIES: u8 = 3;
 
 fn placed(region: RegionId, slot: Slot, class: Class, unique: [u8; 11]) -> [u8; PLACED_LEN] {
     let mut id = [0; PLACED_LEN];
@@ -296,12 +298,40 @@ impl GroupId {
     /// The record with the audit log of a region.
     #[must_use]
     pub fn audit_log(region: RegionId) -> Self {
-        let mut unique = [AUDIT_LOG; 11];
+        Self::record(region, AUDIT_LOG)
+    }
+
+    /// The record with the reports that a region has taken, and their cases.
+    #[must_use]
+    pub fn reports(region: RegionId) -> Self {
+        Self::record(region, REPORTS)
+    }
+
+    /// The record with the recalled messages that holds keep in a region.
+    #[must_use]
+    pub fn held_copies(region: RegionId) -> Self {
+        Self::record(region, HELD_COPIES)
+    }
+
+    /// Whether this is the record of reports of its region.
+    #[must_use]
+    pub fn is_reports(&self) -> bool {
+        *self == Self::reports(self.region())
+    }
+
+    /// Whether this is a record with copies of messages.
+    #[must_use]
+    pub fn keeps_evidence(&self) -> bool {
+        self.is_reports() || *self == Self::held_copies(self.region())
+    }
+
+    fn record(region: RegionId, number: u8) -> Self {
+        let mut unique = [number; 11];
         unique[..RECORD.len()].copy_from_slice(&RECORD);
         Self::new(region, RECORD_SLOT, unique)
     }
 
-    /// Whether this is a record: a log without members or rows, into which only nodes write.
+    /// Whether this is a record: a log without members, into which only nodes write.
     #[must_use]
     pub fn is_record(&self) -> bool {
         self.slot() == RECORD_SLOT

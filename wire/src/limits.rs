@@ -1,6 +1,7 @@
 //! All limits of the system, in bytes, milliseconds and counts. The comment of each limit
 //! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
+pub mod erasure;
 pub mod packs;
 pub mod search;
 
@@ -15,9 +16,11 @@ pub use writing::{
     STICKER_PIXELS, STICKERS, TEXT_EDIT_PAUSES_MS,
 };
 
+pub mod reports;
 pub mod retention;
 pub mod team;
 pub mod threads;
+pub mod words;
 
 /// Maximum size of a frame of the client protocol, in bytes. Beyond it the session is
 /// closed with `frame_too_large` before the frame is read.

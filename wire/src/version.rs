@@ -127,7 +127,10 @@ pub const FEATURES: &[&str] = &[
     BUMP_LISTS,
     DEFLATE,
     THREADS,
+    BLANKS,
 ];
+/// The feature of clients that can verify a log with the blank entries of erased people.
+pub const BLANKS: &str = "blanks";
 /// The feature of clients that count followed threads apart from their groups.
 pub const THREADS: &str = "threads";
 /// The feature of clients that accept compressed answers.

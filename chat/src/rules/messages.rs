@@ -3,7 +3,7 @@
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
 use folkmoot_wire::{Code, version};
 
-use super::{features, packets, polls, posting, reactions, settings, slow, threads};
+use super::{features, holds, packets, polls, posting, reactions, settings, slow, threads};
 use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::Actor;
 use crate::state::group::Group;
@@ -110,6 +110,7 @@ pub(crate) fn recall(group: &mut Group, request: &Request) -> Answer {
         let detail = "nobody can recall a red packet that still contains money";
         return refuse(Code::Forbidden, detail);
     }
+    holds::require_copies(group, request.append.hold_check.as_deref(), &[seq])?;
     let header = group.commit(request, actor.nick())?;
     if group.supports(version::APPLY_CHAT) && !responses.closed {
         settings::unpin_recalled(group, &request.append.id, seq)?;

@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{CollectRows, FollowedValue, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
 use folkmoot_wire::{Code, GroupId, UserId, limits, version};
 
+use super::holds;
 use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::group::Group;
 
@@ -51,6 +52,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     if !collect.former_members.is_empty() {
         return remember(group, &collect.former_members);
     }
+    holds::require_known_holds(group, collect.meta_version)?;
     if group.is_leaving()? {
         return done();
     }

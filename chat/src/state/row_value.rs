@@ -7,7 +7,9 @@ use folkmoot_wire::proto::{
     DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
+use folkmoot_wire::proto::{AuthorCasesValue, CaseCountValue, CasePlaceValue, CaseValue};
 use folkmoot_wire::proto::{FollowedValue, FollowersValue};
+use folkmoot_wire::proto::{ForgottenValue, SweepValue, TraceValue};
 use folkmoot_wire::proto::{
     LateImportValue, NoteValue, NoteVersionsValue, ScheduledValue, StickersValue,
 };
@@ -40,7 +42,11 @@ macro_rules! row_values {
 row_values! {
     Account(AccountValue),
     Applicant(ApplicantValue),
+    AuthorCases(AuthorCasesValue),
     Bots(BotsValue),
+    Case(CaseValue),
+    CaseCount(CaseCountValue),
+    CasePlace(CasePlaceValue),
     Contact(ContactValue),
     Credentials(CredentialsValue),
     Cursor(CursorValue),
@@ -65,5 +71,8 @@ row_values! {
     Scheduled(ScheduledValue),
     Sessions(SessionsValue),
     Timer(TimerValue),
+    Sweep(SweepValue),
+    Forgotten(ForgottenValue),
+    Trace(TraceValue),
     Stickers(StickersValue),
 }

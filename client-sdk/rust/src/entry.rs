@@ -40,6 +40,14 @@ impl Entry {
         })
     }
 
+    /// Removes nick and body, as the erasure of a person demands.
+    pub(crate) fn blank(&mut self) {
+        self.header.nick.clear();
+        self.header.blank = true;
+        self.body = Bytes::new();
+        self.erased = true;
+    }
+
     /// The position in the log.
     #[must_use]
     pub fn seq(&self) -> u64 {

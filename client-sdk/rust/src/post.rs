@@ -186,7 +186,7 @@ impl Group {
     }
 
     /// Changes only the text of this user's own message: kind, data and files stay. It reads the
-    /// message first, so it needs a connection.
+    /// message first, so it needs a connection. Await one edit before you begin the next.
     ///
     /// # Errors
     /// As [`Group::edit`], and when this user cannot see the message.

@@ -4,15 +4,21 @@
 pub mod access;
 pub mod bots;
 pub mod call_log;
+pub mod cases;
 pub mod commands;
 mod edge_port;
 mod entrance;
+pub mod erasure;
+pub mod erasure_proof;
 pub mod events;
+pub mod evidence;
+pub mod holds;
 pub mod kinds;
 pub mod ledger;
 pub mod media;
 pub mod meetings;
 mod messages;
+pub mod moderation;
 pub mod people;
 pub mod presence;
 pub mod previews;
@@ -286,6 +292,15 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// # Errors
     /// As [`ClusterPort::propose`].
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
+
+    /// As [`ClusterPort::resolve_user`], for a token that was issued at this time, in milliseconds
+    /// since 1970. The default suits a port that erases nobody.
+    ///
+    /// # Errors
+    /// Also `token_expired`, in place of a new user, if the token may be that of an erased one.
+    async fn resolve_token(&self, realm: &str, sub: &str, _ms: u64) -> Result<UserId, Fault> {
+        self.resolve_user(realm, sub).await
+    }
 
     /// Gives `(realm, subject)` to an existing user, unless it has a user. Returns the user that it
     /// has afterwards. Without a cluster, this always fails.

@@ -174,8 +174,8 @@ pub async fn note_former_members(
             .collect();
         for users in users.chunks(limits::COLLECT_ROWS) {
             let op = command::Op::Collect(CollectRows {
-                rows: Vec::new(),
                 former_members: users.to_vec(),
+                ..CollectRows::default()
             });
             cluster_port.propose(group, op).await?;
         }

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use folkmoot_chat::cut_plan::{Plan, Planner, shorten};
 use folkmoot_chat::events::{Start, first_missing, kept_positions};
-use folkmoot_chat::{applied, home_record};
+use folkmoot_chat::{applied, has_held_member, home_record};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumers, PUSH};
 use folkmoot_ports::restored;
@@ -231,7 +231,8 @@ impl Cuts {
     ) -> bool {
         let slots = self.voter.extent.slots();
         groups.retain(|group| {
-            expiry::can_expire(group) && has_slot(slots, group) && !round.retention.is_held(group)
+            let can_expire = expiry::can_expire(group) || group.is_reports();
+            can_expire && has_slot(slots, group) && !round.retention.is_held(group)
         });
         let mut has_more = false;
         for groups in groups.chunks(GROUPS) {
@@ -341,7 +342,12 @@ impl Cuts {
         };
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
-        Ok((planner.plan(first_owed)?, head))
+        let plan = planner.plan(first_owed)?;
+        let is_due = matches!(plan, Plan::Cut(_) | Plan::Blocked(_));
+        match is_due && has_held_member(&keyspace, &group, round.retention)? {
+            true => Ok((Plan::Rest, head)),
+            false => Ok((plan, head)),
+        }
     }
 
     /// Where a new leader would continue for each hook. Notifications about expired messages are

@@ -1,5 +1,6 @@
 //! The names, descriptions and sources of all metrics.
 
+mod cases;
 mod health;
 mod histograms;
 
@@ -68,6 +69,7 @@ const STORE_BYTES: &str = "folkmoot_store_bytes";
 /// The current metrics of a node, as Prometheus text.
 pub async fn render(running: &Running) -> String {
     let findings = crate::findings::for_alerts(running).await;
+    let open_cases = cases::count(running).await;
     let stats = running.node.edge.stats();
     let mut text = scrape(|| {
         describe();
@@ -79,6 +81,7 @@ pub async fn render(running: &Running) -> String {
             counter!(SIGN_IN_FAILURES, "reason" => reason).absolute(count);
         }
         counter!(ACCOUNTS_CREATED).absolute(running.sign_in.tally.accounts());
+        cases::observe(open_cases);
         health::observe(running);
         health::observe_findings(&findings);
     });

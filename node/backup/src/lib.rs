@@ -9,6 +9,7 @@ pub mod catalog;
 pub mod check;
 pub mod cleanup;
 mod contents;
+pub mod erased;
 pub mod files;
 pub mod keys;
 pub mod kit;

@@ -8,6 +8,7 @@
 //! | `weeks/WEEK/log/SHARD/AFTER-LAST` | committed batches |
 //! | `weeks/WEEK/log/SHARD/INDEX-at-TIME` | nothing: at this time, the log ended with this entry |
 //! | `kits/TIME` | keys and configuration |
+//! | `erased/USER` | nothing: a restore erases this person again |
 //! | `files/…` | uploaded files |
 
 use folkmoot_wire::ShardId;

@@ -411,7 +411,7 @@ async fn open(
     let erasures = Erasures::new(&node, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
-    repeated.run(&node).await?;
+    repeated.run(&node, &erasures).await?;
     let sign_in = Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts));
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
     let providers = Arc::new(Providers {

@@ -12,6 +12,7 @@ pub mod config;
 pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
+pub mod erasures;
 mod join_secret;
 mod machine_load;
 pub mod node;

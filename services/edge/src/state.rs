@@ -25,6 +25,7 @@ use crate::outbound::recipient::{Recipient, SessionId};
 use crate::overload::admission::{Admission, WaiterLimit};
 use crate::overload::compression::CompressionBudget;
 use crate::overload::history_budget::HistoryBudget;
+use crate::overload::report_quota::ReportQuota;
 use crate::overload::user_quota::UserQuotas;
 use crate::presence::Presence;
 use crate::stats::{Counters, EdgeStats};
@@ -45,6 +46,7 @@ pub(crate) struct Core {
     pub(crate) counters: Counters,
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
+    pub(crate) report_quota: ReportQuota,
     pub(crate) names: Names,
     pub(crate) directory: Directory,
     pub(crate) history_budget: HistoryBudget,
@@ -113,6 +115,7 @@ impl Core {
             handshakes: Arc::new(Admission::new(options.handshakes, limits::HANDSHAKE_WAIT)),
             refusals: WaiterLimit::new(limits::TURNED_AWAY),
             quotas: UserQuotas::new(options.user_limits),
+            report_quota: ReportQuota::default(),
             names: Names::default(),
             directory: Directory::default(),
             options,

@@ -8,6 +8,7 @@ mod answer;
 mod content;
 mod daily_quota;
 mod downloads;
+mod erased;
 mod finish;
 mod kept_by_rows;
 mod naming_entries;

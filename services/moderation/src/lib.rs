@@ -2,6 +2,7 @@
 //! application's server. Each node judges what its own clients send.
 
 mod check;
+mod markup;
 mod matcher;
 mod reports;
 mod service;

@@ -19,7 +19,7 @@ const CASE_WAIT: Duration = limits::reports::EVIDENCE_WAIT.saturating_add(Durati
 /// The first and the longest pause between two attempts.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(30));
 /// A report that always fails must not keep its place for ever.
-const GIVE_UP_AFTER: Duration = Duration::from_secs(24 * 3_600);
+const GIVE_UP_AFTER: Duration = Duration::from_hours(24);
 
 #[derive(Clone)]
 pub(crate) struct Reports {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use aho_corasick::BuildError;
 use folkmoot_wire::{Code, Fault, GroupId};
 
+use crate::markup::as_shown;
 use crate::matcher::{Matcher, Pattern, accented_form, compared_form};
 use crate::settings::WordList;
 
@@ -83,19 +84,12 @@ impl Words {
         let mut note = |(list, entry), _| {
             first.entry(list).or_insert(entry);
         };
-        let mut form = compared_form(text);
-        self.matcher.find(&form, &mut note);
-        // Apps show `s**pa**m` as one word.
-        if form.bytes().fold(false, |any, byte| any | is_markup(byte)) {
-            form.retain(|letter| !u8::try_from(letter).is_ok_and(is_markup));
-            self.matcher.find(&form, &mut note);
+        self.matcher.find(&compared_form(text), &mut note);
+        if let Some(shown) = as_shown(text) {
+            self.matcher.find(&compared_form(&shown), &mut note);
         }
         first
     }
-}
-
-fn is_markup(byte: u8) -> bool {
-    matches!(byte, b'*' | b'_' | b'~' | b'`' | b'\\')
 }
 
 impl CompiledList {

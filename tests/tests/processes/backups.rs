@@ -82,7 +82,7 @@ impl Backup {
 }
 
 /// This moment as a value of `--at`. Nothing else happens in its millisecond.
-fn moment() -> String {
+pub fn moment() -> String {
     let pause = || std::thread::sleep(Duration::from_millis(5));
     pause();
     let now = SystemTime::now()

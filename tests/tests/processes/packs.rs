@@ -24,7 +24,7 @@ fn text(value: &Value) -> &str {
 }
 
 /// The files of a ZIP archive.
-fn unzip(bytes: &[u8]) -> BTreeMap<String, Vec<u8>> {
+pub fn unzip(bytes: &[u8]) -> BTreeMap<String, Vec<u8>> {
     let mut zip = zip::ZipArchive::new(Cursor::new(bytes)).expect("a ZIP archive");
     let mut files = BTreeMap::new();
     for index in 0..zip.len() {
@@ -36,7 +36,7 @@ fn unzip(bytes: &[u8]) -> BTreeMap<String, Vec<u8>> {
 }
 
 /// The messages of a group, as the HTTP API lists them.
-async fn messages(app: &App, group: &str) -> Vec<Value> {
+pub async fn messages(app: &App, group: &str) -> Vec<Value> {
     let (status, page) = app
         .get(&format!("/v1/groups/{group}/messages?limit=100"))
         .await;

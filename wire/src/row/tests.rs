@@ -53,6 +53,13 @@ fn keys() -> Vec<RowKey> {
         RowKey::Scheduled(user(1)),
         RowKey::NoteVersions(7),
         RowKey::Departure(user(1).self_group()),
+        RowKey::Case(user(1).self_group(), 7),
+        RowKey::CasePlace(0, 7),
+        RowKey::AuthorCases(user(1)),
+        RowKey::CaseCount,
+        RowKey::Sweep,
+        RowKey::Forgotten(user(1)),
+        RowKey::Trace(user(1).self_group(), user(2)),
         RowKey::Followed(user(1)),
         RowKey::Followers(7),
     ]
@@ -165,6 +172,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     kind_hlc: other,
                     quiet_time: flags[1].then(Default::default),
                     quiet_hlc: seq,
+                    erased_ms: other,
                 }),
                 RowKey::Contact(_) => Value::Contact(ContactValue {
                     changed: seq,
@@ -276,6 +284,23 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     }],
                     ..Default::default()
                 }),
+                RowKey::Case(..) => Value::Case(crate::proto::CaseValue {
+                    changed: seq,
+                    copies: vec![other],
+                    ..Default::default()
+                }),
+                RowKey::CasePlace(..) => Value::CasePlace(crate::proto::CasePlaceValue {
+                    changed: seq,
+                    id: (other > 0).then(Default::default),
+                }),
+                RowKey::AuthorCases(_) => Value::AuthorCases(crate::proto::AuthorCasesValue {
+                    changed: seq,
+                    cases: vec![crate::proto::CaseId::default(); other as usize],
+                }),
+                RowKey::CaseCount => Value::CaseCount(crate::proto::CaseCountValue {
+                    changed: seq,
+                    open: mask.into(),
+                }),
                 RowKey::Followers(_) => Value::Followers(crate::proto::FollowersValue {
                     changed: seq,
                     users: vec![user(mask).to_bytes()],
@@ -291,6 +316,13 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     name,
                     ..CredentialsValue::default()
                 }),
+                RowKey::Sweep => Value::Sweep(crate::proto::SweepValue {
+                    change: seq,
+                    run: other,
+                    ..Default::default()
+                }),
+                RowKey::Forgotten(_) => Value::Forgotten(crate::proto::ForgottenValue {}),
+                RowKey::Trace(..) => Value::Trace(crate::proto::TraceValue {}),
                 RowKey::Timer(..) => Value::Timer(crate::proto::TimerValue {}),
                 RowKey::LateImport(..) => Value::LateImport(crate::proto::LateImportValue {}),
                 RowKey::Sessions => Value::Sessions(SessionsValue {

@@ -1,6 +1,7 @@
 //! The routes behind the pages of the console. Each answers within seconds, also in a region that is
 //! cut off, and names in `unreached` what is missing from its answer.
 
+pub(super) mod cases;
 pub(super) mod connections;
 pub(super) mod groups;
 mod left_behind;
@@ -14,4 +15,6 @@ mod plans;
 pub(super) mod previews;
 mod search;
 pub(super) mod storage;
+pub(super) mod sweeps;
 pub(super) mod team;
+pub(super) mod words;

@@ -1,10 +1,12 @@
 //! All routes of the admin API, with the right that each demands and its action in the audit log.
 
+use super::console::words;
 use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
 use super::{
-    audit, backup, console_passkeys, doctor, groups, holders, homes, hooks, keys, laptops, nodes,
-    owner_link, packs, providers, regions, retention, roles, search_index, session, shards, views,
+    audit, backup, console_passkeys, doctor, groups, holders, holds, homes, hooks, keys, laptops,
+    nodes, owner_link, packs, providers, regions, retention, roles, search_index, session, shards,
+    views,
 };
 use crate::access::Right;
 
@@ -16,6 +18,7 @@ pub(super) fn routes() -> Vec<Route> {
         pages(),
         access(),
         of_team(),
+        of_words(),
         sign_in(),
     ];
     parts.into_iter().flatten().collect()
@@ -43,9 +46,10 @@ fn cluster() -> Vec<Route> {
         Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
-        Route::read("/holds", Right::OperateCluster, "Lists the holds", retention::holds),
-        Route::change("/holds", Right::OperateCluster, "hold.add", "Stops all deletions by time in some groups, or in all", retention::add_hold).body(&["name", "groups"]),
-        Route::change("/holds/{hold}/end", Right::OperateCluster, "hold.end", "Ends a hold: nodes delete what has expired", retention::end_hold),
+        Route::read("/holds", Right::OperateCluster, "Lists the holds", holds::list),
+        Route::change("/holds", Right::OperateCluster, "hold.add", "Keeps what expires or is recalled in some groups, in those of some people, or in all", holds::add).body(&["name", "groups", "users"]).hiding(&["users"]),
+        Route::change("/holds/{hold}/end", Right::OperateCluster, "hold.end", "Ends a hold: nodes delete what only it has kept", holds::end),
+        Route::audited_read("/holds/{hold}/export", Right::ReadGroups, "hold.export", "Writes all that a hold covers as a pack. Only on the machine of a node", holds::export).query(&["reason"]),
     ]
 }
 
@@ -96,13 +100,21 @@ fn pages() -> Vec<Route> {
         Route::change("/bots/{bot}/test", Right::OperateCluster, "bot.test", "Sends a bot a test event", connections::test_bot),
         Route::read("/people", Right::ManagePeople, "Finds people by a part of a name, e-mail address, `sub` or id", people::search).query(&["search", "page"]),
         Route::read("/people/{user}", Right::ManagePeople, "Shows a person, their devices, and what keeps notifications from them", people::show),
+        Route::read("/people/{user}/erasure", Right::ManagePeople, "Shows how far the erasure of a person is, and its certificate", super::erasure_status::show),
         Route::read("/people/{user}/groups", Right::ManagePeople, "Lists the groups of a person", people::groups).query(&["page"]),
         Route::change("/people/{user}/sign-out", Right::ManagePeople, "person.sign_out", "Ends all sessions of a person", person_access::sign_out),
         Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again", person_access::disable).body(&["disabled"]),
+        Route::read("/people/{user}/sweep", Right::ManagePeople, "Shows how far the sweep or the erasure of a person is", console::sweeps::show),
+        Route::change("/people/{user}/sweep", Right::Moderate, "person.sweep", "Recalls the recent messages of a person, or all of them", console::sweeps::begin).body(&["seconds"]),
+        Route::change("/people/{user}/erase", Right::ManageAccess, "person.erase", "Erases a person with their messages, for ever", console::sweeps::erase).body(&["all_groups"]),
         Route::change("/people/{user}/password-link", Right::MakePasswordLinks, "person.password_link", "Makes a link with which a person sets a new password", person_access::password_link),
         Route::change("/people/{user}/email", Right::ManageAccess, "person.email", "Changes or removes the e-mail address of an account", person_access::set_email).body(&["email"]).hiding(&["email"]),
         Route::change("/people/{user}/kind", Right::ManageAccess, "person.kind", "Sets the kind of a person, and when their access ends", person_access::set_kind).body(&["kind", "seconds"]),
         Route::change("/people/{user}/push-test", Right::ManagePeople, "person.push_test", "Sends the devices of a person a test notification", people::test_push),
+        Route::read("/cases", Right::Moderate, "Lists the open cases of all regions, or the decided ones of an author", console::cases::list).query(&["page", "author"]),
+        Route::audited_read("/cases/{group}/{seq}", Right::Moderate, "case.read", "Shows a case with its evidence", console::cases::show),
+        Route::audited_read("/cases/{group}/{seq}/files/{file}", Right::Moderate, "case.file", "Reads a file of a case", console::cases::file),
+        Route::change("/cases/{group}/{seq}/decide", Right::Moderate, "case.decide", "Carries out a decision, and tells the author and the reporters", console::cases::decide).body(&["decision", "reason", "seconds", "disable", "version"]).hiding(&["version"]),
         Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search).query(&["search", "page"]),
         Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
         Route::read("/groups/{group}/members", Right::SeeGroups, "Lists the members of a group", console::groups::members).query(&["search", "page"]),
@@ -121,7 +133,7 @@ fn access() -> Vec<Route> {
         Route::change("/owner-link", Right::ManageAccess, "owner.link", "Makes a link with which somebody becomes an owner", owner_link::create),
         Route::read("/providers", Right::ManageAccess, "Lists the OpenID Connect providers", providers::list),
         Route::change("/providers", Right::ManageAccess, "provider.set", "Adds or changes a provider", providers::set).body(&["name", "label", "issuer", "client_id", "client_secret", "scopes", "name_claim", "picture_claim", "roles_claim", "roles", "allow", "subject_claim", "client_auth", "recheck_seconds", "sign_out_url", "people", "realm"]),
-        Route::change("/providers/{provider}/attach", Right::ManageAccess, "provider.attach", "Lets a person of a provider sign in to an existing account", providers::attach).body(&["user", "sub", "take"]).hiding(&["user"]),
+        Route::change("/providers/{provider}/attach", Right::ManageAccess, "provider.attach", "Lets a person of a provider sign in to an existing account", providers::attach).body(&["user", "sub", "take"]).hiding(&["user", "sub"]),
         Route::change("/providers/{provider}/detach", Right::ManageAccess, "provider.detach", "Takes a provider from an account, and ends the sessions that began there", providers::detach).body(&["user"]).hiding(&["user"]),
         Route::change("/passwords", Right::ManageAccess, "passwords.set", "Leaves passwords to owners, or to everybody", providers::set_passwords).body(&["for"]),
         Route::change("/providers/{provider}/remove", Right::ManageAccess, "provider.remove", "Removes a provider, and so ends its sessions", providers::remove),
@@ -148,6 +160,23 @@ fn of_team() -> Vec<Route> {
         Route::change("/kinds/{kind}", Right::ManageAccess, "kind.set", "Adds or changes a kind of users", team::set_kind).body(&["reach", "may"]),
         Route::change("/kinds/{kind}/default", Right::ManageAccess, "kind.default", "Gives this kind to all users who have none", team::set_default_kind),
         Route::change("/kinds/{kind}/remove", Right::ManageAccess, "kind.remove", "Removes a kind: its users may do nothing", team::remove_kind),
+    ]
+}
+
+/// A person who chooses the address of the check can read all messages.
+#[rustfmt::skip]
+fn of_words() -> Vec<Route> {
+    vec![
+        Route::read("/moderation", Right::Moderate, "Shows the word lists, the check, and for how long people count as new", words::show),
+        Route::change("/word-lists", Right::Moderate, "words.set", "Adds or changes a word list", words::set_list).body(&["name", "action", "words", "parts", "exceptions", "groups", "message", "add", "before"]).hiding(&["before"]).body_up_to(words::BODY_MAX),
+        Route::change("/word-lists/{list}/remove", Right::Moderate, "words.remove", "Removes a word list", words::remove_list),
+        Route::ask("/word-lists/read", Right::Moderate, "Reads the words of a text or CSV file, given in base64", words::read_file).body(&["file", "column", "encoding"]).body_up_to(words::BODY_MAX),
+        Route::ask("/word-lists/test", Right::Moderate, "Shows what the word lists do with a text", words::test_text).body(&["text", "group"]),
+        Route::change("/new-people", Right::Moderate, "new_people.set", "Sets for how long new people have smaller limits", words::set_new_people).body(&["hours"]),
+        Route::change("/groups/{group}/freeze", Right::Moderate, "group.freeze", "Freezes a group, or ends that", console::groups::freeze).body(&["frozen"]),
+        Route::change("/check", Right::ManageAccess, "check.set", "Lets a server judge each message before its delivery", words::set_check).body(&["url", "deadline_ms", "on_failure", "new_secret"]),
+        Route::change("/check/off", Right::ManageAccess, "check.off", "Turns the check off", words::turn_check_off),
+        Route::change("/check/test", Right::OperateCluster, "check.test", "Sends the check a test message", connections::test_check),
     ]
 }
 

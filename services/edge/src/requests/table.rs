@@ -16,7 +16,7 @@ use super::{
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings,
 };
-use super::{bans, directory, notes, scheduled, stickers, threads};
+use super::{bans, directory, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
@@ -118,6 +118,10 @@ requests! {
         GetPush(_): ALL, FREE, 0, Small, push::get(session);
         SetPush(r): ALL, replaces(1), 0, Small, push::set(session, r);
 
+        // Reports
+        SendReport(r): ALL, replaces(1), 0, Small, reports::report(session, r);
+        AnswerNotice(r): ALL, replaces(1), 0, Small, reports::answer(session, r);
+
         // Bots
         GetBots(r): ALL, FREE, 0, Small, bots::get(session, &r);
         CreateWebhook(r): ALL, replaces(1), 0, Small, bots::create_webhook(session, r);
@@ -185,6 +189,12 @@ macro_rules! requests {
             $pending: PendingRequest,
             request: Request,
         ) -> ControlFlow<()> {
+            if let Some(moderation) = $session.moderation()
+                && let Err(fault) = super::screening::admit($session, &**moderation, &request).await
+            {
+                $pending.reply_first(Err(fault)).await;
+                return ControlFlow::Continue(());
+            }
             let (size, handler): (ReplySize, Handler) = match request {
                 $(Request::$name($r) => {
                     let $session = Arc::clone($session);

@@ -38,6 +38,13 @@ fn a_word_is_found_in_disguise_but_not_in_its_neighbours() {
 }
 
 #[test]
+fn a_word_is_found_as_apps_show_it() {
+    let found = "sp&#97;m|&#x73;pam|sp&shy;am|<b sp&aacute;m|s[pa](https://a.example/(1))m|s![pa](https://a.example)m|[a](https://a.example/spam)";
+    let passed = "sp&am|sp&amp;#97;m|[sp](https://a.example) am|sp](x)am|](|&";
+    judge(list("spam", "", ""), found, passed);
+}
+
+#[test]
 fn phrases_parts_and_open_ends() {
     let found = "Buy \n now|buy\u{a0}now|buy \u{200b} now|buy *now*|won’t pay|casinos|f***|c++!|a.example/x|megalotto5";
     let passed = "buy nowhere|buynow|minicasino|fine|abc++|data.example";

@@ -17,7 +17,7 @@ export const en = {
   tryAgain: "Try again",
   sessionEnded: "You were signed out on this device. Sign in again to continue.",
   accountDisabled: "Your account is disabled. Ask an operator of this chat.",
-  accountDeleted: "Your account is deleted, and this device has forgotten it. The server is removing your messages.",
+  accountDeleted: "Your account is deleted, and this device has forgotten it. The server removes your messages. Those that the operator must keep by law can stay visible.",
   deletionUnconfirmed: "You are signed out, but the server has not confirmed the deletion of your account. Ask an operator of this chat.",
   guestEnded: "Your access as a guest has ended. Ask whoever invited you.",
   guest: "Guest",

@@ -16,7 +16,7 @@ export const zh: Texts = {
   tryAgain: "重试",
   sessionEnded: "你已在此设备上退出登录。请重新登录。",
   accountDisabled: "你的账号已被停用。请联系管理员。",
-  accountDeleted: "你的账号已注销，此设备上的数据已清除。服务器正在删除你的消息。",
+  accountDeleted: "你的账号已注销，此设备上的数据已清除。服务器会删除你的消息；运营方依法必须保留的消息可能仍然可见。",
   deletionUnconfirmed: "你已退出登录，但服务器尚未确认账号已注销。请联系管理员。",
   guestEnded: "你的访客权限已结束，请联系邀请你的人。",
   guest: "访客",

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import { type Answer, ask, change, path } from "../api.ts";
 import { bytes, itemsOf, number } from "../format.ts";
-import { messageOf } from "../http.ts";
+import { messageOf, statusOf } from "../http.ts";
 import { Field, Lines, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Card, Failure, Notice } from "../parts/page.tsx";
@@ -39,10 +39,6 @@ const contentOf = (list: WordList): string => JSON.stringify(list, Object.keys(N
 async function save(form: FormData): Promise<string> {
   if (form.has("unread_file")) throw new Error(words.fileUnread);
   const [name, before] = [textOf(form, "name"), textOf(form, "before")];
-  // Saving replaces the words, also those that somebody else has added since the form opened.
-  const stored = (await ask<Filters>("/moderation")).lists.find((list) => list.name === name);
-  if (stored !== undefined && contentOf(stored) !== before)
-    throw new Error(before === contentOf(NEW_LIST) ? words.nameTaken : words.changedMeanwhile);
   const lines = (field: string) => linesOf(textOf(form, field));
   await change("/word-lists", {
     name,
@@ -52,6 +48,11 @@ async function save(form: FormData): Promise<string> {
     exceptions: lines("exceptions"),
     groups: itemsOf(textOf(form, "groups")),
     message: textOf(form, "message"),
+    // The node refuses to replace what somebody else has saved since the form opened.
+    before: JSON.parse(before) as WordList,
+  }).catch((error: unknown) => {
+    if (statusOf(error) !== 409) throw error;
+    throw new Error(before === contentOf(NEW_LIST) ? words.nameTaken : words.changedMeanwhile);
   });
   return words.saved;
 }

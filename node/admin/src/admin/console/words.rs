@@ -143,10 +143,11 @@ pub(in crate::admin) async fn set_list(
         list.tidy();
         check_may_change(&caller, &list)?;
         // A repetition finds its own result.
-        if let (Some(stored), Some(before)) = (stored, wanted.before)
-            && stored != before
-            && stored != list
-        {
+        let has_changed = |before: WordList| match &stored {
+            Some(stored) => *stored != before && *stored != list,
+            None => !before.name.is_empty(),
+        };
+        if wanted.before.is_some_and(has_changed) {
             let detail = "somebody has changed this list meanwhile: read it again";
             return Err(Fault::new(Code::Conflict, detail));
         }

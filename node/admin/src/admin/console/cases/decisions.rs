@@ -268,7 +268,7 @@ impl Measures<'_> {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
             }
             Decision::Remove if seq == 0 => {
-                Box::pin(profile::clear(self.lookup, self.author()?)).await?
+                Box::pin(profile::clear(self.lookup, self.author()?)).await?;
             }
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,

@@ -1,0 +1,48 @@
+//! A text as apps show it: `s**pa**m`, `sp&#97;m` and `s[pa](https://example.org)m` are one word there.
+
+use html5gum::{Token, Tokenizer};
+
+/// The text without marks and the addresses of links. `None` if it has no markup.
+pub(crate) fn as_shown(text: &str) -> Option<String> {
+    // Without an early end, the compiler checks many bytes at once.
+    let is_markup = |byte| is_mark(byte) | (byte == b'&');
+    if !text.bytes().fold(false, |any, byte| any | is_markup(byte)) {
+        return None;
+    }
+    let mut pieces = text.split("](");
+    let mut shown = pieces.next().unwrap_or_default().to_owned();
+    shown.extend(pieces.map(after_address));
+    shown = shown.replace("![", "");
+    shown.retain(|letter| !u8::try_from(letter).is_ok_and(is_mark));
+    Some(match shown.contains('&') {
+        true => with_characters(&shown),
+        false => shown,
+    })
+}
+
+fn is_mark(byte: u8) -> bool {
+    matches!(byte, b'*' | b'_' | b'~' | b'`' | b'\\' | b'[')
+}
+
+/// What follows the address with which `rest` begins, or all of it if there is none.
+fn after_address(rest: &str) -> &str {
+    let mut depth = 1;
+    let end = rest.find(|letter| {
+        depth += i32::from(letter == '(') - i32::from(letter == ')');
+        depth == 0
+    });
+    let end = end.filter(|end| rest[..*end].contains(':'));
+    end.map_or(rest, |end| &rest[end + 1..])
+}
+
+/// Replaces character references such as `&shy;`.
+fn with_characters(text: &str) -> String {
+    let without_tags = text.replace('<', "&lt;");
+    let mut decoded = String::with_capacity(text.len());
+    for token in Tokenizer::new(without_tags.as_str()).flatten() {
+        if let Token::String(piece) = token {
+            decoded.push_str(&String::from_utf8_lossy(piece.value.as_slice()));
+        }
+    }
+    decoded
+}

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FGVYFEIC.js";import"./part-HQD2MYPW.js";import"./part-YPQSJULK.js";import"./part-QISOIRSO.js";import"./part-CROVVXFU.js";import"./part-IEGVEWQD.js";import"./part-22DNNPAY.js";import"./part-NXQ5OKCL.js";export{r as Members,o as roleName};

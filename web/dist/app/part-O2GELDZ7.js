@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-53VWBOZ7.js";import"./part-XJDSAQWK.js";import"./part-AIBQXFPO.js";import"./part-22DNNPAY.js";import"./part-NXQ5OKCL.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

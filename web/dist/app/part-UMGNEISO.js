@@ -1,1 +1,0 @@
-import{Db as o,ac as n,c,d,dc as r,nc as i,vc as m}from"./part-NXQ5OKCL.js";var s=c(d(),1);var p=3e3;function _({onTold:t}){let[{subject:u},l]=[r(),i(m())],e=u||l;return(0,s.useEffect)(()=>{let f=setTimeout(()=>{n(o.stillSignedIn(e??o.unknownPerson),void 0,o.close),t()},e===void 0?p:0);return()=>clearTimeout(f)},[e,t]),null}export{_ as StillSignedIn};
