@@ -47,6 +47,13 @@ pub(crate) fn begin(group: &mut Group, begin: BeginSweep) -> Answer {
         })?;
         return done();
     }
+    // One period for both would include the messages between them.
+    let last: SweepValue = group.row_or_default(RowKey::Sweep)?;
+    if last.run > 0 && last.ended_ms == 0 && begin.since_ms > last.begun_ms {
+        let detail = "an earlier sweep of this person has not ended: \
+                      wait for it, or choose a period that includes its start";
+        return refuse(Code::Invalid, detail);
+    }
     update(group, |sweep| {
         *sweep = SweepValue {
             run: sweep.run + 1,

@@ -132,8 +132,13 @@ pub async fn is_erased(port: &dyn ClusterPort, user: UserId) -> Result<bool, Fau
 /// Whether a cache must drop the id of this user. Without an answer it keeps the id, because caches
 /// serve outages, and an id gives no access.
 pub async fn is_outdated(port: &dyn ClusterPort, cached: UserId) -> bool {
-    matches!(
-        timeout(CACHE_CHECK, is_erased(port, cached)).await,
-        Ok(Ok(true))
-    )
+    check_cached(port, cached).await == Some(true)
+}
+
+/// Whether a cached user is erased. `None`: no answer has come in time.
+pub async fn check_cached(port: &dyn ClusterPort, cached: UserId) -> Option<bool> {
+    timeout(CACHE_CHECK, is_erased(port, cached))
+        .await
+        .ok()?
+        .ok()
 }

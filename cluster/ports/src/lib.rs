@@ -329,6 +329,18 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// When the directory cannot be reached.
     async fn find_user(&self, realm: &str, subject: &str) -> Result<Option<UserId>, Fault>;
 
+    /// The same without the cache, which can still have an erased user of this subject.
+    ///
+    /// # Errors
+    /// When the directory cannot be reached.
+    async fn find_user_uncached(
+        &self,
+        realm: &str,
+        subject: &str,
+    ) -> Result<Option<UserId>, Fault> {
+        self.find_user(realm, subject).await
+    }
+
     /// Lists groups or users, shard by shard. A page may be short or empty although more pages
     /// follow; `next` is empty after the last one. Without a cluster, this always fails.
     ///

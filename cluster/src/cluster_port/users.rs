@@ -44,7 +44,32 @@ impl NodePort {
         Ok(user)
     }
 
-    pub(super) async fn look_up_user(
+    /// A cached user may be erased. If their home does not tell, the directory does; without both, the
+    /// cache serves the outage.
+    pub(super) async fn find_named_user(
+        &self,
+        realm: &str,
+        subject: &str,
+    ) -> Result<Option<UserId>, Fault> {
+        let Some(user) = self.known_user(realm, subject) else {
+            return self.ask_directory(realm, subject, None).await;
+        };
+        let found = match erasure::check_cached(self, user).await {
+            Some(false) => Some(user),
+            Some(true) => self.ask_directory(realm, subject, None).await?,
+            None => match timeout(LOOK_UP_WAIT, self.ask_directory(realm, subject, None)).await {
+                Ok(Ok(found)) => found,
+                _ => Some(user),
+            },
+        };
+        if found != Some(user) {
+            self.users
+                .invalidate(&(realm.to_owned(), subject.to_owned()));
+        }
+        Ok(found)
+    }
+
+    async fn look_up_user(
         &self,
         realm: &str,
         subject: &str,
@@ -57,6 +82,15 @@ impl NodePort {
             self.users
                 .invalidate(&(realm.to_owned(), subject.to_owned()));
         }
+        self.ask_directory(realm, subject, token_ms).await
+    }
+
+    pub(super) async fn ask_directory(
+        &self,
+        realm: &str,
+        subject: &str,
+        token_ms: Option<u64>,
+    ) -> Result<Option<UserId>, Fault> {
         let placement = self.view.placement();
         let shard = placement.directory_shard(realm, subject).cloned();
         let shard = shard.ok_or(Code::Unavailable)?;

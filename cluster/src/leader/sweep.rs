@@ -4,6 +4,7 @@
 
 mod group;
 mod places;
+mod requests;
 mod run;
 
 use std::collections::BTreeMap;

@@ -57,7 +57,13 @@ async fn erase_user(
     Extension(application): Extension<Application>,
     Place(user): Place<String>,
 ) -> Result<Json<Erasure>, Failure> {
-    let (user, port) = (api.user(&application, &user).await?, &*api.cluster_port);
+    let (named, port) = (api.user(&application, &user).await?, &*api.cluster_port);
+    // To erase an earlier user of this `sub` again would succeed, and leave the present one.
+    let present = match user.strip_prefix("sub:") {
+        Some(sub) => port.find_user_uncached(&application.realm, sub).await?,
+        None => None,
+    };
+    let user = present.unwrap_or(named);
     in_new_cluster(|| erasure::erase(port, user, By::Application, false)).await?;
     Ok(Erasure::new(user, &erasure::just_begun(port, user).await))
 }

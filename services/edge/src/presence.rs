@@ -35,6 +35,8 @@ pub(crate) struct Presence {
     table: Mutex<Table>,
     /// Sessions whose queue had no room for a change in this group.
     missed: Mutex<BTreeSet<(SessionId, GroupId)>>,
+    /// Users who have left a group, and whom a session still shows as online. Locked before `table`.
+    gone: Mutex<Vec<Told>>,
     report: Notify,
     started: Instant,
 }
@@ -45,6 +47,7 @@ impl Presence {
             table: Mutex::new(Table::new(BOUNDS, Duration::ZERO)),
             typists: Mutex::default(),
             missed: Mutex::default(),
+            gone: Mutex::default(),
             report: Notify::new(),
             started: Instant::now(),
         }
@@ -157,9 +160,17 @@ impl Presence {
         let _ = self.change(|table| table.watch(session, group, BTreeMap::new()));
     }
 
-    /// Ends all watches of a user who has left the group.
+    /// Ends all watches of a user who has left the group. Watchers see the user go offline.
     pub(crate) fn left(&self, group: GroupId, user: UserId) {
-        self.change(|table| table.left(group, user));
+        let mut gone = self.gone.lock();
+        let sessions = self.change(|table| table.left(group, user));
+        gone.extend(sessions.into_iter().map(|session| Told {
+            session,
+            group,
+            user,
+            online: false,
+            typing: false,
+        }));
     }
 
     /// Records that a user now shows its presence in the group. Returns the frames for the
@@ -179,11 +190,14 @@ impl Presence {
     /// Takes the changes that sessions have missed.
     pub(crate) fn take_missed(&self) -> Changes {
         let missed = std::mem::take(&mut *self.missed.lock());
+        let mut gone = std::mem::take(&mut *self.gone.lock());
         let table = self.table.lock();
+        // A user can be back, and watched again.
+        gone.retain(|one| !table.shows_online(one.session, one.group, one.user));
         let current = missed
             .into_iter()
             .flat_map(|(session, group)| table.seen_by(session, group));
-        by_session(current)
+        by_session(gone.into_iter().chain(current))
     }
 
     /// Waits until there may be something to report to a home.

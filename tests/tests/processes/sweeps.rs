@@ -205,6 +205,9 @@ fn an_erasure_waits_for_a_region_and_refuses_what_it_has_accepted() {
         assert_ne!(new, user);
         assert_eq!(create()["id"], new);
     }
+    let new = create();
+    let again = ok(runtime.block_on(shop.delete("/v1/users/sub:zoe")));
+    assert_eq!(again["user"], new["id"]);
     let [near, far] = [(0, near), (1, far)].map(|(home, group)| {
         cluster.nodes[home].stop();
         cluster.nodes[home].offline(&group.id().to_string())

@@ -633,3 +633,15 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
         assert_eq!(is_new, n % 2 == 0);
     }
 }
+
+#[test]
+fn two_sweeps_spare_the_time_between_them() {
+    let (mut home, own) = (home(), ann().self_group());
+    let begin = |since_ms| Op::BeginSweep(BeginSweep { since_ms });
+    assert_eq!(run(&mut home, own, begin(0)), Got::Done);
+    let later = sweep(&home).begun_ms + 1;
+    assert_eq!(run(&mut home, own, begin(later)), Got::No(Code::Invalid));
+    end(&mut home, 1).expect("ended");
+    assert_eq!(run(&mut home, own, begin(later)), Got::Done);
+    assert_eq!(sweep(&home).since_ms, later);
+}

@@ -267,11 +267,20 @@ impl Table {
         news
     }
 
-    /// Ends all watches of a user in a group that the user has left.
-    pub fn left(&mut self, group: GroupId, user: UserId) {
+    /// Ends all watches of a user in a group that the user has left. Returns the
+    /// sessions that still show the user as online there.
+    pub fn left(&mut self, group: GroupId, user: UserId) -> Vec<Session> {
         let Some(watched) = self.watched.get(&user) else {
-            return;
+            return Vec::new();
         };
+        let showing = watched
+            .by
+            .iter()
+            .filter(|(at, shows)| {
+                at.1 == group && seen(**at, user, **shows, watched.presence).online
+            })
+            .map(|(at, _)| at.0)
+            .collect();
         let of_group = |(_, there): &&(Session, GroupId)| *there == group;
         let by: Vec<_> = watched.by.keys().filter(of_group).copied().collect();
         for (session, group) in by {
@@ -285,6 +294,7 @@ impl Table {
             }
             self.end_watch(session, group, user);
         }
+        showing
     }
 
     fn end_watch(&mut self, session: Session, group: GroupId, user: UserId) {
@@ -457,6 +467,16 @@ impl Table {
 }
 
 impl Table {
+    /// Whether a session watches a user in a group, and sees them online.
+    #[must_use]
+    pub fn shows_online(&self, session: Session, group: GroupId, user: UserId) -> bool {
+        let at = (session, group);
+        self.watched.get(&user).is_some_and(|watched| {
+            let shows = watched.by.get(&at);
+            shows.is_some_and(|shows| seen(at, user, *shows, watched.presence).online)
+        })
+    }
+
     /// The presence of all users whom a session watches in a group.
     #[must_use]
     pub fn seen_by(&self, session: Session, group: GroupId) -> Vec<Told> {

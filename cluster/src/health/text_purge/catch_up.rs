@@ -39,6 +39,10 @@ pub(super) async fn with_all_shards(shared: &Shared) -> Result<(), Fault> {
             let (_, index) = end.clone()?;
             let has_applied = || Ok(replica.raft.status().last_applied >= index);
             wait_until(&format!("the replica of shard {}", shard.id), has_applied).await?;
+        } else if shard.replicas.contains(&shared.me) {
+            // It would receive old commands after the purge.
+            let why = format!("the replica of shard {} has not started", shard.id);
+            return Err(not_yet(why));
         }
         leaders.insert(shard.id, end.map(|(leader, _)| leader));
     }

@@ -22,9 +22,9 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
-use super::Sweeper;
 use super::group::{Scope, swept, version_without_hold};
 use super::places::{self, Place};
+use super::{Sweeper, requests};
 use crate::write::outcome::judged;
 
 /// Groups in which one sweep works at the same time.
@@ -35,6 +35,8 @@ const UNFINISHED_MAX: usize = 10_000;
 const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
 /// Time between two notes of the progress.
 const NOTE_EVERY: Duration = Duration::from_secs(1);
+/// Time in which the sessions of a person end who was disabled with the sweep.
+const DISABLING_MS: u64 = 10_000;
 
 /// Does a task of `shard`, however long that takes.
 pub(super) async fn complete(node: &Sweeper, shard: ShardId, due: Due) {
@@ -80,6 +82,7 @@ struct Left {
     search: Option<Bytes>,
     has_subjects: bool,
     has_role: bool,
+    has_requests: bool,
 }
 
 impl<'a> Run<'a> {
@@ -192,11 +195,7 @@ impl<'a> Run<'a> {
             );
         }
         let since_ms = if erases { 0 } else { sweep.since_ms };
-        // A disabled person can still post in a region that is cut off.
-        let until_ms = match person_of(person).disabled {
-            true => u64::MAX,
-            false => sweep.begun_ms + limits::HLC_DRIFT_MS,
-        };
+        let until_ms = last_ms(sweep, person_of(person).disabled);
         let places = match since_ms {
             u64::MAX => BTreeMap::new(),
             _ => places::known(&*node.port, user, erases).await?,
@@ -212,6 +211,7 @@ impl<'a> Run<'a> {
             search: (erases && sweep.all_groups).then(Bytes::new),
             has_subjects: erases,
             has_role: sweep.erases,
+            has_requests: !sweep.erases,
         };
         let times = since_ms..=until_ms;
         Ok((
@@ -258,11 +258,19 @@ impl<'a> Run<'a> {
             }
             Ok(())
         };
+        let asked = async {
+            if left.has_requests {
+                requests::withdraw(&*self.node.port, self.user, &scope.times).await?;
+                left.has_requests = false;
+            }
+            Ok(())
+        };
         let groups = sweep_all(scope, &mut left.places);
-        let (role, subjects, groups) = tokio::join!(biased; role, subjects, groups);
+        let (role, subjects, asked, groups) = tokio::join!(biased; role, subjects, asked, groups);
         groups
             .and(role)
             .and(subjects)
+            .and(asked)
             .and(search(scope, left).await)
     }
 
@@ -335,6 +343,15 @@ impl<'a> Run<'a> {
     }
 }
 
+/// The time of the last message to recall. While a sweep waits, the person may be enabled again.
+fn last_ms(sweep: &SweepValue, is_disabled: bool) -> u64 {
+    match (sweep.erases, is_disabled) {
+        (true, _) => u64::MAX,
+        (false, true) => sweep.begun_ms + DISABLING_MS,
+        (false, false) => sweep.begun_ms + limits::HLC_DRIFT_MS,
+    }
+}
+
 /// The progress leaves self groups out.
 fn counted(group: &GroupId) -> u64 {
     u64::from(group.self_user().is_none())
@@ -400,4 +417,23 @@ async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
         left.search = Some(page.next).filter(|next| !next.is_empty());
     }
     result
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{SweepValue, last_ms};
+
+    #[test]
+    fn only_an_erasure_reaches_messages_long_after_its_start() {
+        for (erases, is_disabled) in [(false, false), (false, true), (true, true)] {
+            let sweep = SweepValue {
+                erases,
+                begun_ms: 100_000,
+                ..SweepValue::default()
+            };
+            let last = last_ms(&sweep, is_disabled);
+            assert!(last >= sweep.begun_ms);
+            assert_eq!(last > 160_000, erases);
+        }
+    }
 }

@@ -3,6 +3,7 @@
 //! away needs no list of what it has missed.
 
 use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -85,15 +86,25 @@ impl LocalPurges {
         store.sync()
     }
 
+    /// Changes whenever a shard gets other replicas. A new replica can receive old commands from a
+    /// leader that has not purged yet. Another release may hash differently, which only costs a purge.
+    fn replicas_hash(&self) -> [u8; 8] {
+        let (placement, mut hasher) = (self.node.cluster.view.placement(), DefaultHasher::new());
+        for shard in placement.shards() {
+            (shard.id.0, shard.generation, shard.change, &shard.replicas).hash(&mut hasher);
+        }
+        hasher.finish().to_be_bytes()
+    }
+
     fn look_up(&self, erasure: Vec<u8>) -> Result<Purged, StoreError> {
         let store = &self.node.cluster.store;
         // In this order, a purge that ends between the two reads causes no second one.
         let waiting = keys::node::waiting_erasure(&erasure);
         let is_noted = store.get(Table::Node, &waiting)?.is_some();
         let purged = store.get(Table::Node, &keys::node::purged_erasure(&erasure))?;
-        if let Some(time) = purged.as_deref().and_then(<[u8]>::first_chunk) {
+        if let Some(ms) = purged.and_then(|note| confirmed_ms(&note, self.replicas_hash())) {
             return Ok(Purged {
-                purged_ms: Some(u64::from_be_bytes(*time)),
+                purged_ms: Some(ms),
                 detail: String::new(),
             });
         }
@@ -136,6 +147,7 @@ impl LocalPurges {
             return Ok(0);
         }
         let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
+        let replicas = self.replicas_hash();
         self.insist(|| cluster.purges.purge_store()).await;
         if let Some(search) = &self.node.search {
             self.insist(|| search.purge()).await;
@@ -149,7 +161,7 @@ impl LocalPurges {
             batch.put(
                 Table::Node,
                 keys::node::purged_erasure(erasure),
-                now.to_vec(),
+                [now, replicas].concat(),
             );
         }
         store.write(batch)?;
@@ -171,10 +183,28 @@ impl LocalPurges {
     }
 }
 
+/// The time in the note of a purge, if the replicas are still those of its start.
+fn confirmed_ms(note: &[u8], replicas: [u8; 8]) -> Option<u64> {
+    let (time, then) = note.split_first_chunk::<8>()?;
+    (then == replicas.as_slice()).then_some(u64::from_be_bytes(*time))
+}
+
 fn erasure_id(user: UserId, ended_ms: u64) -> Vec<u8> {
     [&user.as_bytes()[..], &ended_ms.to_be_bytes()].concat()
 }
 
 fn user_of((_, erasure): &(Bytes, Bytes)) -> Option<UserId> {
     UserId::from_slice(erasure.get(..UserId::LEN)?).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::confirmed_ms;
+
+    #[test]
+    fn a_confirmation_ends_when_the_replicas_change() {
+        let note = [7_u64.to_be_bytes(), [1; 8]].concat();
+        assert_eq!(confirmed_ms(&note, [1; 8]), Some(7));
+        assert_eq!(confirmed_ms(&note, [2; 8]), None);
+    }
 }

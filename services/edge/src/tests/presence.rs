@@ -212,7 +212,11 @@ async fn a_banned_user_is_hidden_and_sees_no_presence() {
     watch(&mut ann, group, &[bob.user()]).await;
     watch(&mut bob, group, &[cid.user()]).await;
     assert!(next_change(&mut ann).await.online && next_change(&mut bob).await.online);
+    types(&mut bob, group, false).await;
+    assert!(next_change(&mut ann).await.typing);
     ann.ban(group, bob.user()).await;
+    let last = timeout(SOON, next_change(&mut ann)).await.expect("a push");
+    assert!(!last.online && !last.typing);
     drop(cid);
     no_change_follows(&mut bob, limits::PRESENCE_LEASE).await;
     assert!(matches!(

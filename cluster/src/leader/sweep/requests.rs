@@ -1,0 +1,80 @@
+//! Withdraws the friend requests of a person, whose greetings are in no log.
+
+use std::ops::RangeInclusive;
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::row::Value;
+use folkmoot_wire::proto::{ContactValue, SetContact};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Fault, UserId, limits};
+
+/// Withdraws the requests of these times that nobody has accepted.
+pub(super) async fn withdraw(
+    port: &dyn ClusterPort,
+    user: UserId,
+    times: &RangeInclusive<u64>,
+) -> Result<(), Fault> {
+    let (own, kind, mut after) = (user.self_group(), Some(RowKind::Contact), Bytes::new());
+    loop {
+        let (rows, next) = port.rows(own, kind, after, limits::PAGE_ROWS).await?;
+        for row in rows {
+            if let Ok(RowKey::Contact(other)) = RowKey::from_slice(&row.key)
+                && let Some(Value::Contact(contact)) = &row.value
+                && let Some(asked) = open_request(contact, times)
+            {
+                let set = SetContact {
+                    user: other.to_bytes(),
+                    // Each later decision of the person wins.
+                    hlc: asked.next().as_u64(),
+                    wants: Some(false),
+                    ..SetContact::default()
+                };
+                port.propose(own, Op::SetContact(set)).await?;
+            }
+        }
+        if next.is_empty() {
+            return Ok(());
+        }
+        after = next;
+        tokio::task::yield_now().await;
+    }
+}
+
+fn open_request(contact: &ContactValue, times: &RangeInclusive<u64>) -> Option<Hlc> {
+    let asked = Hlc::from_u64(contact.mine.as_ref().filter(|mine| mine.wants)?.hlc);
+    let is_accepted = contact.theirs.as_ref().is_some_and(|theirs| theirs.wants);
+    (!is_accepted && times.contains(&asked.millis())).then_some(asked)
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::ContactHalf;
+
+    use super::{ContactValue, Hlc, open_request};
+
+    #[test]
+    fn friends_and_requests_of_other_times_stay() {
+        for (ms, mine, theirs, goes) in [
+            (15, true, false, true),
+            (15, true, true, false),
+            (15, false, true, false),
+            (9, true, false, false),
+            (21, true, false, false),
+        ] {
+            let half = |wants| ContactHalf {
+                hlc: Hlc::from_parts(ms, 0).as_u64(),
+                wants,
+                ..ContactHalf::default()
+            };
+            let contact = ContactValue {
+                mine: Some(half(mine)),
+                theirs: Some(half(theirs)),
+                ..ContactValue::default()
+            };
+            assert_eq!(open_request(&contact, &(10..=20)).is_some(), goes);
+        }
+    }
+}
