@@ -36,7 +36,7 @@ pub(crate) struct Presence {
     /// Sessions whose queue had no room for a change in this group.
     missed: Mutex<BTreeSet<(SessionId, GroupId)>>,
     /// Users who have left a group, and whom a session still shows as online. Locked before `table`.
-    gone: Mutex<Vec<Told>>,
+    departed: Mutex<Vec<Told>>,
     report: Notify,
     started: Instant,
 }
@@ -47,7 +47,7 @@ impl Presence {
             table: Mutex::new(Table::new(BOUNDS, Duration::ZERO)),
             typists: Mutex::default(),
             missed: Mutex::default(),
-            gone: Mutex::default(),
+            departed: Mutex::default(),
             report: Notify::new(),
             started: Instant::now(),
         }
@@ -162,9 +162,9 @@ impl Presence {
 
     /// Ends all watches of a user who has left the group. Watchers see the user go offline.
     pub(crate) fn left(&self, group: GroupId, user: UserId) {
-        let mut gone = self.gone.lock();
+        let mut departed = self.departed.lock();
         let sessions = self.change(|table| table.left(group, user));
-        gone.extend(sessions.into_iter().map(|session| Told {
+        departed.extend(sessions.into_iter().map(|session| Told {
             session,
             group,
             user,
@@ -190,14 +190,14 @@ impl Presence {
     /// Takes the changes that sessions have missed.
     pub(crate) fn take_missed(&self) -> Changes {
         let missed = std::mem::take(&mut *self.missed.lock());
-        let mut gone = std::mem::take(&mut *self.gone.lock());
+        let mut departed = std::mem::take(&mut *self.departed.lock());
         let table = self.table.lock();
         // A user can be back, and watched again.
-        gone.retain(|one| !table.shows_online(one.session, one.group, one.user));
+        departed.retain(|one| !table.shows_online(one.session, one.group, one.user));
         let current = missed
             .into_iter()
             .flat_map(|(session, group)| table.seen_by(session, group));
-        by_session(gone.into_iter().chain(current))
+        by_session(departed.into_iter().chain(current))
     }
 
     /// Waits until there may be something to report to a home.

@@ -36,9 +36,7 @@ pub(crate) fn refuse_once(group: &mut Group, op: Refuse) -> Answer {
     let code = Code::Forbidden as u32;
     for id in earlier.into_iter().chain([id]) {
         let record = group.state.dedup_record(&group.id, sender(&request), &id)?;
-        if let Some(record) =
-            record.filter(|record| safeguard!(OneAnswer, true) && record.code != code)
-        {
+        if let Some(record) = record.filter(|record| safeguard!(OneAnswer, record.code != code)) {
             return repeat(
                 &request,
                 StoredDedup {

@@ -43,6 +43,7 @@ pub(super) async fn known(
     }
     // Users choose the ids in some rows, and the sweep would wait for ever for a home.
     let can_exist = |group: GroupId| !group.is_record() && placement.birth_shard(&group).is_some();
+    let sweeps_departed = safeguard!(SweepsDeparted, true);
     for kind in kinds {
         let mut after = Bytes::new();
         loop {
@@ -51,7 +52,7 @@ pub(super) async fn known(
                 let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
                 let (group, notice_in) = match RowKey::from_slice(&row.key) {
                     Ok(RowKey::Listed(group) | RowKey::Departure(group))
-                        if is_listed || safeguard!(SweepsDeparted, true) =>
+                        if is_listed || sweeps_departed =>
                     {
                         (group, None)
                     }

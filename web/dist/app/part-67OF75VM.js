@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6OITDVOU.js";import"./part-3JPGRANB.js";import"./part-E6XK3NCB.js";import"./part-IZ3XM2XC.js";import"./part-HCW7LGSX.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-AVRPVOTX.js";import"./part-3L6C3QXW.js";import"./part-LBDTUOWU.js";import"./part-FHP7ZHT3.js";import"./part-HCW7LGSX.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-XFGDLZTS.js";import"./part-OSWA7HH6.js";import"./part-M2DY5LXP.js";import"./part-WTRFJHJG.js";import"./part-BURXKXV5.js";import"./part-XCD3WE5U.js";import"./part-FHP7ZHT3.js";import"./part-HCW7LGSX.js";export{r as Members,o as roleName};
