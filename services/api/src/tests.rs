@@ -35,6 +35,7 @@ fn types_in_the_document_have_different_names() {
         include_str!("answer.rs"),
         include_str!("bots.rs"),
         include_str!("entries.rs"),
+        include_str!("erasure.rs"),
         include_str!("files.rs"),
         include_str!("groups.rs"),
         include_str!("lists.rs"),

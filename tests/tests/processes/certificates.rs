@@ -221,7 +221,8 @@ fn a_certificate_for_an_address_is_kept_and_renewed_and_failures_are_explained()
 
     // The port leads nowhere yet.
     restart_until(node, authority.node(), "Browsers will say");
-    assert!(node.log().contains("the authority cannot check 127.0.0.1"));
+    let reason = "the authority cannot check 127.0.0.1";
+    until(reason, || node.log().contains(reason).then_some(()));
     let own = fs::read_to_string(node.data.join("edge.crt")).expect("a certificate");
     front.lead_to(node);
     let livez = |root: &str| get(&runtime, root, &format!("{url}/livez"));

@@ -164,6 +164,12 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/contacts.proto"),
         include_str!("../../proto/folkmoot/v1/team.proto"),
         include_str!("../../proto/folkmoot/v1/threads.proto"),
+        include_str!("../../proto/folkmoot/v1/cases.proto"),
+        include_str!("../../proto/folkmoot/v1/erasure.proto"),
+        include_str!("../../proto/folkmoot/v1/evidence.proto"),
+        include_str!("../../proto/folkmoot/v1/reports.proto"),
+        include_str!("../../proto/folkmoot/v1/sweeps.proto"),
+        include_str!("../../proto/folkmoot/v1/words.proto"),
     ]
     .iter()
     .map(|file| file.lines().filter(|l| l.starts_with("message ")).count())

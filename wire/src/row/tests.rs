@@ -453,6 +453,7 @@ proptest! {
 /// The other tests see only the kinds in [`keys`], so this one also checks that it has them all.
 #[test]
 fn the_stored_form_of_keys_stays() {
+    let other = user(2).to_bytes();
     let (user, group) = (user(1).to_bytes(), user(1).self_group().to_bytes());
     let seq = [0, 0, 0, 0, 0, 0, 0, 7];
     let stored: [&[&[u8]]; _] = [
@@ -482,6 +483,13 @@ fn the_stored_form_of_keys_stays() {
         &[&[42], &user],
         &[&[43], &seq],
         &[&[50], &group],
+        &[&[70], &group, &seq],
+        &[&[71], &[0; 8], &seq],
+        &[&[72], &user],
+        &[&[73]],
+        &[&[76]],
+        &[&[77], &user],
+        &[&[78], &group, &other],
         &[&[90], &user],
         &[&[91], &seq],
     ];

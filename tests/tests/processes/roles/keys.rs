@@ -28,7 +28,13 @@ fn roles_with(right: &str) -> &'static [&'static str] {
 /// The only paths that need no sign-in.
 const PUBLIC: [&str; 3] = ["/sign-in", "/sign-out", "/logins"];
 /// The only other paths whose `POST` gets no entry in the audit log.
-const WITHOUT_ENTRY: [&str; 3] = ["/preview", "/imports/people", "/backup/now"];
+const WITHOUT_ENTRY: [&str; 5] = [
+    "/preview",
+    "/imports/people",
+    "/backup/now",
+    "/word-lists/read",
+    "/word-lists/test",
+];
 
 /// An object in which each field has a wrong type. A body that is no object gets no entry.
 fn invalid_body(operation: &serde_json::Value) -> String {
