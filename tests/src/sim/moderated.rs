@@ -279,6 +279,9 @@ impl Moderated {
         let gone = wait(world, async |cluster| {
             let copies = all_copies(&*cluster.cluster_port).await?.len();
             ensure!(copies == 0, "{copies} copies outlast the holds");
+            // As before a certificate. Only this updates the rows of copies that no client has open.
+            let nodes = world.nodes();
+            try_join_all(nodes.map(|(_, node)| node.cluster.purges.purge_store())).await?;
             match [HELD, ERASED]
                 .into_iter()
                 .find_map(|author| erased::remains(world, author))
