@@ -26,12 +26,22 @@ fn is_mark(byte: u8) -> bool {
 
 /// What follows the address with which `rest` begins, or all of it if there is none.
 fn after_address(rest: &str) -> &str {
-    let mut depth = 1;
-    let end = rest.find(|letter| {
-        depth += i32::from(letter == '(') - i32::from(letter == ')');
+    let (mut depth, mut closing, mut previous) = (1, None, ' ');
+    let end = rest.find(|letter: char| {
+        // Parentheses do not count in a title, in `<…>`, or after a backslash.
+        match letter {
+            _ if previous == '\\' => {}
+            _ if closing.is_some() => closing = closing.filter(|end| *end != letter),
+            '<' if previous.is_whitespace() => closing = Some('>'),
+            '"' | '\'' if previous.is_whitespace() => closing = Some(letter),
+            '(' => depth += 1,
+            ')' => depth -= 1,
+            _ => {}
+        }
+        previous = if previous == '\\' { 'x' } else { letter };
         depth == 0
     });
-    let end = end.filter(|end| rest[..*end].contains(':'));
+    let end = end.filter(|end| rest[..*end].contains([':', '&']));
     end.map_or(rest, |end| &rest[end + 1..])
 }
 

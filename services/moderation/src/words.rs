@@ -60,6 +60,20 @@ impl Words {
     /// for all groups count.
     #[must_use]
     pub fn find(&self, group: Option<GroupId>, text: &str) -> Vec<Match<'_>> {
+        let mut matches = self.find_literally(group, text);
+        if let Some(shown) = as_shown(text) {
+            let mut more = self.find_literally(group, &shown);
+            more.retain(|new| {
+                !matches
+                    .iter()
+                    .any(|known| std::ptr::eq(known.list, new.list))
+            });
+            matches.append(&mut more);
+        }
+        matches
+    }
+
+    fn find_literally(&self, group: Option<GroupId>, text: &str) -> Vec<Match<'_>> {
         let mut matches = Vec::new();
         for (place, entry) in self.first_entries(text) {
             let compiled = &self.lists[place];
@@ -81,13 +95,10 @@ impl Words {
     /// For each list, the first of its entries that the text has.
     fn first_entries(&self, text: &str) -> BTreeMap<usize, usize> {
         let mut first = BTreeMap::new();
-        let mut note = |(list, entry), _| {
+        let note = |(list, entry), _| {
             first.entry(list).or_insert(entry);
         };
-        self.matcher.find(&compared_form(text), &mut note);
-        if let Some(shown) = as_shown(text) {
-            self.matcher.find(&compared_form(&shown), &mut note);
-        }
+        self.matcher.find(&compared_form(text), note);
         first
     }
 }

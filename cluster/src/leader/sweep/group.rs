@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use bytes::Bytes;
 use folkmoot_chat::is_swept;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::access::{Credential, judge, person_of};
+use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
 use folkmoot_ports::media::files_of;
 use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_of};
 use folkmoot_wire::limits::erasure::RECALLS;
@@ -131,7 +131,8 @@ impl Scope<'_> {
                     unknown.get_or_insert(user);
                     continue;
                 }
-                if judge(Credential::Standing, &person_of(row), u64::MAX).is_ok() {
+                let person = with_mark(self.node.port.placement().state(), user, person_of(row));
+                if judge(Credential::Standing, &person, u64::MAX).is_ok() {
                     return Ok(Some(user));
                 }
             }

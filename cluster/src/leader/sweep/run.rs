@@ -433,7 +433,7 @@ mod tests {
             };
             let last = last_ms(&sweep, is_disabled);
             assert!(last >= sweep.begun_ms);
-            assert_eq!(last > 160_000, erases);
+            assert_eq!(last > 110_000, erases);
         }
     }
 }

@@ -42,6 +42,8 @@ fn a_word_is_found_as_apps_show_it() {
     let found = "sp&#97;m|&#x73;pam|sp&shy;am|<b sp&aacute;m|s[pa](https://a.example/(1))m|s![pa](https://a.example)m|[a](https://a.example/spam)";
     let passed = "sp&am|sp&amp;#97;m|[sp](https://a.example) am|sp](x)am|](|&";
     judge(list("spam", "", ""), found, passed);
+    let found = "s[pa](https&#58;//a.example)m|s[pa](https://a.example '(')m|s[pa](<https://a.example/(>)m|s[pa](https://a.example/\\))m|sp\u{fdd0}am";
+    judge(list("spam,ano", "", "año"), found, "a&ntilde;o");
 }
 
 #[test]

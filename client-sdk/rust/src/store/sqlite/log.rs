@@ -67,8 +67,8 @@ impl Database {
         match self.entry(&group, seq)? {
             // This device may never get the recall.
             Some(known) if known.chain == entry.chain && entry.header.blank => {
-                self.unindex(&group, seq)?;
-                return self.replace(entry);
+                let is_edit = entry.kind() == Kind::Edit;
+                return self.blank(&group, if is_edit { entry.header.target } else { seq });
             }
             Some(known) if known.chain == entry.chain => return Ok(()),
             // The edge has another history than before.
@@ -150,13 +150,7 @@ impl Database {
         let changes = self.changes(group, seq)?;
         let recalled = changes.iter().any(|entry| entry.kind() == Kind::Recall);
         if changes.iter().any(|entry| entry.header.forgets) {
-            self.unindex(group, seq)?;
-            let edits = changes.into_iter().filter(|by| by.kind() == Kind::Edit);
-            for mut entry in edits.chain(self.entry(group, seq)?) {
-                entry.blank();
-                self.replace(&entry)?;
-            }
-            return Ok(());
+            return self.blank(group, seq);
         }
         let Some(entry) = self.entry(group, seq)? else {
             if recalled {
@@ -177,6 +171,18 @@ impl Database {
         }
         self.unindex(group, seq)?;
         self.index(&self.message(entry)?)
+    }
+
+    /// Removes text and nick from an entry and its edits.
+    fn blank(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
+        self.unindex(group, seq)?;
+        let changes = self.changes(group, seq)?.into_iter();
+        let edits = changes.filter(|by| by.kind() == Kind::Edit);
+        for mut entry in edits.chain(self.entry(group, seq)?) {
+            entry.blank();
+            self.replace(&entry)?;
+        }
+        Ok(())
     }
 
     fn index(&self, message: &Message) -> rusqlite::Result<()> {
