@@ -16,7 +16,7 @@ export { Group } from "./group.ts";
 export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.ts";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";
 export {
-  clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, messageIdBytes, messageIdText, newDevice,
+  clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, isDirect, isEncrypted, messageIdBytes, messageIdText, newDevice,
   userIdBytes, userIdText,
 } from "./ids.ts";
 export { Role } from "./gen/folkmoot/v1/entry_pb.ts";

@@ -12,7 +12,7 @@ export const MESSAGE_ID_LEN = 12;
 /** Length of the id of an uploaded file, in bytes. */
 const OBJECT_ID_LEN = 20;
 const CLASS_AT = 4;
-const CLASSES: Record<number, string> = { 1: "g", 2: "d", 3: "s", 4: "u" };
+const CLASSES: Record<number, string> = { 1: "g", 2: "d", 3: "s", 4: "u", 5: "e", 6: "x" };
 
 /** Encodes bytes, most significant bits first. */
 export function base32Encode(bytes: Uint8Array): string {
@@ -85,9 +85,17 @@ export const userIdText = (id: Uint8Array): string => placedText(id, "user id", 
 /** Returns the bytes of a user id. Throws a TypeError if the text is not a user id. */
 export const userIdBytes = (text: string): Uint8Array => placedBytes(text, "user id", "u");
 /** Returns the text of the id of a group of any kind. Throws a TypeError if the bytes are not a group id. */
-export const groupIdText = (id: Uint8Array): string => placedText(id, "group id", "gds");
+export const groupIdText = (id: Uint8Array): string => placedText(id, "group id", "gdesx");
 /** Returns the bytes of a group id. Throws a TypeError if the text is not a group id. */
-export const groupIdBytes = (text: string): Uint8Array => placedBytes(text, "group id", "gds");
+export const groupIdBytes = (text: string): Uint8Array => placedBytes(text, "group id", "gdesx");
+
+/** Returns whether this is the id of a chat of two users, encrypted or not. */
+export const isDirect = (group: string): boolean => group.startsWith("d") || group.startsWith("x");
+/** Returns whether this is the id of a conversation that only the devices of its members can read. */
+export function isEncrypted(group: string | Uint8Array): boolean {
+  const letter = typeof group === "string" ? group[0] : CLASSES[group[CLASS_AT] ?? 0];
+  return letter === "e" || letter === "x";
+}
 
 /** Returns the bytes of the id of a user's private group. */
 export function selfGroupBytes(user: Uint8Array): Uint8Array {

@@ -21,6 +21,10 @@ export declare const userIdBytes: (text: string) => Uint8Array;
 export declare const groupIdText: (id: Uint8Array) => string;
 /** Returns the bytes of a group id. Throws a TypeError if the text is not a group id. */
 export declare const groupIdBytes: (text: string) => Uint8Array;
+/** Returns whether this is the id of a chat of two users, encrypted or not. */
+export declare const isDirect: (group: string) => boolean;
+/** Returns whether this is the id of a conversation that only the devices of its members can read. */
+export declare function isEncrypted(group: string | Uint8Array): boolean;
 /** Returns the bytes of the id of a user's private group. */
 export declare function selfGroupBytes(user: Uint8Array): Uint8Array;
 /** Returns the text of a message id. Throws a TypeError if the bytes are not a message id. */

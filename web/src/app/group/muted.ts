@@ -2,14 +2,14 @@
 import { useEffect, useReducer } from "react";
 import { useEvents } from "../hooks.ts";
 import { clock, day, isSameDay, t } from "../preferences.ts";
-import type { Group } from "../sdk.ts";
+import { isDirect as isDirectId, type Group } from "../sdk.ts";
 
 const DAY_MS = 86_400_000;
 /** A longer mute is meant to have no end. */
 export const ENDLESS_MS = 10 * 365 * DAY_MS;
 
 /** In a direct chat, only the other person can mute the user: by blocking them. */
-export const isDirect = (group: Group): boolean => group.id.startsWith("d");
+export const isDirect = (group: Group): boolean => isDirectId(group.id);
 
 const mutedUntil = (group: Group): number => (isDirect(group) ? 0 : group.members.get(group.me ?? "")?.mutedUntil ?? 0);
 

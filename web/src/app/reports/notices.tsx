@@ -6,7 +6,7 @@ import { useName } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog, retract, tell } from "../parts/popover.tsx";
 import { dayAndTime, t } from "../preferences.ts";
-import type { ModeratorNotice } from "../sdk.ts";
+import { isDirect, type ModeratorNotice } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { ModeratorForm, TextField } from "./form.tsx";
 import { words } from "./texts.ts";
@@ -72,7 +72,7 @@ function Notice({ notice }: { notice: ModeratorNotice }) {
   useEffect(() => {
     if (!seen) reports.markSeen(id).catch(() => {}); // then it is announced again
   }, [reports, id, seen]);
-  const subject = useName(user) ?? (group?.startsWith("d") ? w.directChat : name);
+  const subject = useName(user) ?? (isDirect(group ?? "") ? w.directChat : name);
   return (
     <li>
       <small className="quiet">

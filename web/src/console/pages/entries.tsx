@@ -12,7 +12,7 @@ import { log as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { reports } from "../texts/reports.ts";
 
-const GROUP_ID = /^g[0-9a-z]{24}$/;
+const GROUP_ID = /^[ge][0-9a-z]{24}$/;
 const TONES = { ok: "good", refused: "warning", failed: "critical", unknown: "plain" } as const;
 const wayOf = ({ way }: AuditEntry): string => words.ways[way] ?? way;
 const asJson = (value: unknown): ReactNode => value != null && JSON.stringify(value) !== "{}" && <code>{JSON.stringify(value, null, 1)}</code>;

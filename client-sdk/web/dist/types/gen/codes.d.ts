@@ -220,6 +220,16 @@ export declare const CODES: {
         readonly temporary: true;
         readonly message: "the group has moved to another region: retry";
     };
+    readonly 509: {
+        readonly name: "rekey_first";
+        readonly temporary: true;
+        readonly message: "the encrypted conversation needs a new key: rekey, then send the message again";
+    };
+    readonly 510: {
+        readonly name: "old_key";
+        readonly temporary: true;
+        readonly message: "the key of this message has ended: encrypt it again with the current key, and keep its client_msg_id";
+    };
     readonly 600: {
         readonly name: "join_refused";
         readonly temporary: false;
@@ -297,6 +307,8 @@ export declare const Code: {
     readonly NotHere: 506;
     readonly StorageFailed: 507;
     readonly Moved: 508;
+    readonly RekeyFirst: 509;
+    readonly OldKey: 510;
     readonly JoinRefused: 600;
     readonly JoinTokenUnknown: 601;
     readonly JoinTokenExpired: 602;

@@ -1,8 +1,9 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook } from "./bots_pb.js";
 import type { Contacts, GetContacts, SetCard, UpdateContact } from "./contacts_pb.js";
-import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollValue, QuietTime, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
+import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollRules, PollValue, QuietTime, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
+import type { Devices, EncryptionMode, GetDevices, GetGroupKeys, GetKeyCopies, GetOwnKeys, GiveUpLeaves, GroupKeys, KeyCopies, KeysChanged, OwnKeys, Rekey, ReportUnreadable, SetDevices } from "./keys_pb.js";
 import type { EnterMeeting, LeaveMeeting, Meet, Meeting } from "./nearby_pb.js";
 import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
 import type { GetPush, PushOffer, SetPush } from "./push_pb.js";
@@ -506,6 +507,54 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         value: AnswerNotice;
         case: "answerNotice";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.Rekey rekey = 180;
+         */
+        value: Rekey;
+        case: "rekey";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetGroupKeys get_group_keys = 181;
+         */
+        value: GetGroupKeys;
+        case: "getGroupKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetKeyCopies get_key_copies = 182;
+         */
+        value: GetKeyCopies;
+        case: "getKeyCopies";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GiveUpLeaves give_up_leaves = 183;
+         */
+        value: GiveUpLeaves;
+        case: "giveUpLeaves";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetDevices get_devices = 184;
+         */
+        value: GetDevices;
+        case: "getDevices";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetOwnKeys get_own_keys = 185;
+         */
+        value: GetOwnKeys;
+        case: "getOwnKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SetDevices set_devices = 186;
+         */
+        value: SetDevices;
+        case: "setDevices";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.ReportUnreadable report_unreadable = 187;
+         */
+        value: ReportUnreadable;
+        case: "reportUnreadable";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -788,6 +837,30 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "ban";
     } | {
         /**
+         * @generated from field: folkmoot.v1.GroupKeys group_keys = 180;
+         */
+        value: GroupKeys;
+        case: "groupKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.KeyCopies key_copies = 181;
+         */
+        value: KeyCopies;
+        case: "keyCopies";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Devices devices = 182;
+         */
+        value: Devices;
+        case: "devices";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.OwnKeys own_keys = 183;
+         */
+        value: OwnKeys;
+        case: "ownKeys";
+    } | {
+        /**
          * With the feature "deflate": the ServerFrame of a large answer, compressed in the format of
          * zlib (RFC 1950). Inflated, it has at most `Welcome.max_frame` bytes and another body.
          *
@@ -909,6 +982,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: ThreadsChanged;
         case: "threadsChanged";
+    } | {
+        /**
+         * for sessions with the feature "encrypted"
+         *
+         * @generated from field: folkmoot.v1.KeysChanged keys_changed = 184;
+         */
+        value: KeysChanged;
+        case: "keysChanged";
     } | {
         case: undefined;
         value?: undefined;
@@ -1111,6 +1192,10 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: folkmoot.v1.Rights rights = 241;
      */
     rights?: Rights;
+    /**
+     * @generated from field: folkmoot.v1.EncryptionMode encryption = 180;
+     */
+    encryption: EncryptionMode;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.
@@ -1356,6 +1441,32 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      * @generated from field: uint64 based_on = 260;
      */
     basedOn: bigint;
+    /**
+     * The rest: only in encrypted conversations.
+     *
+     * the number of the group key
+     *
+     * @generated from field: uint64 key = 180;
+     */
+    key: bigint;
+    /**
+     * RekeyBody.check of that key
+     *
+     * @generated from field: fixed64 key_check = 181;
+     */
+    keyCheck: bigint;
+    /**
+     * the object ids of all files and previews in the body
+     *
+     * @generated from field: repeated bytes files = 182;
+     */
+    files: Uint8Array[];
+    /**
+     * of the poll in the body
+     *
+     * @generated from field: folkmoot.v1.PollRules poll = 183;
+     */
+    poll?: PollRules;
 };
 /**
  * Describes the message folkmoot.v1.Send.
@@ -1457,6 +1568,8 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      */
     cursor?: CursorValue;
     /**
+     * as in MemberAuthority
+     *
      * @generated from field: uint64 visible_from = 6;
      */
     visibleFrom: bigint;
@@ -2690,6 +2803,12 @@ export type CreateGroup = Message<"folkmoot.v1.CreateGroup"> & {
      * @generated from field: bool threads_apart = 240;
      */
     threadsApart: boolean;
+    /**
+     * for ever, with at most 200 members; an older node ignores it, as the id shows
+     *
+     * @generated from field: bool encrypted = 180;
+     */
+    encrypted: boolean;
 };
 /**
  * Describes the message folkmoot.v1.CreateGroup.
@@ -2732,6 +2851,12 @@ export type OpenDirect = Message<"folkmoot.v1.OpenDirect"> & {
      * @generated from field: bool threads_apart = 240;
      */
     threadsApart: boolean;
+    /**
+     * the encrypted chat of the two users, which is another group
+     *
+     * @generated from field: bool encrypted = 180;
+     */
+    encrypted: boolean;
 };
 /**
  * Describes the message folkmoot.v1.OpenDirect.
@@ -2984,6 +3109,12 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: optional uint64 joined = 260;
      */
     joined?: bigint;
+    /**
+     * with `last`: nobody has let the user into this encrypted conversation yet
+     *
+     * @generated from field: bool waits = 180;
+     */
+    waits: boolean;
 };
 /**
  * Describes the message folkmoot.v1.GroupSummary.
@@ -3033,6 +3164,16 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      * @generated from field: bool recalled = 7;
      */
     recalled: boolean;
+    /**
+     * These two: in an encrypted conversation, the message and its latest edit, if each has at most 2 KiB.
+     *
+     * @generated from field: folkmoot.v1.SealedEntry entry = 180;
+     */
+    entry?: SealedEntry;
+    /**
+     * @generated from field: folkmoot.v1.SealedEntry change = 181;
+     */
+    change?: SealedEntry;
 };
 /**
  * Describes the message folkmoot.v1.LastMessage.
@@ -3065,6 +3206,12 @@ export type Groups = Message<"folkmoot.v1.Groups"> & {
      * @generated from field: bool whole = 4;
      */
     whole: boolean;
+    /**
+     * conversations that this page leaves out, without the feature "encrypted"
+     *
+     * @generated from field: uint32 withheld = 180;
+     */
+    withheld: number;
 };
 /**
  * Describes the message folkmoot.v1.Groups.

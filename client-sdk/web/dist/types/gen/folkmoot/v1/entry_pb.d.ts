@@ -1,6 +1,7 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
+import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
 import type { PushValue } from "./push_pb.js";
 import type { AuthorCasesValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
@@ -246,6 +247,20 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: bool only_forgets = 462;
      */
     onlyForgets: boolean;
+    /**
+     * These two: only in encrypted conversations.
+     *
+     * the number of the key that encrypts the body, or that a rekey makes
+     *
+     * @generated from field: uint64 key = 180;
+     */
+    key: bigint;
+    /**
+     * as in Send
+     *
+     * @generated from field: repeated bytes files = 181;
+     */
+    files: Uint8Array[];
 };
 /**
  * Describes the message folkmoot.v1.EntryHeader.
@@ -622,6 +637,28 @@ export type Attachment = Message<"folkmoot.v1.Attachment"> & {
      * @generated from field: bytes thumbnail = 10;
      */
     thumbnail: Uint8Array;
+    /**
+     * The rest: only in encrypted bodies.
+     *
+     * opens the file
+     *
+     * @generated from field: bytes key = 180;
+     */
+    key: Uint8Array;
+    /**
+     * of the file
+     *
+     * @generated from field: bytes hash = 181;
+     */
+    hash: Uint8Array;
+    /**
+     * @generated from field: bytes thumbnail_key = 182;
+     */
+    thumbnailKey: Uint8Array;
+    /**
+     * @generated from field: bytes thumbnail_hash = 183;
+     */
+    thumbnailHash: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.Attachment.
@@ -1194,7 +1231,8 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     mutedUntilMs: bigint;
     /**
-     * the first entry that this member may see
+     * The first entry that this member may see. 2^52: the member waits for the keys of an encrypted
+     * conversation, and sees none.
      *
      * @generated from field: uint64 visible_from = 5;
      */
@@ -2756,6 +2794,36 @@ export type Row = Message<"folkmoot.v1.Row"> & {
         value: TraceValue;
         case: "trace";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.GroupKeysValue group_keys = 180;
+         */
+        value: GroupKeysValue;
+        case: "groupKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.KeyCopiesValue key_copies = 181;
+         */
+        value: KeyCopiesValue;
+        case: "keyCopies";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.DevicesValue devices = 182;
+         */
+        value: DevicesValue;
+        case: "devices";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.OwnKeysValue own_keys = 183;
+         */
+        value: OwnKeysValue;
+        case: "ownKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.KeyTreeValue key_tree = 184;
+         */
+        value: KeyTreeValue;
+        case: "keyTree";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -2902,7 +2970,13 @@ export declare enum Kind {
      *
      * @generated from enum value: KIND_SLOW = 17;
      */
-    SLOW = 17
+    SLOW = 17,
+    /**
+     * makes the next key of an encrypted conversation; body: RekeyBody
+     *
+     * @generated from enum value: KIND_REKEY = 20;
+     */
+    REKEY = 20
 }
 /**
  * Describes the enum folkmoot.v1.Kind.
@@ -2917,7 +2991,7 @@ export declare enum Cipher {
      */
     NONE = 0,
     /**
-     * reserved: the body is opaque to the server
+     * nodes cannot read the body; in encrypted conversations it is an EncryptedBody
      *
      * @generated from enum value: CIPHER_MLS = 1;
      */

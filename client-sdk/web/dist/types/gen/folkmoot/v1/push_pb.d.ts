@@ -400,6 +400,16 @@ export type NewMessage = Message<"folkmoot.v1.NewMessage"> & {
      * @generated from field: bool in_thread = 241;
      */
     inThread: boolean;
+    /**
+     * these two: of an encrypted message that fits into a notification
+     *
+     * @generated from field: bytes header = 180;
+     */
+    header: Uint8Array;
+    /**
+     * @generated from field: bytes body = 181;
+     */
+    body: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.NewMessage.

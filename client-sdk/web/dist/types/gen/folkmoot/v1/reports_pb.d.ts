@@ -46,6 +46,13 @@ export type SendReport = Message<"folkmoot.v1.SendReport"> & {
      * @generated from field: string quote = 7;
      */
     quote: string;
+    /**
+     * Of an encrypted message: what the device has opened, with the signature; at most 64 KiB. Nodes
+     * keep it and do not check it.
+     *
+     * @generated from field: bytes proof = 180;
+     */
+    proof: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.SendReport.
