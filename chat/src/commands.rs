@@ -5,9 +5,9 @@
 
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Command, FenceCuts, ForApplication, Kind, SetApplyVersion};
-use folkmoot_wire::{Code, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId, version};
 
-use crate::answer::{Answer, done, invalid, refuse};
+use crate::answer::{Answer, done, refuse};
 use crate::deliveries;
 use crate::rules::{
     access, applicants, application, balances, bots, contacts, create, credentials, cut, history,
@@ -15,7 +15,7 @@ use crate::rules::{
     roles, row_commands, settings, slow, timers, tombstones,
 };
 use crate::rules::{case_notices, cases, erasure, freeze, holds, sweeps};
-use crate::rules::{features, notes, scheduled, stickers, threads};
+use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -46,7 +46,7 @@ macro_rules! commands {
         pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
             match command.op {
                 $(Some(Op::$group_op(op)) => {
-                    let id = GroupId::from_slice(&command.group).map_err(invalid)?;
+                    let id = group_id(state, &command.group)?;
                     if let Some(redirect) = state.redirect(&id)? {
                         return Ok(redirect);
                     }
@@ -54,7 +54,7 @@ macro_rules! commands {
                     $group_rule(&mut Group::new(id, step, state), op)
                 })*
                 $(Some(Op::$move_op(op)) => {
-                    let id = GroupId::from_slice(&command.group).map_err(invalid)?;
+                    let id = group_id(state, &command.group)?;
                     if let Some(redirect) = moves::redirect(state, &id)? {
                         return Ok(redirect);
                     }
@@ -130,6 +130,8 @@ commands! {
         AnswerCase:     cases::answer,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
         MarkNotice:     case_notices::mark,         APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
         KeepEvidence:   records::keep,              APPLY_MODERATION, "not all nodes support evidence yet: try again after the upgrade";
+        ChangeDevices:  devices::change,            APPLY_ENCRYPTION, "not all nodes support encryption yet: try again after the upgrade";
+        EndLeaves:      rekeys::end_leaves,         APPLY_ENCRYPTION, NO_OPERATION;
         ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
     }
     // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
@@ -161,6 +163,10 @@ commands! {
     }
 }
 
+fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
+    encrypted::group_id(bytes, state.supports(version::APPLY_ENCRYPTION))
+}
+
 /// Runs the rule for the kind of entry that an append asks for.
 fn judge(group: &mut Group, request: &Request) -> Answer {
     erasure::check_append(group, request)?;
@@ -181,6 +187,7 @@ fn judge(group: &mut Group, request: &Request) -> Answer {
         Kind::Mute => roles::mute(group, request),
         Kind::Profile => settings::change(group, request),
         Kind::Slow => slow::set(group, request),
+        Kind::Rekey => rekeys::rekey(group, request),
         Kind::Listed | Kind::Unspecified => {
             refuse(Code::Invalid, "clients cannot send entries of this kind")
         }
@@ -206,6 +213,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     let poll = polls::take_rules(group, &mut append)?;
     settings::take_kind(group, &mut append)?;
     packets::check_rules(group, &mut append)?;
+    encrypted::take_parts(group, &mut append, source)?;
     let mut request = Request::check(append, poll, source)?;
     let known = match source {
         Source::Application {

@@ -35,6 +35,7 @@ pub mod testing;
 pub use answer::{ApplyError, encode_outcomes};
 pub use machine::ChatMachine;
 pub use rules::cases::{OPEN_PLACES, check_room, needs_evidence};
+pub use rules::encrypted::check_encrypted;
 pub use rules::erasure::is_swept;
 pub use rules::holds::has_held_member;
 pub use rules::invites::{invitation, is_valid, may_invite};

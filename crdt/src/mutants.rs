@@ -119,6 +119,14 @@ mod on {
         OneAnswer = "a refusal for words yields to the earlier answer of its message";
         SweepsDeparted = "a sweep enters the groups that its person has left";
         HoldCopies = "a recall under a hold waits for its copy";
+        RekeyInTurn = "a rekey follows the current key";
+        RekeyAfterLeave = "no message passes while a former member has a leaf";
+        OldKeyRefused = "a message with a key that has ended is refused";
+        RekeyEndsKeys = "earlier keys end when a user comes or a leaf goes";
+        WaitsForLeaf = "a member without a leaf sees no entries";
+        HistoryEndsKeys = "earlier keys end with a history key";
+        RestartWithoutLeaves = "a member restarts a tree in which nobody is left";
+        OnlyEncrypted = "an encrypted conversation takes no readable message";
     }
 
     /// 0 if no safeguard is removed; otherwise the number of the safeguard plus 1.

@@ -92,6 +92,8 @@ codes! {
     NotHere = 506, "not_here", true, "this node does not have this part of the log";
     StorageFailed = 507, "storage_failed", false, "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id";
     Moved = 508, "moved", true, "the group has moved to another region: retry";
+    RekeyFirst = 509, "rekey_first", true, "the encrypted conversation needs a new key: rekey, then send the message again";
+    OldKey = 510, "old_key", true, "the key of this message has ended: encrypt it again with the current key, and keep its client_msg_id";
     // 6xx: joining a cluster
     JoinRefused = 600, "join_refused", false, "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`";
     JoinTokenUnknown = 601, "join_token_unknown", false, "the join token is unknown: create one with `folkmoot token create`";

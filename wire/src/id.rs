@@ -94,6 +94,10 @@ pub enum Class {
     SelfGroup = 3,
     /// A user.
     User = 4,
+    /// An ordinary group whose messages only the devices of its members can read.
+    EncryptedGroup = 5,
+    /// The same for a direct group.
+    EncryptedDirect = 6,
 }
 
 impl Class {
@@ -103,6 +107,8 @@ impl Class {
             2 => Self::Direct,
             3 => Self::SelfGroup,
             4 => Self::User,
+            5 => Self::EncryptedGroup,
+            6 => Self::EncryptedDirect,
             _ => return None,
         })
     }
@@ -113,6 +119,8 @@ impl Class {
             Self::Direct => 'd',
             Self::SelfGroup => 's',
             Self::User => 'u',
+            Self::EncryptedGroup => 'e',
+            Self::EncryptedDirect => 'x',
         }
     }
 
@@ -122,6 +130,8 @@ impl Class {
             'd' => Self::Direct,
             's' => Self::SelfGroup,
             'u' => Self::User,
+            'e' => Self::EncryptedGroup,
+            'x' => Self::EncryptedDirect,
             _ => return None,
         })
     }
@@ -250,7 +260,8 @@ placed_id!(
     UserId, "user id", Class::User);
 placed_id!(
     /// A conversation: an ordinary, direct or self group.
-    GroupId, "group id", Class::Group | Class::Direct | Class::SelfGroup);
+    GroupId, "group id",
+    Class::Group | Class::Direct | Class::SelfGroup | Class::EncryptedGroup | Class::EncryptedDirect);
 
 impl UserId {
     /// Creates the id of a user of `region`; `unique` must be random.
@@ -293,6 +304,44 @@ impl GroupId {
         let mut unique = [0; 11];
         unique.copy_from_slice(&hasher.finalize().as_bytes()[..11]);
         Self(placed(a.region(), a.slot(), Class::Direct, unique))
+    }
+
+    /// As [`GroupId::new`], for an encrypted group.
+    #[must_use]
+    pub fn new_encrypted(region: RegionId, slot: Slot, unique: [u8; 11]) -> Self {
+        Self(placed(region, slot, Class::EncryptedGroup, unique))
+    }
+
+    /// The encrypted chat of two users. Only its class differs from [`GroupId::direct`].
+    #[must_use]
+    pub fn encrypted_direct(one: &UserId, other: &UserId) -> Self {
+        let mut id = Self::direct(one, other);
+        id.0[CLASS_AT] = Class::EncryptedDirect as u8;
+        id
+    }
+
+    /// Whether only the devices of its members can read its messages.
+    #[must_use]
+    pub fn is_encrypted(&self) -> bool {
+        matches!(self.class(), Class::EncryptedGroup | Class::EncryptedDirect)
+    }
+
+    /// Whether this is a direct group, encrypted or not.
+    #[must_use]
+    pub fn is_direct(&self) -> bool {
+        matches!(self.class(), Class::Direct | Class::EncryptedDirect)
+    }
+
+    /// Whether this is one of the two direct groups of these users.
+    #[must_use]
+    pub fn is_direct_of(&self, one: &UserId, other: &UserId) -> bool {
+        *self == Self::direct(one, other) || *self == Self::encrypted_direct(one, other)
+    }
+
+    /// Whether this is an ordinary group, encrypted or not, or a record.
+    #[must_use]
+    pub fn is_group(&self) -> bool {
+        matches!(self.class(), Class::Group | Class::EncryptedGroup)
     }
 
     /// The record with the audit log of a region.

@@ -2,6 +2,7 @@
 //! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
 pub mod erasure;
+pub mod keys;
 pub mod packs;
 pub mod search;
 

@@ -84,6 +84,9 @@ impl Pager {
 #[must_use]
 pub fn is_in_timeline(header: &EntryHeader) -> bool {
     let changes_another = matches!(header.kind(), Kind::Edit | Kind::Recall);
-    let is_hidden = matches!(header.kind(), Kind::Listed | Kind::Unspecified);
+    let is_hidden = matches!(
+        header.kind(),
+        Kind::Listed | Kind::Rekey | Kind::Unspecified
+    );
     !changes_another && !is_hidden && (header.thread == 0 || header.also_in_group)
 }

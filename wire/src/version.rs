@@ -102,6 +102,8 @@ pub const APPLY_TEXT_EDITS: u32 = 16;
 pub const APPLY_REPEATS_REFUSALS: u32 = 16;
 /// Reports, refusals by word lists and the check, frozen groups, sweeps, erasure and holds of people.
 pub const APPLY_MODERATION: u32 = 16;
+/// Encrypted conversations, and the devices and own keys of users.
+pub const APPLY_ENCRYPTION: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
@@ -128,7 +130,10 @@ pub const FEATURES: &[&str] = &[
     DEFLATE,
     THREADS,
     BLANKS,
+    ENCRYPTED,
 ];
+/// The feature of clients that take part in encrypted conversations. Others get no id of one.
+pub const ENCRYPTED: &str = "encrypted";
 /// The feature of clients that can verify a log with the blank entries of erased people.
 pub const BLANKS: &str = "blanks";
 /// The feature of clients that count followed threads apart from their groups.

@@ -6,6 +6,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, UserId, limits, version};
 
+use super::encrypted;
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 
@@ -58,7 +59,7 @@ fn check_allowed(group: &mut Group, change: &ChangeBots) -> Checked<()> {
     if value.dissolved {
         return Err(Code::Dissolved.into());
     }
-    Ok(())
+    encrypted::refuse_feature(group, "webhooks or bots")
 }
 
 fn changed(mut value: BotsValue, change: Change, unit: Unit) -> Result<BotsValue, Fault> {

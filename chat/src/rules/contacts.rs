@@ -39,7 +39,7 @@ pub(crate) fn set(group: &mut Group, set: SetContact) -> Answer {
         send_copy(group, me, user, &after);
     }
     if after.blocked != before.blocked {
-        send_block(group, me, user, &after);
+        send_block(group, me, user, &after)?;
     }
     put(group, user, after)?;
     done()
@@ -105,7 +105,7 @@ pub(super) fn repeat_block(group: &mut Group, peer: UserId) -> Result<(), ApplyE
     if let Some(me) = group.id().self_user()
         && contact.blocked
     {
-        send_block(group, me, peer, &contact);
+        send_block(group, me, peer, &contact)?;
     }
     Ok(())
 }
@@ -118,13 +118,24 @@ fn send_copy(group: &mut Group, me: UserId, user: UserId, contact: &ContactValue
     group.send_effect(user.self_group(), Effect::Contact(copy));
 }
 
-fn send_block(group: &mut Group, me: UserId, user: UserId, contact: &ContactValue) {
+fn send_block(
+    group: &mut Group,
+    me: UserId,
+    user: UserId,
+    contact: &ContactValue,
+) -> Result<(), ApplyError> {
     let block = BlockEffect {
         user: user.to_bytes(),
         blocked: contact.blocked,
         hlc: contact.blocked_hlc,
     };
+    // A chat that enters the list later gets the block then.
+    let encrypted = GroupId::encrypted_direct(&me, &user);
+    if group.raw_row(RowKey::Listed(encrypted))?.is_some() {
+        group.send_effect(encrypted, Effect::Block(block.clone()));
+    }
     group.send_effect(GroupId::direct(&me, &user), Effect::Block(block));
+    Ok(())
 }
 
 /// Whether a contact is new and cannot be stored.

@@ -8,7 +8,9 @@ use folkmoot_wire::proto::{CutLog, GroupValue, Head, PacketState, ReactionsValue
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, safeguard, version};
 
-use super::{group_list, late_imports, reactions, record_cuts, settings, threads, timers};
+use super::{
+    encrypted, group_list, late_imports, reactions, record_cuts, settings, threads, timers,
+};
 use crate::answer::{Answer, done, refuse};
 use crate::state::group::Group;
 
@@ -80,6 +82,7 @@ fn raise_floor(group: &mut Group, head: &Head, period: &Period, seq: u64) -> Ans
         threads::forget_up_to(group, seq, seq - floor)?;
         group.raise_floor(seq)?;
     }
+    encrypted::cut_copies(group, seq.max(floor))?;
     delete_responses(group, seq.max(floor))
 }
 

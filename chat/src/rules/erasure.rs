@@ -32,6 +32,8 @@ pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
         Kind::Join | Kind::Rename => forgets && (is_sender || is_subject),
         // An application gives the first owner a nick.
         Kind::Create => forgets && (is_sender || (is_subject && header.sender.is_empty())),
+        // It has no name, and the other members need it for their keys.
+        Kind::Rekey => false,
         _ => forgets && is_sender,
     }
 }
@@ -162,7 +164,7 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
 fn is_personal(group: &mut Group, user: UserId, value: &GroupValue) -> Result<bool, ApplyError> {
     let is_for_one = match value.kind() {
         GroupKind::Group => value.member_cap == 1,
-        _ => group.id() == GroupId::direct(&user, &user),
+        _ => group.id().is_direct_of(&user, &user),
     };
     Ok(is_for_one
         && value.owner == user.to_bytes()

@@ -4,6 +4,7 @@ use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{GroupFeature, GroupValue, SetOff};
 use folkmoot_wire::{Code, Fault};
 
+use super::encrypted;
 use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
@@ -29,8 +30,10 @@ pub(crate) fn set_off(group: &mut Group, mut set: SetOff) -> Answer {
     done()
 }
 
-/// Refuses a feature that is off in this group.
+/// Refuses notes, stickers or scheduling where they are off. Nodes would read their content, so they
+/// always are in an encrypted conversation.
 pub(super) fn require(group: &mut Group, feature: GroupFeature) -> Checked<()> {
+    encrypted::refuse_feature(group, "notes, stickers or scheduled messages")?;
     Ok(check(&group.value()?.unwrap_or_default(), feature)?)
 }
 

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
 
-use super::{create, group_list, joins, late_imports, polls, reactions, settings, slow};
+use super::{create, encrypted, group_list, joins, late_imports, polls, reactions, settings, slow};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -26,6 +26,7 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     if group.id().is_record() || group.id().class() == Class::SelfGroup {
         return Err(Code::NotFound.into());
     }
+    encrypted::refuse_feature(group, "imports")?;
     let count = history.entries.len() + history.responses.len() + history.members.len();
     if count > limits::BATCH_COMMANDS {
         return refuse(Code::TooLarge, "this part of an import is too large");

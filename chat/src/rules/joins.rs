@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, limits};
 
-use super::{applicants, group_list, invites, posting};
+use super::{applicants, encrypted, group_list, invites, posting};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::authority::MemberState;
 use crate::state::group::Group;
@@ -105,13 +105,14 @@ fn admit(
     start: Start,
 ) -> Result<(), ApplyError> {
     let user = request.subject();
+    let first_seq = match value.history_from_join {
+        true => start.first_seq,
+        false => 1,
+    };
     let authority = MemberAuthority {
         status: MemberStatus::Member as i32,
         role: before.role_on_joining() as i32,
-        visible_from: match value.history_from_join {
-            true => start.first_seq,
-            false => 1,
-        },
+        visible_from: encrypted::admit(group, user, first_seq)?,
         cursor_base: start
             .cursor
             .map_or(before.authority.cursor_base, |cursor| cursor.seq),

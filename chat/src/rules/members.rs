@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, UserId, limits, version};
 
-use super::{applicants, bots, group_list, invites, threads};
+use super::{applicants, bots, encrypted, group_list, invites, threads};
 use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::authority::MemberState;
 use crate::state::group::Group;
@@ -114,6 +114,7 @@ pub(super) fn depart(
         group.put_value(age, value)?;
     }
     if was_member {
+        encrypted::depart(group, user)?;
         threads::unfollow_all(group, user)?;
         group_list::remove(group, user, age)?;
         // Their list notes no departure, but the log may have their name and their notices.

@@ -3,7 +3,9 @@
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
 use folkmoot_wire::{Code, version};
 
-use super::{features, holds, packets, polls, posting, reactions, settings, slow, threads};
+use super::{
+    encrypted, features, holds, packets, polls, posting, reactions, settings, slow, threads,
+};
 use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::Actor;
 use crate::state::group::Group;
@@ -18,6 +20,7 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::Forbidden, "only admins can mention all members");
     }
     features::check_entry(&actor.group, request)?;
+    encrypted::check_message(group, request)?;
     slow::check_interval(request, &actor)?;
     let header = threads::commit_message(group, request, &actor.group, actor.nick())?;
     update_sender(group, request, actor, &header)?;
@@ -57,6 +60,7 @@ fn update_sender(
 /// Notices speak for the group, so only admins and bridges can send them.
 pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_role(request, Role::Admin)?;
+    encrypted::refuse_feature(group, "notices")?;
     actor.sender.require_unmuted(group.next_hlc()?)?;
     features::check_entry(&actor.group, request)?;
     committed(&group.commit(request, actor.nick())?)
@@ -86,6 +90,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
         let detail = "the message was edited meanwhile: read it again";
         return refuse(Code::Conflict, detail);
     }
+    encrypted::check_message(group, request)?;
     let header = threads::commit_edit(group, request, &message, actor.nick())?;
     if request.append.based_on == 0 && group.supports(version::APPLY_TEXT_EDITS) {
         responses.replaced_by = header.seq;

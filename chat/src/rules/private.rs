@@ -8,7 +8,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, GroupId, UserId, hiding, limits, version, without};
 
-use super::{case_notices, contacts};
+use super::{case_notices, contacts, encrypted};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
@@ -18,7 +18,8 @@ const RANGES_OF_FOLDER: usize = 8;
 
 /// Changes what the user of this self group keeps about another group.
 pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
-    let (Some(_), Ok(about)) = (group.id().self_user(), GroupId::from_slice(&set.group)) else {
+    let about = encrypted::group_id(&set.group, group.supports(version::APPLY_ENCRYPTION));
+    let (Some(_), Ok(about)) = (group.id().self_user(), about) else {
         return refuse(Code::Invalid, "the command needs a user and a group");
     };
     group.require_self_group()?;
@@ -26,17 +27,21 @@ pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
     if has_no_room(group, &before)? {
         return refuse(Code::TooLarge, "there are too many contacts and groups");
     }
-    let after = changed(group, before.clone(), set)?;
+    let after = changed(group, about, before.clone(), set)?;
     if after != before {
         put(group, about, after)?;
     }
     done()
 }
 
-fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
+fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
     if let Some(draft) = set.draft {
-        if draft.len() > limits::DRAFT_MAX {
-            let detail = format!("a draft can have at most {} bytes", limits::DRAFT_MAX);
+        let most = match about.is_encrypted() {
+            true => limits::keys::DRAFT_MAX,
+            false => limits::DRAFT_MAX,
+        };
+        if draft.len() > most {
+            let detail = format!("a draft can have at most {most} bytes");
             return refuse(Code::TooLarge, detail);
         }
         // Otherwise another device has changed the draft, and its text must not vanish.
@@ -106,6 +111,7 @@ pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
         member.require_unmuted(now)?;
         super::freeze::require_unfrozen(group)?;
     }
+    encrypted::refuse_feature(group, "private notices")?;
     if !group.member(user)?.is_member() {
         return refuse(Code::TargetNotFound, "this user is no member of the group");
     }

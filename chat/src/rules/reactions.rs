@@ -22,6 +22,7 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
         return refuse(Code::Invalid, "the user or the reaction is missing");
     };
     let max = match group.supports(version::APPLY_CHARACTERS) {
+        true if group.id().is_encrypted() => limits::keys::REACTION_MAX,
         true => limits::EMOJI_MAX,
         false => EARLIER_EMOJI_MAX,
     };

@@ -7,7 +7,6 @@
 mod edits;
 mod room;
 
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::threads::{FEW_FOLLOWERS, FOLLOWERS};
 use folkmoot_wire::proto::{
     EntryHeader, FollowedThread, FollowedValue, FollowersValue, GroupValue, SetThread,
@@ -107,7 +106,7 @@ fn make_followers(
     let named = reply.named().filter_map(|id| UserId::from_slice(id).ok());
     parts.extend(named.map(|user| (user, by_name)));
     parts.extend(author(root).map(|user| (user, Part::Involved)));
-    if group.id().class() == Class::Direct {
+    if group.id().is_direct() {
         for key in group.row_keys(&[RowKind::Member as u8], 2)? {
             if let RowKey::Member(user) = key {
                 parts.push((user, Part::Involved));

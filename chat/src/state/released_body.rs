@@ -4,8 +4,8 @@
 //! contains. If a newer voter refused a malformed one, the two would have different logs.
 
 use bytes::{Buf, BufMut, Bytes};
-use folkmoot_wire::proto::{ProfileBody, SettingsChange};
-use prost::encoding::{DecodeContext, WireType, skip_field};
+use folkmoot_wire::proto::{Attachment, ProfileBody, SettingsChange};
+use prost::encoding::{DecodeContext, WireType, message, skip_field};
 use prost::{DecodeError, Message};
 
 /// The fields that bodies have gained with apply version 15 have numbers from this one on...
@@ -44,20 +44,59 @@ impl<M: Message, const NEW: u32> Message for Released<M, NEW> {
     }
 }
 
+/// The number of the field `picture` in a [`SettingsChange`].
+const PICTURE: u32 = 10;
+
+/// Settings without their new fields, and without those of their picture.
+#[derive(Debug, Default)]
+struct ReleasedSettings<const NEW: u32>(Released<SettingsChange, NEW>);
+
+impl<const NEW: u32> Message for ReleasedSettings<NEW> {
+    fn merge_field(
+        &mut self,
+        tag: u32,
+        wire_type: WireType,
+        buf: &mut impl Buf,
+        context: DecodeContext,
+    ) -> Result<(), DecodeError> {
+        if tag != PICTURE {
+            return self.0.merge_field(tag, wire_type, buf, context);
+        }
+        let Released(settings) = &mut self.0;
+        let mut picture: Released<Attachment> =
+            Released(settings.picture.take().unwrap_or_default());
+        message::merge(wire_type, &mut picture, buf, context)?;
+        settings.picture = Some(picture.0);
+        Ok(())
+    }
+
+    fn encode_raw(&self, buf: &mut impl BufMut) {
+        self.0.encode_raw(buf);
+    }
+
+    fn encoded_len(&self) -> usize {
+        self.0.encoded_len()
+    }
+
+    fn clear(&mut self) {
+        self.0.clear();
+    }
+}
+
 /// A [`ProfileBody`] whose settings lack their new fields.
 #[derive(Message)]
 pub(crate) struct ReleasedProfileBody<const NEW: u32> {
     #[prost(bytes = "bytes", repeated, tag = "1")]
     changes: Vec<Bytes>,
     #[prost(message, optional, tag = "2")]
-    settings: Option<Released<SettingsChange, NEW>>,
+    settings: Option<ReleasedSettings<NEW>>,
 }
 
 impl<const NEW: u32> From<ReleasedProfileBody<NEW>> for ProfileBody {
     fn from(body: ReleasedProfileBody<NEW>) -> Self {
         Self {
             changes: body.changes,
-            settings: body.settings.map(|settings| settings.0),
+            settings: body.settings.map(|settings| settings.0.0),
         }
     }
 }

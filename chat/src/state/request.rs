@@ -150,6 +150,7 @@ pub fn sender_name<'a>(append: &'a Append, nick: &'a str, unit: Unit) -> &'a str
 #[must_use]
 pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
     let is_message = matches!(append.kind(), Kind::Message | Kind::Action);
+    let encrypted = append.encrypted.as_deref();
     EntryHeader {
         id: append.id.clone(),
         kind: match append.kind {
@@ -171,6 +172,8 @@ pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
         subject: append.subject.clone(),
         holds: append.holds,
         also_in_group: append.also_in_group && is_message && append.thread > 0,
+        key: encrypted.map_or(0, |parts| parts.key),
+        files: encrypted.map_or_else(Vec::new, |parts| parts.files.clone()),
         ..EntryHeader::default()
     }
 }

@@ -8,6 +8,9 @@ use folkmoot_wire::proto::{
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
 use folkmoot_wire::proto::{AuthorCasesValue, CaseCountValue, CasePlaceValue, CaseValue};
+use folkmoot_wire::proto::{
+    DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue,
+};
 use folkmoot_wire::proto::{FollowedValue, FollowersValue};
 use folkmoot_wire::proto::{ForgottenValue, SweepValue, TraceValue};
 use folkmoot_wire::proto::{
@@ -52,16 +55,21 @@ row_values! {
     Cursor(CursorValue),
     Delivered(DeliveredValue),
     Departure(DepartureValue),
+    Devices(DevicesValue),
     Followed(FollowedValue),
     Followers(FollowersValue),
     Group(GroupValue),
+    GroupKeys(GroupKeysValue),
     Invites(InvitesValue),
+    KeyCopies(KeyCopiesValue),
+    KeyTree(KeyTreeValue),
     Listed(ListedValue),
     Member(MemberValue),
     LateImport(LateImportValue),
     Note(NoteValue),
     NoteVersions(NoteVersionsValue),
     Own(OwnValue),
+    OwnKeys(OwnKeysValue),
     Payment(PaymentValue),
     Person(PersonValue),
     Profile(Bytes),

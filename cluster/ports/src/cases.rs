@@ -4,9 +4,9 @@ mod late_copies;
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use folkmoot_chat::{check_room, needs_evidence};
 use folkmoot_crdt::profile::Profile;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::reports::{EDIT_PAGES, EDITS_BYTES, EVIDENCE_WAIT, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::{
     CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind, ReportReason,
@@ -39,6 +39,8 @@ pub struct NewReport {
     pub with_context: bool,
     /// The text as the reporter saw it.
     pub quote: String,
+    /// Of an encrypted message: what the reporter's device has opened, with the signature.
+    pub proof: Bytes,
 }
 
 /// The records with the reports of all regions.
@@ -116,8 +118,9 @@ pub async fn report_by_rule(
         },
         visible_from: 1,
         // Nobody has chosen to show more of a direct chat.
-        with_context: group.class() == Class::Group,
+        with_context: group.is_group(),
         quote: String::new(),
+        proof: Bytes::new(),
     };
     file(port, media, new, &Mutex::new(())).await
 }
@@ -186,7 +189,7 @@ impl Filing<'_> {
         let Some(row::Value::Group(value)) = self.row(RowKey::Group).await? else {
             return Err(Code::NotFound.into());
         };
-        if group.class() == Class::Group {
+        if group.is_group() {
             self.op.name.clone_from(&value.name);
         }
         match (self.new.seq, group.self_user()) {
@@ -266,6 +269,9 @@ impl Filing<'_> {
         let shown = edit.as_ref().unwrap_or(&message);
         if shown.is_erased() || shown.decode_header().is_ok_and(|header| header.cipher != 0) {
             self.evidence.quote.clone_from(&self.new.quote);
+            if group.is_encrypted() {
+                self.evidence.proof.clone_from(&self.new.proof);
+            }
         }
         (self.op.author, self.op.author_name) = (header.sender, header.nick);
         self.op.edit = edit.as_ref().map_or(0, seq_of);
@@ -320,7 +326,8 @@ impl Filing<'_> {
         let message = self.evidence.versions.first();
         let header = message.and_then(|message| message.decode_header().ok());
         let answered = header.map_or([0; 2], |header| [header.thread, header.reply_to]);
-        match new.with_context {
+        // Nobody could read the neighbours of an encrypted message.
+        match new.with_context && !new.group.is_encrypted() {
             true => {
                 evidence::context(self.port, new.group, new.seq, answered, new.visible_from).await
             }

@@ -13,6 +13,7 @@ pub mod erasure_proof;
 pub mod events;
 pub mod evidence;
 pub mod holds;
+pub mod keys;
 pub mod kinds;
 pub mod ledger;
 pub mod media;

@@ -126,6 +126,10 @@ pub fn files_of(entry: &SealedEntry) -> Vec<ObjectId> {
             let content = Content::decode(entry.body.clone()).unwrap_or_default();
             files(&content.attachments)
         }
+        Kind::Message | Kind::Action | Kind::Edit if !entry.is_erased() => {
+            let ids = header.files.iter();
+            ids.filter_map(|id| ObjectId::from_slice(id).ok()).collect()
+        }
         Kind::Profile => {
             let change = ProfileBody::decode(entry.body.clone()).unwrap_or_default();
             let picture = change.settings.and_then(|settings| settings.picture);

@@ -39,11 +39,7 @@ impl LocalReads {
             .store
             .scan(Table::Heads, &scan.from, &end, most, Direction::Forward);
         let heads = heads.map_err(storage)?;
-        let class = if scan.users {
-            Class::SelfGroup
-        } else {
-            Class::Group
-        };
+
         let limit = scan.limit.clamp(1, limits::PAGE_ROWS) as usize;
         let search = search_form(&scan.search);
         let named = match scan.named.as_str() {
@@ -53,7 +49,11 @@ impl LocalReads {
         let mut groups = Vec::new();
         for (count, (key, _)) in (1..).zip(&heads) {
             let (place, _) = Place::split(key).map_err(storage)?;
-            if place.group.class() == class
+            let is_wanted = match scan.users {
+                true => place.group.class() == Class::SelfGroup,
+                false => place.group.is_group(),
+            };
+            if is_wanted
                 && !place.group.is_record()
                 && self.moved(shard, &place.group, Some(owned))?.is_none()
                 && self.has_session(&place, scan)?

@@ -238,7 +238,8 @@ impl StoreAndForward {
 }
 
 /// Translates an outcome for the clients. Each outcome is final: the home refuses a message for
-/// good, unless the group moves.
+/// good, unless the group moves. After `rekey_first` and `old_key`, only the sender's device can
+/// encrypt the message again.
 fn settled_by(tentative: &Tentative, outcome: Result<Outcome, Fault>) -> Settled {
     let append = &tentative.append;
     let settled = Settled {

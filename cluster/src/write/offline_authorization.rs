@@ -4,7 +4,7 @@
 //! so far. Only the home can refuse a message for good, so a sender without permission gets an
 //! error that allows a retry.
 
-use folkmoot_chat::{begins_thread, may_post, may_set, must_wait};
+use folkmoot_chat::{begins_thread, check_encrypted, may_post, may_set, must_wait};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::tentative::{PendingMembership, Tentative};
 use folkmoot_wire::proto::{
@@ -50,11 +50,32 @@ impl StoreAndForward {
                     && !self.must_wait(message, before, &authority)?
             }
         };
+        let may = may && self.fits_keys(message)?;
         let is_frozen = self.group(message)?.is_some_and(|group| group.frozen);
         match may && (!is_frozen || matches!(kind, Kind::Leave | Kind::Recall)) {
             true => Ok(()),
             false => Err(Code::Unavailable.into()),
         }
+    }
+
+    /// Whether an encrypted conversation would take the message, as far as this region knows. The
+    /// region shows what it accepts, so a key that a former member has must not pass.
+    fn fits_keys(&self, message: &Tentative) -> Result<bool, Fault> {
+        let append = &message.append;
+        if !message.group.is_encrypted()
+            || matches!(append.kind(), Kind::Join | Kind::Leave | Kind::Rename)
+        {
+            return Ok(true);
+        }
+        let Some(row::Value::GroupKeys(keys)) = self.row(message, &RowKey::GroupKeys)? else {
+            return Ok(false);
+        };
+        // This node would go on keeping the form with the earlier key, which the home refuses.
+        let known = self.known.lock();
+        let kept = known.get(message.group, message.attempt());
+        Ok(message.speaks()
+            && check_encrypted(&keys, append).is_ok()
+            && kept.is_none_or(|kept| kept.append.encrypted == append.encrypted))
     }
 
     fn group(&self, message: &Tentative) -> Result<Option<GroupValue>, Fault> {

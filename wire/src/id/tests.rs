@@ -94,6 +94,20 @@ proptest! {
     }
 
     #[test]
+    fn an_id_shows_that_its_conversation_is_encrypted(a in user(), b in user(), plain in group()) {
+        let chat = GroupId::encrypted_direct(&a, &b);
+        let group = GroupId::new_encrypted(plain.region(), plain.slot(), plain.unique());
+        prop_assert!(chat.is_direct_of(&b, &a) && !chat.is_group() && group.is_group());
+        for (id, letter, plain) in [(chat, "x", GroupId::direct(&a, &b)), (group, "e", plain)] {
+            prop_assert!(id.is_encrypted() && !plain.is_encrypted());
+            prop_assert_eq!(id.is_direct(), plain.is_direct());
+            prop_assert_eq!(id.to_string(), [letter, &plain.to_string()[1..]].concat());
+            prop_assert_eq!(id.to_string().parse(), Ok(id));
+            prop_assert_eq!(GroupId::from_slice(id.as_bytes()), Ok(id));
+        }
+    }
+
+    #[test]
     fn a_client_message_id_contains_its_timestamp(stamp in any::<u64>(), unique in any::<u64>()) {
         let id = ClientMsgId::new(Hlc::from_u64(stamp), unique);
         prop_assert_eq!(id.stamp(), Hlc::from_u64(stamp));

@@ -53,6 +53,11 @@ fn keys() -> Vec<RowKey> {
         RowKey::Scheduled(user(1)),
         RowKey::NoteVersions(7),
         RowKey::Departure(user(1).self_group()),
+        RowKey::GroupKeys,
+        RowKey::KeyCopies(7),
+        RowKey::Devices,
+        RowKey::OwnKeys,
+        RowKey::KeyTree,
         RowKey::Case(user(1).self_group(), 7),
         RowKey::CasePlace(0, 7),
         RowKey::AuthorCases(user(1)),
@@ -323,6 +328,30 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                 }),
                 RowKey::Forgotten(_) => Value::Forgotten(crate::proto::ForgottenValue {}),
                 RowKey::Trace(..) => Value::Trace(crate::proto::TraceValue {}),
+                RowKey::GroupKeys => Value::GroupKeys(crate::proto::GroupKeysValue {
+                    change: seq,
+                    number: other,
+                    ..Default::default()
+                }),
+                RowKey::KeyCopies(_) => Value::KeyCopies(crate::proto::KeyCopiesValue {
+                    seq,
+                    oldest: other,
+                    ..Default::default()
+                }),
+                RowKey::Devices => Value::Devices(crate::proto::DevicesValue {
+                    change: seq,
+                    signed: name.into(),
+                    ..Default::default()
+                }),
+                RowKey::OwnKeys => Value::OwnKeys(crate::proto::OwnKeysValue {
+                    change: seq,
+                    own_keys: name.into(),
+                }),
+                RowKey::KeyTree => Value::KeyTree(crate::proto::KeyTreeValue {
+                    number: seq,
+                    tree: name.into(),
+                    ..Default::default()
+                }),
                 RowKey::Timer(..) => Value::Timer(crate::proto::TimerValue {}),
                 RowKey::LateImport(..) => Value::LateImport(crate::proto::LateImportValue {}),
                 RowKey::Sessions => Value::Sessions(SessionsValue {

@@ -97,18 +97,22 @@ fn listed(
     let mut answer = ListedRows::default();
     while range.is_sound() {
         // Read one more row to learn whether, and where, the range continues.
-        let mut rows = sums.read(&range, CHUNK + 1)?;
-        let more = (rows.len() > CHUNK).then(|| rows.pop()).flatten();
-        let last = rows.last().map(|held| held.row.key.clone());
-        for held in rows {
+        let mut rows = sums.read(&range, CHUNK + 1)?.into_iter();
+        let mut last = None;
+        for held in rows.by_ref().take(CHUNK) {
+            last = Some(held.row.key.clone());
             if let Some(seen) = theirs.get_mut(&fingerprint_word(&held.fingerprint, word)) {
                 *seen = true;
             } else {
                 room.bytes = room.bytes.saturating_sub(held.row.encoded_len());
                 answer.rows.push(held.row);
             }
+            // A whole chunk of large rows would not fit into a frame.
+            if room.bytes == 0 {
+                break;
+            }
         }
-        let (Some(last), Some(more)) = (last, more) else {
+        let (Some(last), Some(more)) = (last, rows.next()) else {
             break;
         };
         range.from = between(&last, &more.row.key);

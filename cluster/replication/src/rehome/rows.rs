@@ -10,6 +10,8 @@ use prost::Message;
 
 /// Rows in one command.
 const PAGE: usize = 256;
+/// The same for an encrypted conversation, where the copies of one key can have 40 KiB.
+const ENCRYPTED_PAGE: usize = 32;
 /// Pages to compare at once.
 const AT_ONCE: usize = 32;
 
@@ -81,7 +83,7 @@ impl Rows {
         if self.first_pass_done {
             return Ok(Next::All);
         }
-        let rows = page(read, group, &self.after, PAGE)?;
+        let rows = page(read, group, &self.after, page_size(group))?;
         let Some(last) = rows.last().map(|row| row.key.clone()) else {
             self.first_pass_done = true;
             self.after = Bytes::new();
@@ -90,7 +92,7 @@ impl Rows {
         let page = Page {
             after: self.after.clone(),
             hash: hash(&rows),
-            is_last: rows.len() < PAGE,
+            is_last: rows.len() < page_size(group),
         };
         self.in_flight = Some((Some(page), last));
         Ok(Next::Send(rows))
@@ -105,7 +107,7 @@ impl Rows {
         }
         for _ in 0..AT_ONCE {
             let end = self.sent.get(self.at + 1).map(|next| next.after.clone());
-            let mut rows = page(read, group, &self.after, PAGE + 1)?;
+            let mut rows = page(read, group, &self.after, page_size(group) + 1)?;
             if let Some(end) = &end {
                 rows.retain(|row| row.key <= *end);
             }
@@ -113,7 +115,7 @@ impl Rows {
                 .sent
                 .get(self.at)
                 .is_some_and(|page| page.after == self.after && page.hash == hash(&rows));
-            rows.truncate(PAGE);
+            rows.truncate(page_size(group));
             match rows.last().map(|row| row.key.clone()) {
                 Some(last) if !as_sent => {
                     self.in_flight = Some((None, last));
@@ -128,6 +130,13 @@ impl Rows {
             self.after = end;
         }
         Ok(Next::Again)
+    }
+}
+
+fn page_size(group: &GroupId) -> usize {
+    match group.is_encrypted() {
+        true => ENCRYPTED_PAGE,
+        false => PAGE,
     }
 }
 

@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use folkmoot_wire::proto::Row;
+use folkmoot_wire::limits;
+use folkmoot_wire::proto::{KeyCopiesValue, KeyCopy, Row, row};
+use folkmoot_wire::row::RowKey;
 use proptest::prelude::*;
 
 use super::world::{Holder, SMALL, cursor, run};
@@ -168,4 +170,26 @@ fn ranges_that_were_not_compared_are_asked_again() {
     let sums: Vec<u32> = asked.spans.iter().flat_map(|s| s.sums.clone()).collect();
     let left: Vec<u32> = again.spans.iter().flat_map(|s| s.sums.clone()).collect();
     assert_eq!(left, sums[1..]);
+}
+
+#[test]
+fn large_rows_arrive_in_several_answers() {
+    let copies = |number| {
+        let copy = KeyCopy {
+            copy: vec![0; limits::RECONCILE_ANSWER_BYTES / 2].into(),
+            ..KeyCopy::default()
+        };
+        let value = KeyCopiesValue {
+            copies: vec![copy],
+            ..KeyCopiesValue::default()
+        };
+        Row {
+            key: RowKey::KeyCopies(number).to_bytes(),
+            value: Some(row::Value::KeyCopies(value)),
+        }
+    };
+    let (a, b) = (Holder::new([copies(7)]), Holder::new((1..=9).map(copies)));
+    let ran = run(&a, &b, SHAPE, 0);
+    assert_eq!((by_key(&ran.theirs).len(), ran.ours.len()), (8, 0));
+    assert!(ran.trips >= 4, "{} answers", ran.trips);
 }
