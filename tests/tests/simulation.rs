@@ -2,8 +2,8 @@
 //! with the same deliveries and writes; two seeds must differ.
 
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, Plan};
-use folkmoot_tests::sim::run::{Campaign, campaign, run};
+use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, Plan};
+use folkmoot_tests::sim::run::{Campaign, campaign, run, run_twice};
 use folkmoot_tests::sim::sometimes::State;
 
 /// As many as a test run has time for; `make sim` runs more.
@@ -30,6 +30,23 @@ fn histories_hold_their_invariants_and_repeat() {
         State::PersonErased,
     ] {
         assert!(summary.counts.states[state.name()] > 0, "{state:?}");
+    }
+}
+
+#[test]
+fn only_the_right_devices_read_an_encrypted_history_and_it_repeats() {
+    let cut = Cut {
+        faults: Some(vec![0, 1, 2]),
+        steps: Some(8),
+    };
+    let history = run_twice(&Plan::cut_down(FIRST_ENCRYPTED, &cut)).unwrap();
+    assert!(
+        history.findings.is_empty(),
+        "{}",
+        failure::short_report(&history)
+    );
+    for state in [State::RekeyFirst, State::OldKey, State::DeviceShutOut] {
+        assert!(history.counts.states[state.name()] > 0, "{state:?}");
     }
 }
 

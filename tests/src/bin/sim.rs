@@ -28,6 +28,9 @@ struct Options {
     /// that each repeats
     #[arg(long)]
     once: bool,
+    /// Take only the seeds with encrypted conversations
+    #[arg(long)]
+    encrypted: bool,
     /// Print the plan of each seed: all faults with their times
     #[arg(long)]
     plan: bool,
@@ -89,6 +92,7 @@ fn main() -> anyhow::Result<ExitCode> {
         count: options.seeds,
         cut: options.cut()?,
         once: options.once,
+        encrypted: options.encrypted,
     };
     let summary = campaign(&asked, |history| show(history, &options));
     if options.json {

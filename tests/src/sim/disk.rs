@@ -182,6 +182,9 @@ impl Store for Disk {
         self.oracle.trace.write(self.machine, &kept);
         self.oracle.appenders.look(self.machine, &kept);
         self.oracle.texts.look(&kept);
+        if let Some(secrets) = &self.oracle.secrets {
+            secrets.write(self.machine, &kept);
+        }
         self.oracle.holds.look(&kept);
         self.oracle.retention.look(self.machine, &kept);
         let raft = |op: &Op| {

@@ -191,7 +191,12 @@ fn period(keep_ms: u64, keep_messages: u64) -> Append {
     }
 }
 
-async fn propose(port: &dyn ClusterPort, group: GroupId, append: Append) -> Result<(), Fault> {
+/// Proposes an entry as the application.
+pub(super) async fn propose(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    append: Append,
+) -> Result<(), Fault> {
     let (hlc, node) = (port.stamp()?, port.node());
     let append = Append {
         id: MessageId { hlc, node }.to_bytes(),

@@ -19,6 +19,13 @@ pub fn short_report(history: &History) -> String {
     for finding in &history.findings {
         let _ = writeln!(text, "    ! {finding}");
     }
+    if !history.diary.is_empty() {
+        let path = std::env::temp_dir().join(format!("folkmoot-sim-{}.diary", history.seed));
+        let _ = match std::fs::write(&path, &history.diary) {
+            Ok(()) => writeln!(text, "  calls, logs and key events: {}", path.display()),
+            Err(error) => writeln!(text, "  the diary could not be written: {error}"),
+        };
+    }
     let _ = writeln!(text, "  again: {}", again(history.seed, &history.cut));
     text
 }

@@ -10,6 +10,7 @@
 //! | [`machine`], [`world`] | nodes that are founded, joined, crashed and started |
 //! | [`person`], [`workload`], [`moderation`], [`raw`] | clients, and their actions |
 //! | [`expiring`], [`moderated`] | operators with limits, holds, word lists and erasures |
+//! | `encrypted`, [`diary`] | the people and checks of the histories with encrypted conversations |
 //! | [`faults`], [`schedule`], [`suffering`], [`lies`] | the faults, their times, and their effects |
 //! | [`oracle`] | the observers; among them [`book`]: requests and answers, [`talk`]: network traffic |
 //! | [`quiet`] | waits for the end of everything under way |
@@ -24,8 +25,10 @@
 pub mod book;
 pub mod clock;
 mod counted;
+pub mod diary;
 pub mod disk;
 pub mod draw;
+mod encrypted;
 pub mod expiring;
 pub mod failure;
 pub mod faults;

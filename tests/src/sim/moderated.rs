@@ -99,7 +99,7 @@ impl Moderated {
         ordinary: &Made,
     ) -> anyhow::Result<Self> {
         // Before the shards have today's rules, they do not note who leaves a group.
-        wait(world, async |cluster| Ok(fence(cluster, 0).await?)).await?;
+        wait_for_newest_rules(world).await?;
         let answers = Arc::default();
         let authors = (HELD..=BYSTANDER).map(|number| Author::new(seed, number, world, &answers));
         let (mut authors, mut groups) = (try_join_all(authors).await?, Vec::new());
@@ -320,6 +320,11 @@ impl Cast {
             }
         }
     }
+}
+
+/// Waits until all shards of a new cluster have the newest apply version.
+pub(super) async fn wait_for_newest_rules(world: &World) -> anyhow::Result<()> {
+    wait(world, async |cluster| Ok(fence(cluster, 0).await?)).await
 }
 
 /// Repeats an attempt at one node after the other, until it succeeds.

@@ -2,17 +2,29 @@
 //! searches for a history that shows it.
 
 use std::fmt::Write;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use folkmoot_crdt::mutants::{Mutant, take_out};
 use parking_lot::Mutex;
 
 use super::findings::Finding;
-use super::plan::Plan;
+use super::plan::{Plan, seeds};
 use super::run::run;
 
 /// A mutant must be noticed within this many seeds.
 pub const WITHIN: u64 = 500;
+
+/// Only histories with encrypted conversations can show these.
+const OF_ENCRYPTION: &[Mutant] = &[
+    Mutant::RekeyInTurn,
+    Mutant::RekeyAfterLeave,
+    Mutant::OldKeyRefused,
+    Mutant::RekeyEndsKeys,
+    Mutant::WaitsForLeaf,
+    Mutant::HistoryEndsKeys,
+    Mutant::RestartWithoutLeaves,
+    Mutant::OnlyEncrypted,
+];
 
 /// The result for a mutant.
 pub struct Tried {
@@ -33,7 +45,7 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
     let mut tried = Vec::new();
     for mutant in Mutant::ALL.iter().filter(asked) {
         take_out(Some(*mutant));
-        let caught = hunt();
+        let caught = hunt(OF_ENCRYPTION.contains(mutant));
         take_out(None);
         let one = Tried {
             mutant: *mutant,
@@ -46,16 +58,16 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
 }
 
 /// The first seed with a finding, or one soon after it.
-fn hunt() -> anyhow::Result<Option<(u64, Finding)>> {
-    let (next, found) = (AtomicU64::new(0), AtomicBool::new(false));
+fn hunt(only_encrypted: bool) -> anyhow::Result<Option<(u64, Finding)>> {
+    let next = Mutex::new(seeds(0, only_encrypted).take_while(|seed| *seed < WITHIN));
+    let found = AtomicBool::new(false);
     let caught: Mutex<Option<(u64, Finding)>> = Mutex::new(None);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let hunt = || -> anyhow::Result<()> {
         while !found.load(Ordering::Relaxed) {
-            let seed = next.fetch_add(1, Ordering::Relaxed);
-            if seed >= WITHIN {
+            let Some(seed) = next.lock().next() else {
                 break;
-            }
+            };
             let history = run(&Plan::of(seed))?;
             if let Some(finding) = history.findings.into_iter().next() {
                 found.store(true, Ordering::Relaxed);

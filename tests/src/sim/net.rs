@@ -33,6 +33,16 @@ pub fn node_ip(region: usize, number: usize) -> IpAddr {
     Ipv4Addr::new(10, region as u8 + 1, 0, number as u8 + 1).into()
 }
 
+/// The addresses of all nodes, those of this region first. `nodes`: how many each region has.
+#[must_use]
+pub fn edges_from(region: usize, nodes: [usize; 3]) -> Vec<String> {
+    let regions = (0..REGIONS.len()).map(|n| (region + n) % REGIONS.len());
+    let edges = regions.flat_map(|region| {
+        (0..nodes[region]).map(move |number| format!("{}:{PORT}", node_ip(region, number)))
+    });
+    edges.collect()
+}
+
 /// The address of a region's client.
 #[must_use]
 pub fn client_ip(region: usize, number: usize) -> IpAddr {
@@ -113,12 +123,16 @@ pub fn network(oracle: &Oracle, weather: Arc<Weather>) -> SimNet {
         trace,
         book,
         leases,
+        secrets,
         ..
     } = oracle.clone();
     let talk = Talk::new(oracle.findings.under("clocks"), oracle.sometimes.clone());
     let lanes = Lanes::new(oracle.sometimes.clone());
     let observe = move |delivery: &Delivery<'_>| {
         trace.delivery(delivery);
+        if let Some(secrets) = &secrets {
+            secrets.delivery(delivery);
+        }
         if is_watcher(delivery.to.ip()) || is_watcher(delivery.from.ip()) {
             return;
         }

@@ -9,14 +9,13 @@ use folkmoot_consensus::Sequencer;
 use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::{DrainNode, JoinReply, meta_command};
-use folkmoot_wire::{Code, NodeId, ShardId, Slot};
+use folkmoot_wire::{Code, GroupId, NodeId, ShardId, Slot};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::net::REGIONS;
 use super::oracle::Oracle;
 use super::sometimes::State;
-use super::workload::Made;
 use super::world::World;
 
 /// Maximum time for an answer.
@@ -28,7 +27,7 @@ const WITHIN: Duration = Duration::from_secs(60);
 pub struct Operator<'a> {
     oracle: &'a Oracle,
     joining: Option<(usize, JoinHandle<anyhow::Result<JoinReply>>)>,
-    groups: &'a [Made],
+    groups: &'a [GroupId],
     /// Machines to drain, or to use again.
     drains: BTreeMap<usize, bool>,
     /// Groups with the regions to which they move.
@@ -49,7 +48,7 @@ pub struct Operator<'a> {
 
 impl<'a> Operator<'a> {
     /// An operator without tasks.
-    pub fn new(oracle: &'a Oracle, groups: &'a [Made]) -> Self {
+    pub fn new(oracle: &'a Oracle, groups: &'a [GroupId]) -> Self {
         Self {
             oracle,
             groups,
@@ -174,7 +173,7 @@ impl<'a> Operator<'a> {
         let asked = node
             .cluster
             .rehome_requests
-            .start(self.groups[group].id, REGIONS[to]);
+            .start(self.groups[group], REGIONS[to]);
         match timeout(PATIENCE, asked).await {
             Ok(Ok(_)) => true,
             Ok(Err(fault)) if fault.code == Code::AlreadyExists => true,
@@ -194,7 +193,7 @@ impl<'a> Operator<'a> {
         let Some((_, node)) = world.nodes().next() else {
             return false;
         };
-        let group = self.groups[group].id;
+        let group = self.groups[group];
         let Some(shard) = node.cluster.view.home_of(&group) else {
             return false;
         };

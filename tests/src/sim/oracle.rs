@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::book::Book;
+use super::diary::Diary;
 use super::findings::Findings;
 use super::invariants::appenders::Appenders;
 use super::invariants::cursors::Cursors;
@@ -10,6 +11,7 @@ use super::invariants::events::Events;
 use super::invariants::holds::Holds;
 use super::invariants::leases::Leases;
 use super::invariants::retention::Retention;
+use super::invariants::secrets::Secrets;
 use super::plan::Plan;
 use super::sometimes::Sometimes;
 use super::texts::Texts;
@@ -29,6 +31,9 @@ pub struct Oracle {
     pub leases: Arc<Leases>,
     pub retention: Arc<Retention>,
     pub texts: Arc<Texts>,
+    /// Only in histories with encrypted conversations.
+    pub secrets: Option<Arc<Secrets>>,
+    pub diary: Diary,
 }
 
 impl Oracle {
@@ -39,6 +44,9 @@ impl Oracle {
         let read = findings.under("timelines");
         let book = Book::new(plan.people, read, sometimes.clone());
         let book = Arc::new(book);
+        let secrets = plan
+            .is_encrypted()
+            .then(|| Arc::new(Secrets::new(findings.under("secrets"))));
         Self {
             trace: Arc::new(Trace::new()),
             appenders: Arc::new(Appenders::new(
@@ -51,6 +59,7 @@ impl Oracle {
                 plan.seed,
                 findings.under("events"),
                 sometimes.clone(),
+                secrets.clone(),
             )),
             leases: Arc::new(Leases::new(
                 plan,
@@ -63,6 +72,8 @@ impl Oracle {
             )),
             holds: Arc::default(),
             texts: Arc::default(),
+            secrets,
+            diary: Diary::default(),
             book,
             findings,
             sometimes,

@@ -108,17 +108,7 @@ impl Person {
     /// # Errors
     /// When it cannot be signed.
     pub fn token(&self) -> Result<String, folkmoot_wire::Fault> {
-        let nick = format!("nick{}", self.id);
-        let grant = Grant {
-            subject: &format!("person{}", self.id),
-            issuer: ISSUER,
-            audience: AUDIENCE,
-            expires_ms: EPOCH_MS + 24 * 3_600_000,
-            issued_ms: None,
-            not_before_ms: None,
-            nick: Some(&nick),
-        };
-        issue(&SigningKey::Hs256(SECRET.to_vec()), KEY_ID, &grant)
+        token_of(self.id)
     }
 
     /// Starts the client, and repeats that until it succeeds.
@@ -457,6 +447,20 @@ impl Person {
     pub fn is_settled(&self) -> bool {
         self.client.is_some() && self.local.unsettled() == 0
     }
+}
+
+pub(super) fn token_of(person: PersonId) -> Result<String, folkmoot_wire::Fault> {
+    let nick = format!("nick{person}");
+    let grant = Grant {
+        subject: &format!("person{person}"),
+        issuer: ISSUER,
+        audience: AUDIENCE,
+        expires_ms: EPOCH_MS + 24 * 3_600_000,
+        issued_ms: None,
+        not_before_ms: None,
+        nick: Some(&nick),
+    };
+    issue(&SigningKey::Hs256(SECRET.to_vec()), KEY_ID, &grant)
 }
 
 /// The content of a message with a poll.

@@ -198,6 +198,23 @@ pub const GROUPS: usize = 2 * REGIONS.len();
 /// Default number of steps for each person.
 const STEPS: usize = 44;
 
+/// The first seed whose conversations are encrypted, and the distance to the next one. These seeds
+/// meet all shapes.
+pub const FIRST_ENCRYPTED: u64 = 8;
+const ENCRYPTED_EVERY: u64 = 13;
+/// The people of such a history. Each has an address in every region.
+pub const ENCRYPTING_PEOPLE: usize = 6;
+const ENCRYPTING_STEPS: usize = 30;
+
+fn is_encrypted(seed: u64) -> bool {
+    seed % ENCRYPTED_EVERY == FIRST_ENCRYPTED
+}
+
+/// The seeds from this one on: all, or those with encrypted conversations.
+pub fn seeds(from: u64, only_encrypted: bool) -> impl Iterator<Item = u64> {
+    (from..).filter(move |seed| !only_encrypted || is_encrypted(*seed))
+}
+
 /// The plan for a group.
 #[derive(Debug, Clone)]
 pub struct GroupPlan {
@@ -249,13 +266,16 @@ impl Plan {
             across: Draw::of(seed, "survival goal").one_in(4),
             ..SHAPES[(seed % SHAPES.len() as u64) as usize]
         };
-        let people = 3;
+        let (people, steps) = match is_encrypted(seed) {
+            true => (ENCRYPTING_PEOPLE, ENCRYPTING_STEPS),
+            false => (3, STEPS),
+        };
         Self {
             seed,
             cut: Cut::default(),
             shape,
             people,
-            steps: STEPS,
+            steps,
             groups: groups(seed, people),
             faults: schedule::draw(seed, &shape),
         }
@@ -275,6 +295,12 @@ impl Plan {
         plan
     }
 
+    /// Whether its people talk in encrypted conversations, and not in `groups`.
+    #[must_use]
+    pub fn is_encrypted(&self) -> bool {
+        is_encrypted(self.seed)
+    }
+
     /// Number of people.
     #[must_use]
     pub fn everybody(&self) -> usize {
@@ -291,7 +317,7 @@ impl Plan {
     /// The maximum length of the history; if it takes longer, something hangs.
     #[must_use]
     pub fn longest(&self) -> Duration {
-        Duration::from_secs(600)
+        Duration::from_secs(if self.is_encrypted() { 900 } else { 600 })
     }
 }
 

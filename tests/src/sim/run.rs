@@ -4,7 +4,6 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::panic::{set_hook, take_hook};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
@@ -19,7 +18,7 @@ use super::findings::Finding;
 use super::invariants::{End, backup, sessions};
 use super::moderated::Moderated;
 use super::oracle::Oracle;
-use super::plan::{Cut, Plan};
+use super::plan::{Cut, Plan, seeds};
 use super::raw::Watchers;
 use super::sometimes::{Counts, State};
 use super::suffering::Suffering;
@@ -27,7 +26,7 @@ use super::trace::{Event, difference};
 use super::weather::Weather;
 use super::workload::Crowd;
 use super::world::{World, WorldParts};
-use super::{net, quiet, workload};
+use super::{encrypted, net, quiet, workload};
 
 /// The result of one history.
 pub struct History {
@@ -38,6 +37,8 @@ pub struct History {
     pub hash: String,
     pub events: Vec<Event>,
     pub findings: Vec<Finding>,
+    /// What the people did, if their conversations are encrypted.
+    pub diary: String,
     /// How often each fault and each interesting state occurred.
     pub counts: Counts,
     /// Its length in virtual time.
@@ -134,6 +135,7 @@ async fn history(plan: &Plan) -> History {
         hash,
         events,
         findings: oracle.findings.all(),
+        diary: oracle.diary.text(),
         counts: oracle.sometimes.counts(),
         took,
         acked: pages.acts.iter().filter(|a| acked(&a.outcome)).count(),
@@ -150,6 +152,9 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         start: Instant::now(),
     };
     let mut world = World::found(plan, parts).await.context("the cluster")?;
+    if plan.is_encrypted() {
+        return Box::pin(encrypted::live(plan, &mut world, oracle)).await;
+    }
     let Crowd { people, groups } = workload::gather(plan, &world, oracle)
         .await
         .context("the people")?;
@@ -166,7 +171,8 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         groups: Arc::clone(&groups),
     };
     let busy = workload::start(crowd, plan.steps, &world.weather);
-    let suffering = Suffering::new(&mut world, oracle, &groups, expiring, moderated.as_mut());
+    let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
+    let suffering = Suffering::new(&mut world, oracle, &ids, expiring, moderated.as_mut());
     suffering.all(&plan.faults).await.context("the faults")?;
     let mut people = Vec::new();
     for person in busy {
@@ -227,23 +233,24 @@ pub struct Campaign {
     /// Runs each seed once: in half the time, more seeds show more faults of the
     /// product, but nothing shows that a seed repeats.
     pub once: bool,
+    /// Takes only the seeds with encrypted conversations.
+    pub encrypted: bool,
 }
 
 /// Runs the seeds, on all processors, and reports each history when it ends. Two seeds
 /// with the same hash count as a violation.
 #[must_use]
 pub fn campaign(asked: &Campaign, show: impl Fn(&History) + Sync) -> Summary {
-    let next = AtomicU64::new(asked.from);
-    let summary = Mutex::new(Summary::new());
+    let next = Mutex::new(seeds(asked.from, asked.encrypted).take(asked.count as usize));
+    let summary = Mutex::new(Summary::new(!asked.encrypted));
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
                 loop {
-                    let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed >= asked.from + asked.count {
+                    let Some(seed) = next.lock().next() else {
                         return;
-                    }
+                    };
                     let run = if asked.once { run } else { run_twice };
                     match run(&Plan::cut_down(seed, &asked.cut)) {
                         Ok(mut history) => {
@@ -273,13 +280,15 @@ pub struct Summary {
     /// How often each fault and state occurred.
     pub counts: Counts,
     hashes: BTreeMap<String, u64>,
+    /// Whether no kind of history is left out.
+    has_all_kinds: bool,
 }
 
 /// With this many seeds, everything should occur.
 pub const ENOUGH: u64 = 100;
 
 impl Summary {
-    fn new() -> Self {
+    fn new(has_all_kinds: bool) -> Self {
         Self {
             seeds: 0,
             violations: 0,
@@ -287,13 +296,14 @@ impl Summary {
             acked: 0,
             counts: Counts::none(),
             hashes: BTreeMap::new(),
+            has_all_kinds,
         }
     }
 
     /// Faults and states that never occurred although there were enough seeds.
     #[must_use]
     pub fn never(&self) -> Vec<&'static str> {
-        match self.seeds >= ENOUGH {
+        match self.has_all_kinds && self.seeds >= ENOUGH {
             true => self.counts.never(),
             false => Vec::new(),
         }

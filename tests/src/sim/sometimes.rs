@@ -47,6 +47,14 @@ states! {
     HeldCopy = "a hold kept a recalled text";
     /// No store has anything of the erased authors.
     PersonErased = "people were erased";
+    /// The home refused an encrypted message, and its SDK had to act.
+    RekeyFirst = "a message waited for a rekey";
+    OldKey = "a message was encrypted again";
+    /// A device made an external commit.
+    EnteredTree = "a device entered a tree by itself";
+    KeysRestored = "a device started with an old copy of its keys";
+    /// A thief tried a message that the user of the device can read.
+    DeviceShutOut = "a message came after the end of a device";
     /// A group had a new home at the end.
     Rehomed = "a group moved";
     /// A client's device lost records that need no sync.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_storage::Crash;
+use folkmoot_wire::GroupId;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::expiring::{self, Expiring};
@@ -21,7 +22,6 @@ use super::oracle::Oracle;
 use super::quiet;
 use super::sometimes::State;
 use super::weather::pairs;
-use super::workload::Made;
 use super::world::World;
 
 /// The faults that are active now.
@@ -50,7 +50,7 @@ impl<'a> Suffering<'a> {
     pub fn new(
         world: &'a mut World,
         oracle: &'a Oracle,
-        groups: &'a [Made],
+        groups: &'a [GroupId],
         expiring: Option<Expiring>,
         moderated: Option<&'a mut Moderated>,
     ) -> Self {

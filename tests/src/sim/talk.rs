@@ -68,6 +68,8 @@ impl Talk {
             Some(Body::Welcome(welcome)) => self.stamp(delivery, welcome.stamp),
             Some(Body::Pong(pong)) => self.stamp(delivery, pong.stamp),
             Some(Body::Error(error)) => match Code::from_u32(error.code) {
+                Some(Code::RekeyFirst) => self.sometimes.saw(State::RekeyFirst),
+                Some(Code::OldKey) => self.sometimes.saw(State::OldKey),
                 Some(Code::Muted) => self.sometimes.saw(State::MutedRefused),
                 Some(Code::SlowMode) => self.sometimes.saw(State::SlowRefused),
                 Some(Code::ClockDrift) => self.sometimes.saw(State::DriftRefused),

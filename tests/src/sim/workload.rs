@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 
 use super::book::{Outcome, group_name};
 use super::moderation;
-use super::net::{PORT, REGIONS, node_ip};
+use super::net::{REGIONS, edges_from};
 use super::oracle::Oracle;
 use super::person::{Person, PersonParts};
 use super::plan::{GroupPlan, Plan};
@@ -81,18 +81,13 @@ pub async fn gather(plan: &Plan, world: &World, oracle: &Oracle) -> anyhow::Resu
 
 fn person(plan: &Plan, world: &World, id: usize, oracle: &Oracle) -> Person {
     let region = id / plan.people;
-    let regions = (0..REGIONS.len()).map(|n| (region + n) % REGIONS.len());
-    let edges = regions.flat_map(|region| {
-        let nodes = 0..plan.shape.nodes[region];
-        nodes.map(move |number| format!("{}:{PORT}", node_ip(region, number)))
-    });
     Person::new(PersonParts {
         seed: plan.seed,
         region,
         number: id % plan.people,
         id,
         net: world.net.clone(),
-        edges: edges.collect(),
+        edges: edges_from(region, plan.shape.nodes),
         book: Arc::clone(&oracle.book),
         findings: oracle.findings.clone(),
         sometimes: oracle.sometimes.clone(),

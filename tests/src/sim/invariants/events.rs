@@ -2,7 +2,7 @@
 //! leaders, nodes and itself fail.
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use super::retention::{AT_LEAST_MS, Purpose};
+use super::secrets::Secrets;
 use crate::sim::draw::Draw;
 use crate::sim::findings::Findings;
 use crate::sim::quiet;
@@ -33,6 +34,7 @@ const OUTAGE_FROM_SEQ: u64 = 4;
 pub struct Events {
     findings: Findings,
     sometimes: Sometimes,
+    secrets: Option<Arc<Secrets>>,
     draw: Mutex<Draw>,
     /// Whether it refuses the events of one expiring group for a while, and since when.
     has_outage: bool,
@@ -44,10 +46,16 @@ pub struct Events {
 impl Events {
     /// Has received nothing yet.
     #[must_use]
-    pub fn new(seed: u64, findings: Findings, sometimes: Sometimes) -> Self {
+    pub fn new(
+        seed: u64,
+        findings: Findings,
+        sometimes: Sometimes,
+        secrets: Option<Arc<Secrets>>,
+    ) -> Self {
         Self {
             findings,
             sometimes,
+            secrets,
             draw: Mutex::new(Draw::of(seed, "events")),
             has_outage: Draw::of(seed, "outage of events").one_in(3),
             outage_start: OnceLock::new(),
@@ -63,6 +71,9 @@ impl Events {
     }
 
     fn hear(&self, event: &Event) {
+        if let Some(secrets) = &self.secrets {
+            secrets.event(event);
+        }
         let (group, seq, id) = (event.group, event.header.seq, event.id());
         let mut heard = self.heard.lock();
         let ids = heard.entry(group).or_default();

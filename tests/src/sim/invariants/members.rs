@@ -61,6 +61,10 @@ pub(super) fn check(end: &End<'_>) {
             let Ok(sender) = UserId::from_slice(&header.sender) else {
                 continue;
             };
+            if group.is_direct() && header.kind() == Kind::Create {
+                // Its subject is the other side.
+                standings.insert(sender, Standing::Member);
+            }
             let comes = matches!(header.kind(), Kind::Create | Kind::Join);
             let before = standings.get(&sender).copied();
             let may = match before {

@@ -27,6 +27,7 @@ pub mod profiles;
 pub mod purges;
 pub mod retention;
 pub mod rows;
+pub mod secrets;
 pub mod sequence;
 pub mod sessions;
 pub mod slow;

@@ -1,0 +1,152 @@
+//! One situation for each rule of the home, which chance would seldom bring about. There are no
+//! faults yet, so each call must succeed. Nobody has these groups open: a writer learns of a change
+//! only from the refusal of a message.
+
+use anyhow::{Context, bail};
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::{Append, Content, Kind, Role, command};
+use folkmoot_wire::{ClientMsgId, GroupId, MessageId};
+use prost::Message;
+use tokio::time::sleep;
+
+use super::stage::{AGAIN, Stage};
+use super::user::User;
+use crate::sim::expiring::propose;
+use crate::sim::world::World;
+
+/// Plays all scenes. The checks at the end of the history judge their logs.
+pub async fn play(stage: &Stage, world: &World, users: &mut [User]) {
+    let home = stage.seed as usize;
+    let (first, second) = users.split_at_mut(3);
+    let one_half = async {
+        [
+            comes_and_goes(world, first, home)
+                .await
+                .context("a member comes and goes"),
+            stolen_at_once(first, home + 1)
+                .await
+                .context("a new device is stolen"),
+        ]
+    };
+    let other_half = async {
+        [
+            nobody_has_keys(second, home + 2)
+                .await
+                .context("the last reader leaves"),
+            all_keys_lost(second, home)
+                .await
+                .context("a member loses all keys"),
+        ]
+    };
+    let (one_half, other_half) = tokio::join!(one_half, other_half);
+    let race = add_at_once(users, home + 1)
+        .await
+        .context("two add at once");
+    let results = one_half.into_iter().chain(other_half).chain([race]);
+    for error in results.filter_map(Result::err) {
+        stage.oracle.findings.add(format!("{error:#}"));
+    }
+}
+
+async fn comes_and_goes(world: &World, users: &[User], home: usize) -> anyhow::Result<()> {
+    let (owner, writer, guest) = (users[0].first(), users[1].first(), &users[2]);
+    let group = owner.create(home, &[users[1].person]).await?;
+    owner.add_waiting(group, guest.person).await?;
+    writer.say(group).await?;
+    owner.let_in(group).await?;
+    writer.say(group).await?;
+    guest.first().say(group).await?;
+    // The application bans, so no device knows of it.
+    let (_, node) = world.nodes().next().context("a node")?;
+    let port = &*node.cluster.cluster_port;
+    let ban = Append {
+        kind: Kind::Ban as i32,
+        subject: guest.id.to_bytes(),
+        ..Append::default()
+    };
+    propose(port, group, ban).await?;
+    writer.say(group).await?;
+    owner.say(group).await?;
+    write_in_clear(port, group, &users[0]).await
+}
+
+/// Proposes what an edge would refuse.
+async fn write_in_clear(port: &dyn ClusterPort, group: GroupId, user: &User) -> anyhow::Result<()> {
+    let (hlc, node) = (port.stamp()?, port.node());
+    let content = Content {
+        text: "not encrypted".into(),
+        ..Content::default()
+    };
+    let append = Append {
+        id: MessageId { hlc, node }.to_bytes(),
+        sender: user.id.to_bytes(),
+        device: 1,
+        client_msg_id: ClientMsgId::new(hlc, 1).to_bytes(),
+        kind: Kind::Message as i32,
+        salt: vec![1; 16].into(),
+        body: content.encode_to_vec().into(),
+        ..Append::default()
+    };
+    let answer = port.propose(group, command::Op::Append(append)).await;
+    user.stage
+        .note(format!("a text in clear for {group}: {answer:?}"));
+    Ok(())
+}
+
+/// The device has no leaf yet, so only the new history key shuts it out.
+async fn stolen_at_once(users: &mut [User], home: usize) -> anyhow::Result<()> {
+    let [victim, writer, ..] = users else {
+        bail!("too few people");
+    };
+    let group = victim.first().create(home, &[writer.person]).await?;
+    writer.first().say(group).await?;
+    victim.recover().await?;
+    victim.lose(1);
+    victim.end_lost().await?;
+    writer.first().say(group).await.map(drop)
+}
+
+async fn nobody_has_keys(users: &[User], home: usize) -> anyhow::Result<()> {
+    let (owner, heir, member) = (users[0].first(), &users[1], &users[2]);
+    let group = owner.create(home, &[]).await?;
+    owner.add_waiting(group, heir.person).await?;
+    owner.add_waiting(group, member.person).await?;
+    let handle = owner.client.group(group);
+    let hand_over = handle.set_role(heir.id, Role::Owner);
+    owner
+        .append(format!("hands {group} over"), hand_over)
+        .await?;
+    owner.leave(group).await?;
+    sleep(AGAIN).await;
+    member.first().restart_tree(group).await?;
+    member.first().let_in(group).await?;
+    member.first().say(group).await.map(drop)
+}
+
+async fn all_keys_lost(users: &mut [User], home: usize) -> anyhow::Result<()> {
+    let [victim, owner, ..] = users else {
+        bail!("too few people");
+    };
+    let group = owner.first().create(home, &[victim.person]).await?;
+    victim.first().say(group).await?;
+    owner.first().say(group).await?;
+    victim.begin_anew().await?;
+    owner.first().say(group).await?;
+    owner.first().let_in(group).await?;
+    owner.first().say(group).await?;
+    victim.first().say(group).await.map(drop)
+}
+
+async fn add_at_once(users: &[User], home: usize) -> anyhow::Result<()> {
+    let (one, other) = (users[1].first(), users[4].first());
+    let group = one.create(home, &[4]).await?;
+    let handle = one.client.group(group);
+    let promote = handle.set_role(users[4].id, Role::Admin);
+    one.append(format!("promotes p4 in {group}"), promote)
+        .await?;
+    other.say(group).await?;
+    // Both are in one region, and so are their guests: the rekeys reach the home together.
+    tokio::try_join!(one.add(group, 2), other.add(group, 5))?;
+    tokio::try_join!(users[2].first().say(group), users[5].first().say(group))?;
+    Ok(())
+}
