@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_wire::Code;
 use folkmoot_wire::limits::keys::{DEVICES, DEVICES_MAX, OWN_KEYS_MAX};
 use folkmoot_wire::proto::{ChangeDevices, DevicesValue, OwnKeysValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, DeviceId};
 use prost::Message;
 
 use super::sessions;
@@ -76,11 +76,10 @@ fn check_successor(before: &DevicesValue, after: &DevicesValue, replaces: u64) -
         let detail = "another device has changed the keys meanwhile: read them again";
         return refuse(Code::Conflict, detail);
     }
-    let removes = (before.devices.iter()).any(|held| !after.has(DeviceId(held.device)));
-    let least = before.history.saturating_add(u64::from(removes));
+    // The number need not rise: a device that signs out cannot make a key that it does not know.
     let keeps_identity =
         !after.identity_key.is_empty() && after.identity_key == before.identity_key;
-    if keeps_identity && after.history < least {
+    if keeps_identity && after.history < before.history {
         let detail = "a removed device has this history key: make a new one";
         return refuse(Code::Invalid, detail);
     }

@@ -91,16 +91,16 @@ fn a_device_replaces_only_what_it_has_read() {
 }
 
 #[test]
-fn a_device_goes_only_with_its_history_key() {
+fn an_earlier_history_key_does_not_return() {
     let mut home = home();
-    assert_eq!(write(&mut home, 1, list(&[], 1)), Got::No(Code::Invalid));
-    assert_eq!(write(&mut home, 1, list(&[], 2)), Got::Done);
-    assert_eq!(write(&mut home, 2, list(&[2], 1)), Got::No(Code::Invalid));
+    assert_eq!(write(&mut home, 1, list(&[], 1)), Got::Done);
+    assert_eq!(write(&mut home, 2, list(&[3], 2)), Got::Done);
+    assert_eq!(write(&mut home, 3, list(&[2], 1)), Got::No(Code::Invalid));
     let new_keys = DevicesValue {
         identity_key: "another".into(),
         ..list(&[2], 1)
     };
-    assert_eq!(write(&mut home, 2, new_keys), Got::Done);
+    assert_eq!(write(&mut home, 3, new_keys), Got::Done);
 }
 
 #[test]
