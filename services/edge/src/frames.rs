@@ -2,7 +2,9 @@
 
 use bytes::Bytes;
 use folkmoot_wire::GroupId;
-use folkmoot_wire::proto::{SealedEntry, ServerFrame, Settled, Tentative, server_frame};
+use folkmoot_wire::proto::{
+    KeysChanged, SealedEntry, ServerFrame, Settled, Tentative, server_frame,
+};
 use prost::Message;
 
 /// The size at which [`tentative`] begins another frame, in bytes. A single larger entry
@@ -21,6 +23,12 @@ pub(crate) fn encode(id: u64, body: server_frame::Body) -> Bytes {
 /// Encodes a frame that answers no request.
 pub(crate) fn push(body: server_frame::Body) -> Bytes {
     encode(0, body)
+}
+
+/// Tells that the keys of a conversation have changed, or the devices in a self group.
+pub(crate) fn keys_changed(group: &GroupId) -> Bytes {
+    let group = group.to_bytes();
+    push(server_frame::Body::KeysChanged(KeysChanged { group }))
 }
 
 /// Encodes tentative entries, and the outcomes of earlier ones, as `Tentative` frames.

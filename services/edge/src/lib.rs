@@ -17,8 +17,8 @@
 //! - `overload`: admission, quotas and memory budgets
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
-//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `stats`, `timings`: small modules that the
-//!   others share
+//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `stats`, `timings`, `withheld`: small
+//!   modules that the others share
 
 pub mod auth;
 mod connection;
@@ -40,6 +40,7 @@ mod stats;
 #[cfg(test)]
 mod tests;
 mod timings;
+mod withheld;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

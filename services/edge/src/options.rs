@@ -11,7 +11,7 @@ use folkmoot_ports::previews::PreviewService;
 use folkmoot_ports::push::PushService;
 use folkmoot_ports::search::SearchService;
 use folkmoot_steering::Steering;
-use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::proto::{EncryptionMode, MetaState};
 use folkmoot_wire::{UserId, limits};
 
 use crate::outbound;
@@ -42,6 +42,8 @@ pub struct EdgeOptions {
     pub drain: Duration,
     /// Whether users can look up others by their ids in the application.
     pub find_users: bool,
+    /// Which new conversations can be encrypted.
+    pub encryption: EncryptionMode,
     /// Whether a user may make links with which people create accounts.
     pub may_invite_accounts: fn(&MetaState, UserId) -> bool,
     /// Chooses edges for clients. Without edges, clients learn of no other edge.
@@ -75,6 +77,7 @@ impl Default for EdgeOptions {
             stall: limits::SESSION_STALL,
             drain: Duration::from_secs(10),
             find_users: true,
+            encryption: EncryptionMode::Offer,
             may_invite_accounts: |_, _| false,
             steering: Arc::default(),
             media: None,

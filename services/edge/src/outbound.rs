@@ -26,6 +26,7 @@ use tokio::sync::Notify;
 use tokio::task::yield_now;
 use tokio::time::Instant;
 
+use crate::withheld;
 pub use pending::{Batch, Limits};
 pub use queue::{OutboundQueue, Pushed};
 
@@ -45,6 +46,8 @@ pub struct Outbound {
     room: Notify,
     failure: OnceLock<Code>,
     failed: Notify,
+    /// Whether the client knows encrypted conversations.
+    shows_encrypted: bool,
 }
 
 impl Outbound {
@@ -58,6 +61,30 @@ impl Outbound {
             room: Notify::new(),
             failure: OnceLock::new(),
             failed: Notify::new(),
+            shows_encrypted: true,
+        }
+    }
+
+    /// With `false`, no push names an encrypted conversation.
+    pub(crate) fn showing_encrypted(mut self, shows: bool) -> Self {
+        self.shows_encrypted = shows;
+        self
+    }
+
+    pub(crate) fn shows_encrypted(&self) -> bool {
+        self.shows_encrypted
+    }
+
+    /// Whether the client may learn of this group.
+    pub(crate) fn shows(&self, group: &GroupId) -> bool {
+        self.shows_encrypted || !group.is_encrypted()
+    }
+
+    /// What the client gets of a push. A push that is withheld counts as queued.
+    fn shown(&self, group: &GroupId, frame: Bytes) -> Option<Bytes> {
+        match self.shows_encrypted {
+            true => Some(frame),
+            false => withheld::filter_push(group, frame),
         }
     }
 
@@ -68,7 +95,10 @@ impl Outbound {
 
     /// Queues a push of a group, or replaces it with a gap up to `head`.
     pub fn push(&self, group: GroupId, head: &Head, frame: Bytes) -> Pushed {
-        self.write(|queue| queue.push(group, head, frame))
+        match self.shown(&group, frame) {
+            Some(frame) => self.write(|queue| queue.push(group, head, frame)),
+            None => Pushed::Queued,
+        }
     }
 
     /// Runs `write`, and wakes the writer.
@@ -80,19 +110,24 @@ impl Outbound {
 
     /// Queues a frame that the client can do without. Returns false if there is no room.
     pub fn push_optional(&self, group: &GroupId, frame: Bytes) -> bool {
-        self.write(|queue| queue.push_optional(group, frame))
+        self.shown(group, frame)
+            .is_none_or(|frame| self.write(|queue| queue.push_optional(group, frame)))
     }
 
     /// Tells the client that it has missed entries of `group` up to `head`.
     pub fn gap(&self, group: GroupId, head: &Head) {
-        self.write(|queue| queue.gap(group, head));
+        if self.shows(&group) {
+            self.write(|queue| queue.gap(group, head));
+        }
     }
 
     /// Tells the client about new entries in a passive group. A later bump of the same group
     /// replaces one that still waits for room. The caller calls [`Outbound::wake`] after its
     /// last bump.
     pub fn bump(&self, group: GroupId, head: &Head, unread: u64, mentioned: bool) {
-        self.queue.lock().bump(group, head, unread, mentioned);
+        if self.shows(&group) {
+            self.queue.lock().bump(group, head, unread, mentioned);
+        }
     }
 
     /// Wakes the writer.
@@ -102,7 +137,9 @@ impl Outbound {
 
     /// Tells the client that the user has lost access. No push of the group follows.
     pub fn lose(&self, group: GroupId, code: Code) {
-        self.write(|queue| queue.lose(group, code));
+        if self.shows(&group) {
+            self.write(|queue| queue.lose(group, code));
+        }
     }
 
     /// Queues a reply when there is room for it, or drops it if the session has ended.

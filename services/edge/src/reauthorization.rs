@@ -167,7 +167,16 @@ impl Core {
     /// # Errors
     /// If the user is not a member. The error does not reveal whether the group exists.
     pub(crate) async fn member(&self, group: GroupId, user: UserId) -> Result<MemberValue, Fault> {
-        folkmoot_ports::member(&*self.cluster_port, group, user).await
+        let member = folkmoot_ports::member(&*self.cluster_port, group, user).await?;
+        // The home may have let the user in a moment before the row arrives here.
+        if member
+            .authority
+            .is_some_and(|authority| authority.waits_for_keys())
+        {
+            let latest = self.cluster_port.row_at_home(group, RowKey::Member(user));
+            return Ok(folkmoot_ports::member_of(latest.await?)?);
+        }
+        Ok(member)
     }
 
     /// Whether a user shows its presence in a group: a user whom others have added does not,

@@ -2,6 +2,7 @@
 
 pub(crate) mod activation_queue;
 pub(crate) mod additions;
+mod encryption;
 pub(crate) mod files;
 mod group_reads;
 mod moderation;
@@ -122,10 +123,11 @@ impl Session {
         connection: Arc<dyn Connection>,
     ) -> Self {
         let has = |feature: &str| greeting.features.iter().any(|f| f == feature);
+        let outbound = Outbound::new(core.options.queue, has(version::STREAMS));
         let recipient = Arc::new(Recipient {
             id: core.next_session(),
             user: greeting.user,
-            outbound: Arc::new(Outbound::new(core.options.queue, has(version::STREAMS))),
+            outbound: Arc::new(outbound.showing_encrypted(has(version::ENCRYPTED))),
             rows: has("rows"),
             bumps: has("bumps"),
             tentative: has("tentative"),

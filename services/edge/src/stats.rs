@@ -6,6 +6,8 @@ use folkmoot_transport::Carrier;
 
 use crate::timings::Durations;
 
+const UNREADABLE_REASONS: usize = 4;
+
 /// The figures of an edge. Each counts since the start unless its comment says "now".
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EdgeStats {
@@ -53,6 +55,8 @@ pub struct EdgeStats {
     pub slow_consumers: u64,
     /// Sessions closed because the client sent an invalid frame.
     pub bad_frames: u64,
+    /// Encrypted messages that devices could not read, by the number of the `UnreadableReason`.
+    pub unreadable_messages: [u64; UNREADABLE_REASONS],
     /// From the proposal of a client's message to the answer.
     pub commit_times: Durations,
     /// From the arrival at the sender's edge until this edge queues the message for its clients.
@@ -73,6 +77,7 @@ pub(crate) struct Counters {
     pub(crate) refused_pages: AtomicU64,
     pub(crate) slow_consumers: AtomicU64,
     pub(crate) bad_frames: AtomicU64,
+    pub(crate) unreadable_messages: [AtomicU64; UNREADABLE_REASONS],
 }
 
 impl Counters {
@@ -103,6 +108,7 @@ impl Counters {
             refused_pages: read(&self.refused_pages),
             slow_consumers: read(&self.slow_consumers),
             bad_frames: read(&self.bad_frames),
+            unreadable_messages: self.unreadable_messages.each_ref().map(read),
             ..EdgeStats::default()
         }
     }

@@ -174,6 +174,7 @@ impl Session {
             edges,
             team: team::info(cluster_port.placement().state()),
             rights: greeting.access.rights.clone(),
+            encryption: self.encryption_mode() as i32,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;
@@ -182,7 +183,9 @@ impl Session {
         // Further groups follow as pushes.
         let rest = active.split_off(active.len().min(WELCOME_ACTIVE));
         welcome.active = active;
-        let welcome = encode(greeting.id, server_frame::Body::Welcome(welcome));
+        let mut welcome = server_frame::Body::Welcome(welcome);
+        self.withhold(&mut welcome);
+        let welcome = encode(greeting.id, welcome);
         let mut frames = vec![self.deflate(greeting.id, welcome)];
         let activated = |a| push(server_frame::Body::Activated(a));
         frames.extend(rest.into_iter().map(activated));

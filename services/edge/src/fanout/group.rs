@@ -15,6 +15,7 @@ use super::head_subscription::HeadSubscription;
 use super::revocations::Revocations;
 use super::subscriber::{GroupInfo, Shared, Subscriber};
 use super::window::Window;
+use crate::frames::keys_changed;
 use crate::options::WindowOptions;
 use crate::outbound::recipient::{Recipient, SessionId};
 
@@ -308,7 +309,7 @@ impl GroupState {
     pub(super) fn push_tentative(&self, group: &GroupId, frame: &Bytes) {
         for subscriber in self.active.values() {
             let recipient = &subscriber.recipient;
-            if recipient.tentative && subscriber.is_live() {
+            if recipient.tentative && subscriber.is_live() && !subscriber.waits_for_keys() {
                 recipient.outbound.push_optional(group, frame.clone());
             }
         }
@@ -329,6 +330,9 @@ impl GroupState {
         }
         let small = self.is_small();
         let mut shared = Shared::default();
+        let has_new_keys =
+            group.is_encrypted() && gathered.rows.contains_key(&RowKey::GroupKeys.to_bytes());
+        let new_keys = has_new_keys.then(|| keys_changed(&group));
         let mut revoked = Vec::new();
         for (id, subscriber) in &mut self.active {
             effects.delivered +=
@@ -346,6 +350,9 @@ impl GroupState {
                 subscriber.push_reactions(&group, &gathered, &mut shared);
                 subscriber.push_profile(&group, &gathered, &mut shared);
                 subscriber.push_notes(&group, &gathered, &mut shared);
+            }
+            if let Some(frame) = &new_keys {
+                subscriber.push_keys(group, &gathered.head, frame.clone());
             }
             effects.check |= subscriber.is_suspended();
         }

@@ -9,7 +9,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId};
 
 use super::Fanout;
-use crate::frames::push;
+use crate::frames::{keys_changed, push};
 
 impl Fanout {
     /// Tells the members whose followed threads are among these changed rows.
@@ -54,6 +54,14 @@ impl Fanout {
             if let Some(row::Value::Sessions(sessions)) = &row.value {
                 for recipient in self.sessions_of(&user) {
                     recipient.check_sessions(sessions);
+                }
+            }
+            if let Some(row::Value::Devices(_)) = &row.value {
+                let own = user.self_group();
+                for recipient in self.sessions_of(&user) {
+                    if recipient.outbound.shows_encrypted() {
+                        recipient.outbound.push(own, &head, keys_changed(&own));
+                    }
                 }
             }
             let (Ok(RowKey::Own(group)), Some(row::Value::Own(value))) =

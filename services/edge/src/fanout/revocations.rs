@@ -56,8 +56,8 @@ impl Revocation {
 pub(super) struct Revocations {
     /// The revocations for each user, in order.
     pub(super) revoked: BTreeMap<UserId, Vec<Revocation>>,
-    /// The first seq that each new member may see.
-    pub(super) visible_from: BTreeMap<UserId, u64>,
+    /// The first seq that each new member may see, and the version of the row that says so.
+    pub(super) visible_from: BTreeMap<UserId, (u64, MemberVersion)>,
 }
 
 impl Revocations {
@@ -114,7 +114,9 @@ impl Revocations {
             // user who has only sent a message sees the same entries as before.
             MemberStatus::Member if authority.quiet > 0 || authority.only_posted(from) => {}
             MemberStatus::Member => {
-                self.visible_from.insert(user, authority.visible_from);
+                let version = MemberVersion::of(&authority);
+                self.visible_from
+                    .insert(user, (authority.visible_from, version));
             }
             status => self.revoke(user, MemberVersion::of(&authority), refusal(status)),
         }

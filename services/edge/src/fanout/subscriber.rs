@@ -11,7 +11,8 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{Head, Row};
+use folkmoot_wire::keys::WAITING;
+use folkmoot_wire::proto::{Head, Kind, Row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
@@ -21,6 +22,7 @@ use super::encode::{
 use super::notes::notes_changed;
 use super::revocations::{MemberVersion, Revocation, Revocations};
 use super::window::Gathered;
+use crate::frames::keys_changed;
 use crate::group_subscriptions::GroupSubscription;
 use crate::outbound::Pushed;
 use crate::outbound::recipient::Recipient;
@@ -43,6 +45,8 @@ pub(super) struct Subscriber {
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
     visible_from: u64,
+    /// The version of the last pushed row that has set `visible_from`.
+    pushed_version: MemberVersion,
     member_version: MemberVersion,
     state: State,
 }
@@ -123,6 +127,7 @@ impl Subscriber {
             recipient,
             subscription,
             visible_from: 0,
+            pushed_version: MemberVersion::default(),
             member_version: MemberVersion::default(),
             state: State::Joining {
                 skipped: Skipped::default(),
@@ -133,6 +138,11 @@ impl Subscriber {
 
     pub(super) fn is_live(&self) -> bool {
         matches!(self.state, State::Live { .. })
+    }
+
+    /// Whether nobody has let the user into the encrypted conversation yet.
+    pub(super) fn waits_for_keys(&self) -> bool {
+        self.visible_from == WAITING
     }
 
     pub(super) fn is_suspended(&self) -> bool {
@@ -158,7 +168,12 @@ impl Subscriber {
             self.state = State::Live { next: live_from + 1 };
             return Ok(info.head.seq);
         });
-        self.visible_from = self.visible_from.max(info.visible_from);
+        self.visible_from = match self.visible_from.max(info.visible_from) {
+            // The only value from which it falls, so the newer row decides.
+            WAITING if self.pushed_version > info.member_version => self.visible_from,
+            WAITING => info.visible_from,
+            later => later,
+        };
         self.member_version = self.member_version.max(info.member_version);
         self.state = match skipped.continues(info.head.seq) {
             true => State::Live {
@@ -221,6 +236,11 @@ impl Subscriber {
             let read = live_from <= info.head.seq;
             let head = if read { &info.head } else { known };
             self.recipient.outbound.gap(group, head);
+            if group.is_encrypted() {
+                self.recipient
+                    .outbound
+                    .push_optional(&group, keys_changed(&group));
+            }
         }
     }
 
@@ -254,8 +274,21 @@ impl Subscriber {
         revocations: &Revocations,
         shared: &mut Shared,
     ) -> u64 {
-        if let Some(from) = revocations.visible_from.get(&self.recipient.user) {
-            self.visible_from = *from;
+        if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
+// A late push of the join must not make the user wait again.
+&& (version >= self.member_version || !group.is_encrypted())
+        {
+            (self.visible_from, self.pushed_version) = (from, version);
+        }
+        // This rekey may let the user in, although the push does not show it.
+        if matches!(self.visible_from, 0 | WAITING)
+            && group.is_encrypted()
+            && gathered
+                .entries
+                .iter()
+                .any(|entry| entry.kind() == Kind::Rekey)
+        {
+            self.suspend();
         }
         if gathered.from == 0 {
             return 0;
@@ -340,6 +373,15 @@ impl Subscriber {
                 *next = (*next).max(gathered.head.seq + 1);
                 break;
             }
+        }
+    }
+
+    /// Queues the news of changed keys. A session without room gets a gap.
+    pub(super) fn push_keys(&mut self, group: GroupId, head: &Head, frame: Bytes) {
+        if let State::Live { next } = &mut self.state
+            && self.recipient.outbound.push(group, head, frame) == Pushed::Collapsed
+        {
+            *next = (*next).max(head.seq + 1);
         }
     }
 

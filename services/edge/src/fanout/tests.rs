@@ -267,7 +267,7 @@ fn entries_and_rows_each_revoke_access() {
         &[],
     );
     assert!(stays.revoked.is_empty());
-    assert_eq!(stays.visible_from[&user(3)], 2);
+    assert_eq!(stays.visible_from[&user(3)].0, 2);
 }
 
 /// With this many sessions, a window counts with its whole time.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::LogRange;
+use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{
     Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume, server_frame,
 };
@@ -163,7 +164,9 @@ pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> 
     if !session.recipient.tentative {
         return Vec::new();
     }
-    let active = replies.iter().filter(|reply| reply.error.is_none());
+    let active = replies
+        .iter()
+        .filter(|reply| reply.error.is_none() && reply.visible_from != WAITING);
     // A request may name the same group several times.
     let groups: BTreeSet<GroupId> = active
         .filter_map(|reply| GroupId::from_slice(&reply.group).ok())

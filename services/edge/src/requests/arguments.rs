@@ -13,6 +13,14 @@ pub(super) fn too_many(what: &str, wait: Duration) -> Fault {
     Fault::new(Code::TooManyRequests, what).retry_after(wait.as_millis() as u64 + 1)
 }
 
+pub(super) fn check_count(what: &str, count: usize, most: usize) -> Result<(), Fault> {
+    if count > most {
+        let detail = format!("{what}: {count}, at most {most}");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    Ok(())
+}
+
 pub(super) fn group_id(bytes: &[u8]) -> Result<GroupId, Fault> {
     GroupId::from_slice(bytes).map_err(|error| invalid(error.to_string()))
 }

@@ -14,12 +14,15 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use folkmoot_wire::{ShardId, UserId};
 
 const FORMAT: u8 = 1;
+/// The same with the encrypted conversations. A client that gains or loses them gets the whole list.
+const FORMAT_WITH_ENCRYPTED: u8 = 2;
 /// Most shards in a token. The groups of further shards count as changed.
 const SHARDS_MAX: usize = 4_096;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Token {
     pub(super) user: UserId,
+    pub(super) has_encrypted: bool,
     /// The version of the list of groups.
     pub(super) list: u64,
     pub(super) shards: BTreeMap<ShardId, u64>,
@@ -28,7 +31,10 @@ pub(super) struct Token {
 impl Token {
     pub(super) fn encode(&self) -> Bytes {
         let mut out = BytesMut::new();
-        out.put_u8(FORMAT);
+        out.put_u8(match self.has_encrypted {
+            true => FORMAT_WITH_ENCRYPTED,
+            false => FORMAT,
+        });
         out.put_slice(self.user.as_bytes());
         out.put_u64(self.list);
         for (shard, version) in self.shards.iter().take(SHARDS_MAX) {
@@ -43,7 +49,12 @@ impl Token {
         const HEAD: usize = 1 + UserId::LEN + 8;
         const EACH: usize = 12;
         let rest = bytes.len().checked_sub(HEAD)?;
-        if bytes.get_u8() != FORMAT || rest % EACH != 0 || rest / EACH > SHARDS_MAX {
+        let has_encrypted = match bytes.get_u8() {
+            FORMAT => false,
+            FORMAT_WITH_ENCRYPTED => true,
+            _ => return None,
+        };
+        if rest % EACH != 0 || rest / EACH > SHARDS_MAX {
             return None;
         }
         let (owner, mut bytes) = bytes.split_at(UserId::LEN);
@@ -58,6 +69,7 @@ impl Token {
         }
         Some(Self {
             user: *user,
+            has_encrypted,
             list,
             shards,
         })
@@ -90,6 +102,7 @@ mod tests {
     fn a_token_survives_encoding() {
         let token = Token {
             user: user(1),
+            has_encrypted: true,
             list: 9,
             shards: BTreeMap::from([(ShardId(3), 7), (ShardId(1), u64::MAX)]),
         };
@@ -105,6 +118,7 @@ mod tests {
     fn all_groups_of_a_shard_with_a_lower_version_have_changed() {
         let mut token = Token {
             user: user(1),
+            has_encrypted: false,
             list: 9,
             shards: BTreeMap::from([(ShardId(1), 7), (ShardId(2), 7)]),
         };

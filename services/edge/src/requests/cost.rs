@@ -1,7 +1,7 @@
 //! What a request takes of the limits of its user, and of the memory of its session.
 
 use folkmoot_wire::limits;
-use folkmoot_wire::proto::{Kind, Send, UpdateOwn};
+use folkmoot_wire::proto::{Kind, Rekey, Send, UpdateOwn};
 use prost::Message;
 
 /// The cost of a request.
@@ -43,6 +43,23 @@ pub(super) fn message_sends(send: &Send) -> u32 {
 pub(super) fn draft_sends(update: &UpdateOwn) -> u32 {
     let bytes = update.draft.as_ref().map_or(0, String::len);
     1 + (bytes / limits::SEND_BYTES) as u32
+}
+
+/// As much as a message of the size of the request.
+pub(super) fn sends_by_size(request: &impl Message) -> u32 {
+    1 + (request.encoded_len() / limits::SEND_BYTES) as u32
+}
+
+/// The entry and the copies stay. The tree replaces the one before.
+pub(super) fn rekey_cost(rekey: &Rekey) -> Cost {
+    let mut cost = adds(sends_by_size(rekey), rekey);
+    cost.bytes -= rekey.info.len() + rekey.tree.len();
+    cost
+}
+
+pub(super) fn rekey_lists(rekey: &Rekey) -> usize {
+    let body = rekey.body.as_ref();
+    list(&rekey.copies) + body.map_or(0, |body| list(&body.added) + list(&body.removed))
 }
 
 /// The memory of a decoded list, in bytes. In the frame, an item may have only one or two bytes.

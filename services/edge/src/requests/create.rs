@@ -42,7 +42,7 @@ pub(super) async fn create_group(
         open: request.open,
     })?;
     let home = home(session, &request.region)?;
-    let group = new_group_id(session, home, &request.client_msg_id);
+    let group = new_group_id(session, home, &request.client_msg_id, request.encrypted);
     create(session, group, request.client_msg_id, first).await
 }
 
@@ -53,6 +53,9 @@ pub(super) async fn create(
     client_msg_id: Bytes,
     first: Append,
 ) -> Result<server_frame::Body, Fault> {
+    if group.is_encrypted() {
+        session.require_encryption(group).await?;
+    }
     let append = Append {
         client_msg_id,
         kind: first.kind,
@@ -112,26 +115,34 @@ pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
 
 /// The id of the new group. A repeated request gets the same id, so that it does not create a
 /// second group.
-fn new_group_id(session: &Session, home: RegionId, client_msg_id: &[u8]) -> GroupId {
+fn new_group_id(
+    session: &Session,
+    home: RegionId,
+    client_msg_id: &[u8],
+    is_encrypted: bool,
+) -> GroupId {
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 group id");
     hasher.update(session.user.as_bytes());
     hasher.update(&session.device.0.to_be_bytes());
     hasher.update(client_msg_id);
-    group_id_from(home, hasher.finalize().as_bytes())
+    group_id_from(home, hasher.finalize().as_bytes(), is_encrypted)
 }
 
 /// The id of a group that somebody may create later.
 pub(super) fn random_group_id(session: &Session, home: RegionId) -> GroupId {
     let mut bytes = [0; 32];
     session.core.cluster_port.random(&mut bytes);
-    group_id_from(home, &bytes)
+    group_id_from(home, &bytes, false)
 }
 
-fn group_id_from(home: RegionId, bytes: &[u8; 32]) -> GroupId {
+fn group_id_from(home: RegionId, bytes: &[u8; 32], is_encrypted: bool) -> GroupId {
     let slot = Slot(u16::from_be_bytes([bytes[0], bytes[1]]));
     let mut unique = [0; 11];
     unique.copy_from_slice(&bytes[2..13]);
-    GroupId::new(home, slot, unique)
+    match is_encrypted {
+        true => GroupId::new_encrypted(home, slot, unique),
+        false => GroupId::new(home, slot, unique),
+    }
 }
 
 fn created(group: GroupId, outcome: Outcome) -> Result<server_frame::Body, Fault> {
@@ -173,7 +184,10 @@ pub(super) async fn open_direct(
         return Err(invalid("a direct group needs two members"));
     }
     let cluster_port = &session.core.cluster_port;
-    let group = GroupId::direct(&session.user, &peer);
+    let group = match request.encrypted {
+        true => GroupId::encrypted_direct(&session.user, &peer),
+        false => GroupId::direct(&session.user, &peer),
+    };
     // Members of an existing group can still use it.
     let is_hidden = !session.reaches(peer).await? && session.member(group).await.is_err();
     if !exists(&**cluster_port, peer).await? || is_hidden {

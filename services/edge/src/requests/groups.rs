@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 
 use super::arguments::{group_id, invalid};
 use super::changed_since::Token;
-use super::last_messages::add_last_messages;
+use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use super::private::hidden_in_groups;
 use crate::session::Session;
 
@@ -268,7 +268,13 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
     };
-    let (groups, has_more) = whole_list(session).await?;
+    let (mut groups, has_more) = whole_list(session).await?;
+    // Counted here, because the reply has only the groups that have changed.
+    let outbound = &session.recipient.outbound;
+    let withheld = groups
+        .extract_if(.., |(group, _)| !outbound.shows(group))
+        .filter(|(_, value)| value.listed)
+        .count() as u32;
     let mut groups = with_standings(session, groups, false).await;
     let shards = read_versions(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
@@ -281,7 +287,9 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
     remove_unlisted(session, list, groups.iter().map(|one| one.group)).await?;
     let own_version = &session.recipient.own_version;
     own_version.fetch_max(list, Ordering::Relaxed);
-    let mut before = Token::decode(since, &session.user);
+    let has_encrypted = outbound.shows_encrypted();
+    let mut before =
+        Token::decode(since, &session.user).filter(|token| token.has_encrypted == has_encrypted);
     if let Some(token) = &mut before {
         token.forget_undone(&shards);
         if token.list > list && is_undone(session, token.list).await {
@@ -309,6 +317,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
     };
     let token = Token {
         user: session.user,
+        has_encrypted,
         list,
         shards,
     };
@@ -321,6 +330,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         changed_since: token.encode(),
         next,
         whole,
+        withheld,
     })
 }
 
@@ -518,6 +528,9 @@ pub(super) async fn list_groups(
     if request.last_messages {
         add_last_messages(session, &mut groups).await;
     }
+    if !request.groups.is_empty() {
+        drop_entries_beyond_page(&mut groups);
+    }
     // Only a page of many groups with long names and much data is too large. Named groups are fewer.
     let mut bytes = 0;
     let fitting = groups.iter().take_while(|summary| {
@@ -534,6 +547,7 @@ pub(super) async fn list_groups(
         changed_since: Bytes::new(),
         next,
         whole: false,
+        withheld: 0,
     }))
 }
 

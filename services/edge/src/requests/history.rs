@@ -5,6 +5,7 @@ mod without_blanks;
 use std::sync::Arc;
 
 use folkmoot_ports::LogRange;
+use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{Head, History, LogSlice};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -99,7 +100,8 @@ fn is_backward(request: &History) -> bool {
 fn range(request: &History, visible_from: u64) -> Option<LogRange> {
     let backward = is_backward(request);
     let after = request.after.max(visible_from - 1);
-    if request.before > 0 && request.before <= after.saturating_add(1) {
+    if visible_from == WAITING || (request.before > 0 && request.before <= after.saturating_add(1))
+    {
         return None;
     }
     let limit = match request.limit {

@@ -8,7 +8,6 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{
     Cipher, Content, EntryHeader, GroupSummary, GroupValue, HiddenRange, History, Kind,
@@ -52,6 +51,10 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
             note_delivery(session, group, details.members, last);
         }
         summary.last = details.last;
+        summary.waits = details.waits;
+        if details.waits {
+            (summary.unread, summary.at_all, summary.mentions) = (0, 0, 0);
+        }
         summary.applicants = details.applicants;
         let own = details.own;
         (summary.muted, summary.pinned, summary.hidden) = (own.muted, own.pinned, own.hidden);
@@ -73,6 +76,26 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
     }
 }
 
+/// Makes groups that a client has named fit into one answer. It can fetch the entries by their seqs.
+pub(super) fn drop_entries_beyond_page(groups: &mut [GroupSummary]) {
+    let mut bytes: usize = groups.iter().map(Message::encoded_len).sum();
+    for last in groups
+        .iter_mut()
+        .rev()
+        .filter_map(|summary| summary.last.as_mut())
+    {
+        if bytes <= limits::PAGE_BYTES {
+            return;
+        }
+        let dropped = [last.entry.take(), last.change.take()];
+        bytes -= dropped
+            .iter()
+            .flatten()
+            .map(Message::encoded_len)
+            .sum::<usize>();
+    }
+}
+
 /// What the list shows of one group.
 #[derive(Default)]
 struct Details {
@@ -87,13 +110,15 @@ struct Details {
     applicants: u32,
     /// The other member of a direct group.
     peer: Option<UserId>,
+    /// Nobody has let the user into the encrypted conversation yet.
+    waits: bool,
 }
 
 async fn read(session: &Session, group: Bytes) -> Details {
     let Ok(id) = GroupId::from_slice(&group) else {
         return Details::default();
     };
-    let is_direct = id.class() == Class::Direct;
+    let is_direct = id.is_direct();
     // Without the home, the client keeps what it has.
     let (newest, hidden, member, name, value, peer) = tokio::join!(
         newest_entries(session, group),
@@ -118,7 +143,7 @@ async fn read(session: &Session, group: Bytes) -> Details {
     let newest = newest.unwrap_or_default();
     let entries: Vec<&SealedEntry> = newest.entries.iter().collect();
     let member = member.unwrap_or_default();
-    let role = member.authority.unwrap_or_default().role;
+    let authority = member.authority.unwrap_or_default();
     let value = value.unwrap_or_default();
     let period = session.period(id, &value, &newest.head.clone().unwrap_or_default());
     let now_ms = session.core.cluster_port.wall_ms();
@@ -130,11 +155,12 @@ async fn read(session: &Session, group: Bytes) -> Details {
         name,
         picture: value.picture,
         data: value.data,
-        applicants: match role >= Role::Admin as i32 {
+        applicants: match authority.role >= Role::Admin as i32 {
             true => value.applicants,
             false => 0,
         },
         peer,
+        waits: authority.waits_for_keys(),
     }
 }
 
@@ -225,7 +251,7 @@ fn last_message<'a>(
     now_ms: u64,
 ) -> Option<LastMessage> {
     // The newest edit of each message. `None`: it was recalled.
-    let mut changed: BTreeMap<u64, Option<String>> = BTreeMap::new();
+    let mut changed: BTreeMap<u64, Option<(String, &SealedEntry)>> = BTreeMap::new();
     for entry in newest {
         let header = entry.decode_header().ok()?;
         let erase_at_ms = entry.erase_at_ms().into_iter();
@@ -236,12 +262,17 @@ fn last_message<'a>(
             }
             Kind::Edit => {
                 let text = text(&header, entry);
-                changed.entry(header.target).or_insert(Some(text));
+                changed.entry(header.target).or_insert(Some((text, entry)));
             }
             _ if is_hidden(hidden, header.seq) || erase_at_ms.is_some_and(|ms| ms <= now_ms) => {}
             _ if is_shown(&header) => {
                 let recalled = entry.is_erased() || changed.get(&header.seq) == Some(&None);
-                let edited = changed.remove(&header.seq).flatten();
+                let (edited, edit) = changed.remove(&header.seq).flatten().unzip();
+                // Both or none: without its edit, the message would show an earlier text.
+                let fits =
+                    |entry: &SealedEntry| entry.encoded_len() <= limits::keys::LAST_MESSAGE_MAX;
+                let has_entries =
+                    header.key > 0 && !recalled && fits(entry) && edit.is_none_or(fits);
                 let text = edited.unwrap_or_else(|| text(&header, entry));
                 return Some(LastMessage {
                     seq: header.seq,
@@ -252,6 +283,8 @@ fn last_message<'a>(
                     text: if recalled { String::new() } else { text },
                     recalled,
                     erase_at_ms: erase_at_ms.unwrap_or(0),
+                    entry: has_entries.then(|| entry.clone()),
+                    change: edit.filter(|_| has_entries).cloned(),
                 });
             }
             _ => {}

@@ -12,19 +12,24 @@ use crate::session::Session;
 
 /// Checks the form of a poll in an entry of this kind.
 pub(super) fn check(kind: Kind, poll: &Poll) -> Result<(), Fault> {
-    if kind != Kind::Message {
-        return Err(invalid("poll: only a new message can have one"));
-    }
-    if !limits::POLL_OPTIONS.contains(&poll.options.len()) {
-        let (least, most) = limits::POLL_OPTIONS.into_inner();
-        let count = poll.options.len();
-        return Err(invalid(format!(
-            "poll: {count} options instead of {least} to {most}"
-        )));
-    }
+    check_options(kind, poll.options.len())?;
     check_text("question", &poll.question, limits::POLL_QUESTION_MAX)?;
     for option in &poll.options {
         check_text("option", option, limits::POLL_OPTION_MAX)?;
+    }
+    Ok(())
+}
+
+/// Checks that an entry of this kind can have a poll with so many options.
+pub(super) fn check_options(kind: Kind, count: usize) -> Result<(), Fault> {
+    if kind != Kind::Message {
+        return Err(invalid("poll: only a new message can have one"));
+    }
+    if !limits::POLL_OPTIONS.contains(&count) {
+        let (least, most) = limits::POLL_OPTIONS.into_inner();
+        return Err(invalid(format!(
+            "poll: {count} options instead of {least} to {most}"
+        )));
     }
     Ok(())
 }

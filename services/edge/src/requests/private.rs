@@ -37,8 +37,12 @@ pub(super) async fn update(
     let group = group_id(&request.group)?;
     session.member(group).await?;
     let draft = request.draft.as_ref().map_or(0, String::len);
-    if draft > limits::DRAFT_MAX {
-        let detail = format!("draft: {draft} bytes, at most {}", limits::DRAFT_MAX);
+    let most = match group.is_encrypted() {
+        true => limits::keys::DRAFT_MAX,
+        false => limits::DRAFT_MAX,
+    };
+    if draft > most {
+        let detail = format!("draft: {draft} bytes, at most {most}");
         return Err(Fault::new(Code::TooLarge, detail));
     }
     if request.hide.len() > limits::HIDE_AT_ONCE {

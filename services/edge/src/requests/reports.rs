@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use folkmoot_ports::cases::{self, NewReport};
 use folkmoot_ports::entrance;
-use folkmoot_wire::id::Class;
+use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
 use folkmoot_wire::proto::{
     AnswerCase, AnswerNotice, CaseId, CaseNotice, CaseReport, MarkNotice, Ok as Done, ReportReason,
@@ -14,7 +14,7 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
-use super::arguments::{group_id, invalid, too_many, user_id};
+use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use super::ok_or_refusal;
 use crate::session::Session;
 
@@ -44,6 +44,7 @@ fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
     }
     check_length("text", &request.text, REPORT_TEXT_MAX)?;
     check_length("quote", &request.quote, QUOTE_MAX)?;
+    check_count("bytes of the proof", request.proof.len(), PROOF_MAX)?;
     match (
         request.user.is_empty(),
         request.group.is_empty(),
@@ -52,9 +53,9 @@ fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
         (false, true, 0) => Ok(user_id(&request.user)?.self_group()),
         (true, false, seq) => {
             let group = group_id(&request.group)?;
-            match (group.class(), seq) {
-                (Class::Group, _) | (Class::Direct, 1..) => Ok(group),
-                _ => Err(invalid(
+            match group.is_group() || (group.is_direct() && seq > 0) {
+                true => Ok(group),
+                false => Err(invalid(
                     "group: report a message of this chat, or the person",
                 )),
             }
@@ -68,7 +69,7 @@ fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
 async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<(), Fault> {
     let (core, seq) = (&session.core, request.seq);
     let visible_from = visible_from(session, group, seq).await?;
-    let wants_context = request.with_context || group.class() != Class::Direct;
+    let wants_context = request.with_context || !group.is_direct();
     let new = NewReport {
         group,
         seq,
@@ -81,6 +82,7 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         visible_from: visible_from.unwrap_or(u64::MAX),
         with_context: wants_context && visible_from.is_some(),
         quote: request.quote,
+        proof: request.proof,
     };
     let (media, copying) = (
         core.options.media.as_ref(),

@@ -13,7 +13,7 @@ use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
-use super::{ok_or_refusal, stickers};
+use super::{encrypted, ok_or_refusal, stickers};
 use crate::fanout::{message_reactions, own_reactions};
 use crate::session::Session;
 
@@ -27,7 +27,10 @@ pub(super) async fn react(
     let group = group_id(&request.group)?;
     let emoji = request.emoji;
     // Earlier releases have accepted any word, and members can still remove those.
-    if (!request.remove || emoji.len() > limits::EMOJI_MAX)
+    if group.is_encrypted() {
+        session.require_support(group)?;
+        encrypted::check_reaction(&emoji)?;
+    } else if (!request.remove || emoji.len() > limits::EMOJI_MAX)
         && !stickers::is_emoji(session, group, &emoji).await?
     {
         check_reaction(&emoji)?;

@@ -8,6 +8,7 @@ use folkmoot_wire::{Fault, GroupId, limits};
 use super::arguments::too_many;
 use crate::overload::newcomer::Newcomer;
 use crate::session::Session;
+use crate::withheld::is_encrypted;
 
 /// Applies the limit for new people, and the word lists to texts that make no entry.
 pub(super) async fn admit(
@@ -57,7 +58,7 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         Request::UpdateContact(contact) => Some((&[], vec![&contact.text])),
         Request::JoinBy(join) => Some((&join.group, vec![&join.nick, &join.reason])),
         Request::AddSticker(add) => Some((&add.group, vec![&add.sticker.as_ref()?.name])),
-        Request::ReactTo(react) if react.remove => None,
+        Request::ReactTo(react) if react.remove || is_encrypted(&react.group) => None,
         Request::ReactTo(react) => Some((&react.group, vec![&react.emoji])),
         Request::TellMember(tell) => Some((&tell.group, vec![&tell.text])),
         Request::CreateWebhook(webhook) => Some((&webhook.group, vec![&webhook.name])),
@@ -127,6 +128,14 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::SetPush(_)
         | Request::GetBots(_)
         | Request::RevokeWebhook(_)
+        | Request::Rekey(_)
+        | Request::GetGroupKeys(_)
+        | Request::GetKeyCopies(_)
+        | Request::GiveUpLeaves(_)
+        | Request::GetDevices(_)
+        | Request::GetOwnKeys(_)
+        | Request::SetDevices(_)
+        | Request::ReportUnreadable(_)
         | Request::FindEdges(_)
         | Request::Activate(_)
         | Request::Deactivate(_)

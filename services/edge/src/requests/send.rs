@@ -25,7 +25,7 @@ use prost::Message;
 
 use super::arguments::{check_json, group_id, invalid, user_id};
 use super::files::check_form;
-use super::{applicants, commands, polls};
+use super::{applicants, commands, encrypted, polls};
 use crate::session::files::FileUse;
 use crate::session::rights::no_such_user;
 use crate::session::{PendingRequest, QueuedCommand, Session};
@@ -83,22 +83,25 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     {
         return commands::run(session, request, &send, command);
     }
-    let holds = holds(&content);
+    let holds = holds(&content) | encrypted::holds_of(&send);
     let files = match send.kind() {
         Kind::Recall => FileUse::Recalls(send.target),
         _ if !content.attachments.is_empty() => FileUse::Names(content.attachments),
+        _ if !send.files.is_empty() => FileUse::Encrypted(encrypted::files_of(&send)),
         _ => FileUse::None,
     };
-    let kind = match content.poll {
+    let poll = content.poll.as_ref().map(polls::rules).or(send.poll);
+    let kind = match poll {
         Some(_) => APPEND_POLL,
         None if has_settings(&send) => APPEND_SETTINGS,
         None => send.kind,
     };
     let append = Append {
+        encrypted: encrypted::is_message(group, &send).then(|| encrypted::parts_of(&send)),
         client_msg_id: send.client_msg_id,
         kind: kind_with_timer(kind, send.keep_ms),
         keep_ms: send.keep_ms,
-        poll: content.poll.as_ref().map(polls::rules),
+        poll,
         body: send.body,
         mentions_all: send.mentions_all,
         mentions: send.mentions,
@@ -298,6 +301,8 @@ pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Conten
     let cipher = Cipher::try_from(send.cipher)
         .map_err(|_| invalid(format!("cipher: unknown value {}", send.cipher)))?;
     let kind = Kind::try_from(send.kind).unwrap_or(Kind::Unspecified);
+    session.require_support(group)?;
+    encrypted::check_send(group, send)?;
     let content = check_body(kind, cipher, &send.body)?;
     // A member who adds another user can leave the nick to that user.
     let is_own = send.subject.is_empty() || send.subject == session.user.to_bytes();
@@ -373,6 +378,7 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
         Kind::Create => {
             return Err(invalid("kind: use CreateGroup to create a group"));
         }
+        Kind::Rekey => return Err(invalid("kind: use Rekey to make a new key")),
         Kind::Listed | Kind::Unspecified => {
             return Err(invalid("kind: clients cannot send this kind of entry"));
         }

@@ -1,6 +1,7 @@
 //! The table of requests. A request of `ClientFrame` in the schema does not compile without a
 //! line here.
 
+use std::future::ready;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -10,13 +11,16 @@ use folkmoot_wire::proto::client_frame::Request;
 
 use super::answer::{Handler, ReplySize, answer};
 use super::arguments::invalid;
-use super::cost::{Cost, FREE, adds, draft_sends, list, message_sends, replaces};
+use super::cost::{
+    Cost, FREE, adds, draft_sends, list, message_sends, rekey_cost, rekey_lists, replaces,
+    sends_by_size,
+};
 use super::{
     activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings,
 };
-use super::{bans, directory, notes, reports, scheduled, stickers, threads};
+use super::{bans, directory, keys, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
@@ -122,6 +126,17 @@ requests! {
         SendReport(r): ALL, replaces(1), 0, Small, reports::report(session, r);
         AnswerNotice(r): ALL, replaces(1), 0, Small, reports::answer(session, r);
 
+        // The keys of encrypted conversations. `Rekey` must not wait behind the messages that need it.
+        Rekey(r): ALL, rekey_cost(r), rekey_lists(r), Small, keys::rekey(session, r);
+        GiveUpLeaves(r): ALL, replaces(1), 0, Small, keys::give_up_leaves(session, &r);
+        GetGroupKeys(r): ALL, FREE, 0, Large, keys::get_group_keys(session, &r);
+        GetKeyCopies(r): ALL, FREE, 0, Large, keys::get_copies(session, &r);
+        GetDevices(r): ALL, FREE, list(&r.users), Large, keys::get_devices(session, &r);
+        GetOwnKeys(_): ALL, FREE, 0, Large, keys::get_own(session);
+        SetDevices(r): ALL, replaces(sends_by_size(r)), r.devices.as_ref().map_or(0, |d| list(&d.devices)),
+            Large, keys::set_devices(session, r);
+        ReportUnreadable(r): ALL, replaces(1), 0, Small, ready(Ok(keys::count_unreadable(session, r)));
+
         // Bots
         GetBots(r): ALL, FREE, 0, Small, bots::get(session, &r);
         CreateWebhook(r): ALL, replaces(1), 0, Small, bots::create_webhook(session, r);
@@ -137,7 +152,7 @@ requests! {
     // of users, except for the entries that `send` checks.
     // Rare handlers with large futures are boxed, because every frame allocates the largest one.
     in_order {
-        Send(r): adds(message_sends(r), r), list(&r.mentions) + list(&r.removed_mentions),
+        Send(r): adds(message_sends(r), r), list(&r.mentions) + list(&r.removed_mentions) + list(&r.files),
             send::send(session, pending, r).await;
         UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
             Box::pin(send::update_profile(session, pending, r)).await;
@@ -189,6 +204,10 @@ macro_rules! requests {
             $pending: PendingRequest,
             request: Request,
         ) -> ControlFlow<()> {
+            if let Err(fault) = super::encrypted::refuse_plain(&request) {
+                $pending.reply_first(Err(fault)).await;
+                return ControlFlow::Continue(());
+            }
             if let Some(moderation) = $session.moderation()
                 && let Err(fault) = super::screening::admit($session, &**moderation, &request).await
             {

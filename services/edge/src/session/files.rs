@@ -3,6 +3,7 @@
 use folkmoot_ports::media::{files, files_of_message};
 use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
+use futures_util::future::try_join_all;
 
 use super::Session;
 
@@ -11,6 +12,8 @@ pub(crate) enum FileUse {
     None,
     /// The new entry names the files of these attachments.
     Names(Vec<Attachment>),
+    /// The new entry is encrypted, and its header names these files.
+    Encrypted(Vec<ObjectId>),
     /// The command recalls the message with this seq.
     Recalls(u64),
 }
@@ -34,7 +37,16 @@ impl Session {
                 media.check(group, attachments).await?;
                 Ok(Some(FileNews::Named(files(attachments))))
             }
-            (FileUse::Names(_), None) => Err(Fault::new(
+            (FileUse::Encrypted(files), Some(media)) => {
+                let reads: Vec<_> = files
+                    .iter()
+                    .map(|file| media.describe(group, *file))
+                    .collect();
+                let uploads = try_join_all(reads).await.map_err(not_uploaded)?;
+                media.check(group, &uploads).await?;
+                Ok(Some(FileNews::Named(files.clone())))
+            }
+            (FileUse::Names(_) | FileUse::Encrypted(_), None) => Err(Fault::new(
                 Code::Invalid,
                 "attachments: this node keeps no files",
             )),
@@ -54,5 +66,16 @@ impl Session {
             (Some(media), FileNews::Recalled(seqs, files)) => media.recalled(seqs, files),
             (None, _) => {}
         }
+    }
+}
+
+/// To a client, `not_found` would mean that it has lost the group.
+fn not_uploaded(fault: Fault) -> Fault {
+    match fault.code {
+        Code::NotFound => Fault::new(
+            Code::Invalid,
+            "files: one was not uploaded to this group, or was deleted",
+        ),
+        _ => fault,
     }
 }

@@ -13,6 +13,7 @@ impl Session {
     /// # Errors
     /// If the user is not a member.
     pub(crate) async fn member(&self, group: GroupId) -> Result<MemberValue, Fault> {
+        self.require_support(group)?;
         self.core.member(group, self.user).await
     }
 

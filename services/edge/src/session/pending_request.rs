@@ -136,7 +136,8 @@ impl PendingRequest {
     /// Encodes the reply for callers that queue it themselves. From now on the client may use
     /// the id again, but the request counts as open until it is dropped.
     pub(crate) fn frame(&self, result: Result<server_frame::Body, Fault>) -> Bytes {
-        let body = result.unwrap_or_else(|fault| server_frame::Body::Error(fault.into()));
+        let mut body = result.unwrap_or_else(|fault| server_frame::Body::Error(fault.into()));
+        self.session.withhold(&mut body);
         if is_compressible(&body) {
             let frame = self.limited(encode(self.id, body));
             return self.session.deflate(self.id, frame);

@@ -98,6 +98,7 @@ impl Session {
         secret: &[u8],
         found: &Entrance,
     ) -> Result<(), Fault> {
+        self.require_support(group)?;
         if found.member || found.asked || self.may(UserRight::Join).await? {
             return Ok(());
         }

@@ -247,11 +247,13 @@ async fn both_users_get_the_same_direct_group() {
     let mut bob = Client::connect(&world, "bob").await;
     let by_ann = OpenDirect {
         threads_apart: false,
+        encrypted: false,
         peer: bob.user(),
         client_msg_id: ann.new_id(),
     };
     let by_bob = OpenDirect {
         threads_apart: false,
+        encrypted: false,
         peer: ann.user(),
         client_msg_id: bob.new_id(),
     };

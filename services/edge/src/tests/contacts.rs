@@ -150,6 +150,7 @@ async fn blocked_users_and_strangers_are_kept_away() {
         let client_msg_id = bob.new_id();
         Request::OpenDirect(OpenDirect {
             threads_apart: false,
+            encrypted: false,
             peer,
             client_msg_id,
         })

@@ -91,6 +91,7 @@ async fn only_new_groups_count() {
     let open = |eve: &mut Client, peer: &Client| {
         Request::OpenDirect(OpenDirect {
             threads_apart: false,
+            encrypted: false,
             peer: peer.user(),
             client_msg_id: eve.new_id(),
         })

@@ -114,6 +114,7 @@ async fn direct_groups_have_the_name_of_the_other_user() {
     name(&mut bob, "Bob", false).await;
     let open = OpenDirect {
         threads_apart: false,
+        encrypted: false,
         peer: bob.user(),
         client_msg_id: ann.new_id(),
     };

@@ -138,6 +138,7 @@ async fn written_to(world: &Arc<World>) -> (GroupId, Client, Client) {
     raise_apply_version(world, &ann).await;
     let open = OpenDirect {
         threads_apart: false,
+        encrypted: false,
         peer: bob.user(),
         client_msg_id: ann.new_id(),
     };

@@ -26,7 +26,7 @@ use super::world::World;
 /// Longer than a small directory is kept.
 const MOMENT: Duration = Duration::from_secs(2);
 
-fn change_state(world: &World, change: impl FnOnce(&mut MetaState)) {
+pub(super) fn change_state(world: &World, change: impl FnOnce(&mut MetaState)) {
     let mut state = MetaState::clone(world.placement().state());
     change(&mut state);
     *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));

@@ -1,0 +1,111 @@
+//! Checks the form of what members send into encrypted conversations.
+
+use folkmoot_wire::entry::holds;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::{Cipher, EncryptedParts, Kind, Send, SettingsChange};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
+
+use super::arguments::{check_count, invalid};
+use super::polls;
+use crate::withheld::is_encrypted;
+
+/// The shortest encrypted reaction: its authentication tag alone has so many bytes.
+const REACTION_MIN: usize = 16;
+
+/// Refuses the features whose texts nodes would read. The home does so too, but only after the text
+/// has reached the disks of its voters.
+pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
+    let has_text =
+        |change: &SettingsChange| !(change.topic().is_empty() && change.announcement().is_empty());
+    let (group, what) = match request {
+        Request::Schedule(schedule) => (&schedule.group, "scheduled messages"),
+        Request::EditScheduled(edit) => (&edit.group, "scheduled messages"),
+        Request::WriteNote(write) => (&write.group, "notes"),
+        Request::AddSticker(add) => (&add.group, "stickers"),
+        Request::SendPacket(packet) => (&packet.group, "red packets"),
+        Request::TellMember(tell) => (&tell.group, "private notices"),
+        Request::UpdateProfile(update) => (&update.group, "profile that clients edit"),
+        Request::ChangeSettings(settings) if settings.change.as_ref().is_some_and(has_text) => {
+            (&settings.group, "topic and no announcement")
+        }
+        _ => return Ok(()),
+    };
+    match is_encrypted(group) {
+        true => Err(Fault::new(
+            Code::Forbidden,
+            format!("encrypted conversations have no {what}"),
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Whether this is a message, an action or an edit of an encrypted conversation.
+pub(super) fn is_message(group: GroupId, send: &Send) -> bool {
+    group.is_encrypted() && matches!(send.kind(), Kind::Message | Kind::Action | Kind::Edit)
+}
+
+/// Checks the fields that stand for the content, which nodes cannot read.
+pub(super) fn check_send(group: GroupId, send: &Send) -> Result<(), Fault> {
+    let is_plain = send.cipher() == Cipher::None;
+    if !is_message(group, send) {
+        if send.key > 0 || !send.files.is_empty() || send.poll.is_some() {
+            return Err(invalid(
+                "key, files, poll: only for messages in encrypted conversations",
+            ));
+        }
+        if group.is_encrypted() && (!is_plain || send.kind() == Kind::Notice) {
+            let detail = "an encrypted conversation has no notices, and encrypts only messages";
+            return Err(Fault::new(Code::Forbidden, detail));
+        }
+        return Ok(());
+    }
+    if is_plain {
+        let detail = "the conversation is encrypted, and this message is not";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    check_count("files", send.files.len(), limits::keys::FILES)?;
+    for file in &send.files {
+        ObjectId::from_slice(file).map_err(|error| invalid(error.to_string()))?;
+    }
+    match &send.poll {
+        Some(rules) => polls::check_options(send.kind(), rules.options as usize),
+        None => Ok(()),
+    }
+}
+
+/// The bits for the header. A node cannot tell pictures from other files, and sees no links.
+pub(super) fn holds_of(send: &Send) -> u32 {
+    let files = if send.files.is_empty() {
+        0
+    } else {
+        holds::FILE
+    };
+    files | send.poll.as_ref().map_or(0, |_| holds::POLL)
+}
+
+pub(super) fn files_of(send: &Send) -> Vec<ObjectId> {
+    let ids = send.files.iter();
+    ids.filter_map(|id| ObjectId::from_slice(id).ok()).collect()
+}
+
+pub(super) fn parts_of(send: &Send) -> Box<EncryptedParts> {
+    Box::new(EncryptedParts {
+        key: send.key,
+        key_check: send.key_check,
+        files: send.files.clone(),
+        ..EncryptedParts::default()
+    })
+}
+
+/// An encrypted reaction is ASCII, so no emoji passes by mistake.
+pub(super) fn check_reaction(text: &str) -> Result<(), Fault> {
+    let most = limits::keys::REACTION_MAX;
+    match (REACTION_MIN..=most).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_graphic())
+    {
+        true => Ok(()),
+        false => Err(invalid(format!(
+            "emoji: must be encrypted, as {REACTION_MIN} to {most} ASCII characters"
+        ))),
+    }
+}

@@ -1,0 +1,192 @@
+//! The keys of encrypted conversations, and the devices of users. The homes check sizes, lists and
+//! rights. No node looks into the bytes.
+
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use folkmoot_ports::keys;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    Append, ChangeDevices, Devices, DevicesValue, EncryptedParts, EndLeaves, GetDevices,
+    GetGroupKeys, GetKeyCopies, GiveUpLeaves, Kind, Ok as Done, Rekey, ReportUnreadable,
+    SetDevices, UserDevices, command,
+};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use futures_util::stream::{self, StreamExt};
+use prost::Message;
+use tokio::time::{Instant, timeout};
+
+use super::arguments::{check_count, group_id, invalid, user_id};
+use super::contacts::followed;
+use super::ok_or_refusal;
+use super::send::{check_id, new_append};
+use crate::session::Session;
+use crate::session::send_queue::reply_to;
+
+/// Users whose devices are read at the same time.
+const AT_ONCE: usize = 16;
+/// How long a request for devices waits for one home. After this time, it also asks no further ones.
+const HOME_WAIT: Duration = Duration::from_secs(4);
+
+fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
+    let group = group_id(group)?;
+    if !group.is_encrypted() {
+        return Err(invalid("group: only encrypted conversations have keys"));
+    }
+    session.require_support(group).map(|()| group)
+}
+
+pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fault> {
+    let group = encrypted_group(session, &request.group)?;
+    check_id(&request.client_msg_id)?;
+    let body = request
+        .body
+        .ok_or_else(|| invalid("body: a rekey needs one"))?;
+    check_count("bytes of the body", body.encoded_len(), limits::BODY_MAX)?;
+    // Empty copies are small in the frame, and would be large in the memory of all voters.
+    check_count("copies", request.copies.len(), limits::keys::LEAVES)?;
+    let op = command::Op::Append(Append {
+        client_msg_id: request.client_msg_id,
+        kind: Kind::Rekey as i32,
+        body: body.encode_to_vec().into(),
+        encrypted: Some(Box::new(EncryptedParts {
+            info: request.info,
+            tree: request.tree,
+            copies: request.copies,
+            ..EncryptedParts::default()
+        })),
+        ..new_append(session)?
+    });
+    reply_to(session.core.cluster_port.propose(group, op).await?)
+}
+
+pub(super) async fn give_up_leaves(
+    session: &Session,
+    request: &GiveUpLeaves,
+) -> Result<Body, Fault> {
+    let group = encrypted_group(session, &request.group)?;
+    let op = command::Op::EndLeaves(EndLeaves {
+        user: session.user.to_bytes(),
+        number: request.number,
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}
+
+pub(super) async fn get_group_keys(
+    session: &Session,
+    request: &GetGroupKeys,
+) -> Result<Body, Fault> {
+    let group = encrypted_group(session, &request.group)?;
+    session.member(group).await?;
+    let found = keys::group_keys(&*session.core.cluster_port, group, request.with_tree);
+    Ok(Body::GroupKeys(found.await?))
+}
+
+pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Result<Body, Fault> {
+    let group = encrypted_group(session, &request.group)?;
+    session.member(group).await?;
+    let port = &*session.core.cluster_port;
+    let found = keys::key_copies(port, group, session.user, request.from, request.to);
+    Ok(Body::KeyCopies(found.await?))
+}
+
+/// Like names, the public keys of a user are open to all who know the id: members of a group need them
+/// even if they cannot write to each other.
+pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Result<Body, Fault> {
+    check_count("users", request.users.len(), limits::keys::DEVICES_USERS)?;
+    let users: Vec<UserId> = request
+        .users
+        .iter()
+        .map(|user| user_id(user))
+        .collect::<Result<_, _>>()?;
+    let reads: Vec<_> = users
+        .into_iter()
+        .map(|user| devices_of(session, user))
+        .collect();
+    let mut reads = stream::iter(reads).buffered(AT_ONCE);
+    let (mut answer, mut bytes) = (Devices::default(), 0);
+    let until = Instant::now() + HOME_WAIT;
+    for (place, user) in request.users.iter().enumerate() {
+        let is_late = place >= AT_ONCE && Instant::now() >= until;
+        let found = if is_late {
+            None
+        } else {
+            reads.next().await.flatten()
+        };
+        bytes += found.as_ref().map_or(0, Message::encoded_len);
+        if is_late || bytes > limits::PAGE_BYTES {
+            answer.omitted = request.users[place..].to_vec();
+            break;
+        }
+        match found {
+            Some(devices) => answer.users.push(devices),
+            None => answer.unknown.push(user.clone()),
+        }
+    }
+    Ok(Body::Devices(answer))
+}
+
+/// `None`: the home of the user does not answer, which is not the same as having no devices.
+async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
+    let read = keys::devices(&*session.core.cluster_port, user);
+    let value = timeout(HOME_WAIT, read).await.ok()?.ok()?;
+    Some(UserDevices {
+        user: user.to_bytes(),
+        value: value.map(DevicesValue::for_others),
+    })
+}
+
+pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
+    // Otherwise the session could miss a change between this reply and the first push.
+    followed(session).await;
+    let found = keys::own_keys(&*session.core.cluster_port, session.user);
+    Ok(Body::OwnKeys(found.await?))
+}
+
+pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Result<Body, Fault> {
+    let devices = request
+        .devices
+        .as_ref()
+        .ok_or_else(|| invalid("devices: must not be missing"))?;
+    check_count("devices", devices.devices.len(), limits::keys::DEVICES)?;
+    let (replaces, signed, own_keys) = (
+        request.replaces,
+        devices.signed.clone(),
+        request.own_keys.clone(),
+    );
+    let port = &*session.core.cluster_port;
+    let op = command::Op::ChangeDevices(ChangeDevices {
+        set: Some(request),
+        device: session.device.0,
+        session: session.recipient.account_session.map_or(0, |own| own.id),
+    });
+    let not_yet = || Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS);
+    match port
+        .propose(session.user.self_group(), op)
+        .await
+        .and_then(ok_or_refusal)
+    {
+        // The self group is created a moment after its user.
+        Err(fault) if fault.code == Code::NotFound => return Err(not_yet()),
+        answer => drop(answer?),
+    }
+    let stored = keys::own_keys(port, session.user).await?;
+    // A voter that is behind has the earlier rows. The device would take them for a restored backup.
+    let is_current = stored.devices.as_ref().is_some_and(|value| {
+        value.change > replaces || (value.signed == signed && stored.own_keys == own_keys)
+    });
+    is_current
+        .then_some(Body::OwnKeys(stored))
+        .ok_or_else(not_yet)
+}
+
+/// A reason that this node does not know counts as unspecified.
+pub(super) fn count_unreadable(session: &Session, report: ReportUnreadable) -> Body {
+    let counters = &session.core.counters.unreadable_messages;
+    let counter = counters
+        .get(report.reason() as usize)
+        .unwrap_or(&counters[0]);
+    let count = report.count.min(limits::keys::UNREADABLE_COUNTED);
+    counter.fetch_add(count.into(), Ordering::Relaxed);
+    Body::Ok(Done {})
+}

@@ -1,0 +1,51 @@
+//! Whether a session may see and begin encrypted conversations.
+
+use folkmoot_wire::proto::{EncryptionMode, server_frame};
+use folkmoot_wire::{Code, Fault, GroupId, version};
+
+use super::Session;
+use crate::withheld;
+
+impl Session {
+    /// # Errors
+    /// `forbidden` for an encrypted conversation, if the client does not support them.
+    pub(crate) fn require_support(&self, group: GroupId) -> Result<(), Fault> {
+        match self.recipient.outbound.shows(&group) {
+            true => Ok(()),
+            false => Err(withheld::refusal()),
+        }
+    }
+
+    /// Removes from a reply what the client must not get.
+    pub(crate) fn withhold(&self, reply: &mut server_frame::Body) {
+        if !self.recipient.outbound.shows_encrypted() {
+            withheld::filter(reply);
+        }
+    }
+
+    /// Which new conversations can be encrypted.
+    pub(crate) fn encryption_mode(&self) -> EncryptionMode {
+        let placement = self.core.cluster_port.placement();
+        match placement.state().apply_version >= version::APPLY_ENCRYPTION {
+            true => self.core.options.encryption,
+            false => EncryptionMode::Unspecified,
+        }
+    }
+
+    /// Checks that the user may create this encrypted conversation, or has it already.
+    pub(crate) async fn require_encryption(&self, group: GroupId) -> Result<(), Fault> {
+        self.require_support(group)?;
+        let refusal = match self.encryption_mode() {
+            EncryptionMode::Offer | EncryptionMode::Direct => return Ok(()),
+            EncryptionMode::Off => "this server allows no new encrypted conversations",
+            EncryptionMode::Unspecified => {
+                let detail = "not all nodes support encryption yet: try again after the upgrade";
+                return Err(Fault::new(Code::UnknownRequest, detail));
+            }
+        };
+        match self.member(group).await {
+            Err(fault) if !fault.code.temporary() => Err(Fault::new(Code::Forbidden, refusal)),
+            member => member.map(drop),
+        }
+    }
+}

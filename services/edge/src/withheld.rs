@@ -1,0 +1,154 @@
+//! Removes encrypted conversations from what a session without the feature `encrypted` gets: released
+//! clients fail on their ids.
+//!
+//! Every reply passes here in `PendingRequest`, and every push in `Outbound`, so a handler need not
+//! think of it. Tokens for pages stay as they are, because clients do not read them.
+
+use bytes::Bytes;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Groups, OwnStates, Row, ServerFrame};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId};
+use prost::Message;
+
+/// The answer to a request that names an encrypted conversation.
+pub(crate) fn refusal() -> Fault {
+    Fault::new(
+        Code::Forbidden,
+        "the conversation is encrypted: use an app that supports encryption",
+    )
+}
+
+pub(crate) fn is_encrypted(group: &[u8]) -> bool {
+    GroupId::from_slice(group).is_ok_and(|group| group.is_encrypted())
+}
+
+fn hides_row(row: &Row) -> bool {
+    matches!(RowKey::from_slice(&row.key), Ok(RowKey::Listed(group)) if group.is_encrypted())
+}
+
+/// What remains of an encoded push of a group. Only those of a self group can name other groups.
+pub(crate) fn filter_push(group: &GroupId, frame: Bytes) -> Option<Bytes> {
+    if group.self_user().is_none() {
+        return (!group.is_encrypted()).then_some(frame);
+    }
+    let mut frame = ServerFrame::decode(frame).ok()?;
+    let body = frame.body.as_mut()?;
+    filter(body);
+    let is_empty = matches!(body, Body::OwnChanged(own) if own.groups.is_empty());
+    (!is_empty).then(|| frame.encode_to_vec().into())
+}
+
+/// Removes encrypted conversations from a body. There is no default arm, so the compiler asks about
+/// each new one.
+#[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
+pub(crate) fn filter(body: &mut Body) {
+    match body {
+        Body::Welcome(welcome) => welcome.changed.iter_mut().for_each(filter_list),
+        Body::Groups(list) => filter_list(list),
+        Body::Unread(unread) => {
+            unread.groups.retain(|count| !is_encrypted(&count.group));
+            unread.unknown.retain(|group| !is_encrypted(group));
+        }
+        Body::Inbox(inbox) => {
+            inbox.groups.retain(|inbox| !is_encrypted(&inbox.group));
+            inbox.unknown.retain(|group| !is_encrypted(group));
+        }
+        Body::SearchResults(found) => found.hits.retain(|hit| !is_encrypted(&hit.group)),
+        Body::Own(own) | Body::OwnChanged(own) => filter_own(own),
+        Body::Contacts(list) | Body::ContactsChanged(list) => {
+            for contact in &mut list.contacts {
+                contact
+                    .invitations
+                    .retain(|invitation| !is_encrypted(&invitation.group));
+            }
+        }
+        Body::Directory(directory) => directory.entries.retain(|entry| !is_encrypted(&entry.id)),
+        Body::RowsChanged(changed) => changed.rows.retain(|row| !hides_row(row)),
+        // These name only the group of their request, or one that it has created.
+        Body::Activated(_)
+        | Body::Log(_)
+        | Body::Messages(_)
+        | Body::Cursors(_)
+        | Body::Members(_)
+        | Body::GroupCreated(_)
+        | Body::Group(_)
+        | Body::Profile(_)
+        | Body::Digest(_)
+        | Body::Receipts(_)
+        | Body::Readers(_)
+        | Body::Presences(_)
+        | Body::Responses(_)
+        | Body::Reactors(_)
+        | Body::Settings(_)
+        | Body::GroupPreview(_)
+        | Body::Joined(_)
+        | Body::Meeting(_)
+        | Body::Notes(_)
+        | Body::NewWebhook(_)
+        | Body::GroupKeys(_)
+        | Body::KeyCopies(_) => {}
+        // Pushes about one group, which `Outbound` drops as a whole.
+        Body::Deliver(_)
+        | Body::Bump(_)
+        | Body::Bumps(_)
+        | Body::Gap(_)
+        | Body::AccessLost(_)
+        | Body::Tentative(_)
+        | Body::PresenceChanged(_)
+        | Body::ResponsesChanged(_)
+        | Body::ProfileChanged(_)
+        | Body::NotesChanged(_)
+        | Body::ThreadsChanged(_)
+        | Body::KeysChanged(_) => {}
+        // These name no group, or have passed here before.
+        Body::Error(_)
+        | Body::Pong(_)
+        | Body::Sent(_)
+        | Body::Ok(_)
+        | Body::Edges(_)
+        | Body::LinkPreview(_)
+        | Body::People(_)
+        | Body::Taken(_)
+        | Body::Balance(_)
+        | Body::Invites(_)
+        | Body::PushOffer(_)
+        | Body::GroupBots(_)
+        | Body::Stickers(_)
+        | Body::Scheduled(_)
+        | Body::Ban(_)
+        | Body::Devices(_)
+        | Body::OwnKeys(_)
+        | Body::Closing(_)
+        | Body::Barrier(_)
+        | Body::StreamHeader(_)
+        | Body::Deflated(_) => {}
+    }
+}
+
+fn filter_list(list: &mut Groups) {
+    list.groups.retain(|summary| {
+        let is_withheld = is_encrypted(&summary.group);
+        list.withheld += u32::from(is_withheld && summary.listed);
+        !is_withheld
+    });
+}
+
+fn filter_own(own: &mut OwnStates) {
+    own.groups.retain(|state| !is_encrypted(&state.group));
+    for state in &mut own.groups {
+        let Some(value) = &mut state.value else {
+            continue;
+        };
+        // The user must still learn of a decision of the moderators. It appears as one about the person.
+        for case in value
+            .notices
+            .iter_mut()
+            .filter_map(|notice| notice.about.as_mut())
+        {
+            if is_encrypted(&case.group) {
+                (case.group, case.seq) = (state.group.clone(), 0);
+            }
+        }
+    }
+}
