@@ -109,3 +109,18 @@ tests:
             exp_annotations:
               summary: "The cluster needs an operator: hook_failing"
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#findings
+  - name: many unreadable messages alert, and a few do not
+    interval: 1m
+    input_series:
+      - series: folkmoot_unreadable_messages_total{instance="a",reason="no_key"}
+        values: 0+2x60
+      - series: folkmoot_unreadable_messages_total{instance="a",reason="damaged"}
+        values: 0x10 3x50
+    alert_rule_test:
+      - alertname: FolkmootUnreadableMessages
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { reason: no_key, severity: warning }
+            exp_annotations:
+              summary: "Devices cannot read encrypted messages: no_key"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#unreadable-messages

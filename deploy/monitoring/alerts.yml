@@ -153,6 +153,13 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#a-certificate-that-ends'
+      - alert: FolkmootUnreadableMessages
+        expr: sum by (job, reason) (increase(folkmoot_unreadable_messages_total[1h])) > 20
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Devices cannot read encrypted messages: {{ $labels.reason }}"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#unreadable-messages'
       # The findings of the nodes. The last rule takes each kind that no other rule covers, also new ones.
       - alert: FolkmootCertificateNotIssued
         expr: folkmoot_findings{kind=~"certificate_(missing|lacks_name|not_renewed)"} > 0

@@ -28,6 +28,7 @@ const HANDSHAKES_WAITING: &str = "folkmoot_handshakes_waiting";
 const REQUESTS: &str = "folkmoot_requests_total";
 const SLOWED: &str = "folkmoot_requests_slowed_total";
 const REFUSED: &str = "folkmoot_refused_total";
+const UNREADABLE: &str = "folkmoot_unreadable_messages_total";
 const SHARD_APPLIED: &str = "folkmoot_shard_applied_index";
 const SHARD_WATERMARK: &str = "folkmoot_shard_watermark";
 const SHARD_FOLLOWERS: &str = "folkmoot_shard_followers";
@@ -135,6 +136,10 @@ fn describe() {
     describe_counter!(
         REFUSED,
         "refused requests and ended sessions, by what was refused or why"
+    );
+    describe_counter!(
+        UNREADABLE,
+        "encrypted messages that devices should read and cannot, as they report it"
     );
     describe_gauge!(
         SHARD_APPLIED,
@@ -364,6 +369,10 @@ fn observe_edge(stats: &EdgeStats) {
         ("bad_frame", stats.bad_frames),
     ] {
         counter!(REFUSED, "what" => what).absolute(count);
+    }
+    let reasons = ["other", "no_key", "damaged", "signature"];
+    for (reason, count) in reasons.into_iter().zip(stats.unreadable_messages) {
+        counter!(UNREADABLE, "reason" => reason).absolute(count);
     }
 }
 

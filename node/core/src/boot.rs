@@ -52,7 +52,7 @@ use folkmoot_storage::{
 use folkmoot_transport::{EdgeCertificate, NodeTcp, QuicConfig, QuicEndpoint, QuicOptions};
 use folkmoot_webhooks::Hooks;
 use folkmoot_wire::proto::{
-    InitCluster, MetaCommand, MetaState, NodeRecord, Setting, meta_command,
+    EncryptionMode, InitCluster, MetaCommand, MetaState, NodeRecord, Setting, meta_command,
 };
 use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
@@ -360,6 +360,11 @@ async fn open(
         edge: EdgeOptions {
             user_limits: config.user_limits()?,
             window: config.window()?,
+            encryption: match config.text("encryption") {
+                "off" => EncryptionMode::Off,
+                "direct" => EncryptionMode::Direct,
+                _ => EncryptionMode::Offer,
+            },
             find_users: config.text("find_users") != "off",
             previews,
             may_invite_accounts: accounts.may_invite_accounts,

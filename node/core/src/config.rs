@@ -259,6 +259,11 @@ impl Config {
         self.one_of("search", &["on", "off"], "`on` or `off`")?;
         self.above_zero("traces_one_in")?;
         self.one_of("follow_people", &["on", "off"], "`on` or `off`")?;
+        self.one_of(
+            "encryption",
+            &["offer", "direct", "off"],
+            "`offer`, `direct` or `off`",
+        )?;
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
         self.one_of("link_previews", &["on", "off"], "`on` or `off`")?;
         self.number("opening_balance")?;

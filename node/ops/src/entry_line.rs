@@ -71,6 +71,7 @@ pub fn kind_name(kind: Kind) -> &'static str {
         Kind::Recall => "recall",
         Kind::Dissolve => "dissolve",
         Kind::Listed => "listed",
+        Kind::Rekey => "rekey",
     }
 }
 

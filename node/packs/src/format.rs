@@ -128,6 +128,8 @@ record! {
         id: String,
         /// A chat of one or two people, which has no name and no settings.
         direct: bool,
+        /// The pack has none of its messages, and an import leaves it out.
+        encrypted: bool,
         name: String,
         created_ms: u64,
         open: bool,

@@ -68,6 +68,8 @@ pub(crate) struct Entry {
     files: Vec<File>,
     /// When the entry was made, in milliseconds since 1970.
     time_ms: u64,
+    /// Nodes cannot read the message, so it has no text, data or files here.
+    encrypted: bool,
     edited: bool,
     recalled: bool,
     /// When the timer of the message ends, in milliseconds since 1970. Then the list leaves it out.
@@ -310,6 +312,7 @@ pub(crate) fn entry(
         data: app_data::parse(&content.data),
         files: content.attachments.into_iter().map(File::from).collect(),
         time_ms: header.time_ms(),
+        encrypted: header.cipher() != Cipher::None,
         edited,
         recalled,
         disappears_ms: some(header.erase_at_ms),
@@ -431,7 +434,7 @@ impl Api {
         let now_ms = self.cluster_port.wall_ms();
         let is_listed = |header: &EntryHeader| match query.replies {
             Some(false) => is_in_timeline(header),
-            _ => !is_change(header),
+            _ => !is_change(header) && header.kind() != Kind::Rekey,
         };
         let (mut pager, mut listed) = (Pager::for_messages(limit), Vec::new());
         let (mut next, mut bytes) = (query.after.or(query.before), 0);

@@ -104,7 +104,7 @@ async fn upload_file(
     request: Request,
 ) -> Result<(StatusCode, Json<File>), Failure> {
     let file = new_file(query.name, request)?;
-    let group = api.chat(&application, &group).await?;
+    let group = api.chat_to_write(&application, &group).await?;
     if api.group_value(group).await?.dissolved {
         return Err(Code::Dissolved.into());
     }

@@ -68,6 +68,8 @@ impl Feature {
 pub(crate) struct Group {
     /// The id of the group.
     id: String,
+    /// Only the devices of the members can read and write messages.
+    encrypted: bool,
     name: String,
     topic: String,
     announcement: String,
@@ -501,6 +503,7 @@ impl Api {
         let owner = UserId::from_slice(&value.owner).ok();
         Ok(Json(Group {
             id: group.to_string(),
+            encrypted: group.is_encrypted(),
             topic: text(Profile::topic),
             announcement: text(Profile::announcement),
             pins: profile.as_ref().map(Profile::pins).unwrap_or_default(),

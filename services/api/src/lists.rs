@@ -6,7 +6,6 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use bytes::Bytes;
 use folkmoot_ports::GroupsWanted;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{GroupValue, Row, ScannedGroups, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId, limits, text};
@@ -53,6 +52,8 @@ pub(crate) struct ListedGroup {
     name: String,
     /// The group is a direct chat of two users.
     direct: bool,
+    /// Only the devices of the members can read and write messages.
+    encrypted: bool,
     /// The user who owns the group.
     owner: Option<String>,
     /// The `sub` of `owner`.
@@ -192,9 +193,8 @@ impl Api {
             .cluster_port
             .rows(user.self_group(), Some(RowKind::Listed), after, limit);
         let (rows, next) = rows.await?;
-        let is_shown = |group: &GroupId| match group.class() {
-            Class::Direct => application.has(Scope::Direct),
-            class => class == Class::Group,
+        let is_shown = |group: &GroupId| {
+            group.is_group() || (group.is_direct() && application.has(Scope::Direct))
         };
         let groups = rows.into_iter().filter_map(listed_group).filter(is_shown);
         Ok((groups.collect(), next))
@@ -221,7 +221,8 @@ impl Api {
         let groups = groups.into_iter().map(|(group, value)| ListedGroup {
             id: group.to_string(),
             name: value.name,
-            direct: group.class() == Class::Direct,
+            direct: group.is_direct(),
+            encrypted: group.is_encrypted(),
             owner: UserId::from_slice(&value.owner)
                 .ok()
                 .map(|user| user.to_string()),

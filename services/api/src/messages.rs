@@ -136,7 +136,7 @@ async fn post_message(
     Params(author): Params<Author>,
     Body(new): Body<NewMessage>,
 ) -> Result<(StatusCode, Json<Posted>), Failure> {
-    let group = api.chat(&attempt.application, &group).await?;
+    let group = api.chat_to_write(&attempt.application, &group).await?;
     let attachments = api.attachments(group, &new.files).await?;
     let fallback = new.text.trim().is_empty();
     let text = match fallback {
@@ -211,7 +211,7 @@ async fn edit_message(
     Params(author): Params<Author>,
     Body(new): Body<NewText>,
 ) -> Result<StatusCode, Failure> {
-    let group = api.chat(&attempt.application, &group).await?;
+    let group = api.chat_to_write(&attempt.application, &group).await?;
     let content = checked_content(new.text, new.kind, new.data)?;
     let author = api.author(&attempt.application, &author).await?;
     api.act(&attempt, group, edit(author, seq, &content))
@@ -238,7 +238,7 @@ async fn edit_text(
     Params(author): Params<Author>,
     Body(new): Body<OnlyText>,
 ) -> Result<StatusCode, Failure> {
-    let group = api.chat(&attempt.application, &group).await?;
+    let group = api.chat_to_write(&attempt.application, &group).await?;
     let text = checked_content(new.text, None, None)?.text;
     let author = api.author(&attempt.application, &author).await?;
     let mut pauses_ms = limits::TEXT_EDIT_PAUSES_MS.into_iter();
@@ -353,7 +353,7 @@ async fn react(
     reactor: Reactor,
     removed: bool,
 ) -> Result<StatusCode, Failure> {
-    let group = api.chat(&attempt.application, &group).await?;
+    let group = api.chat_to_write(&attempt.application, &group).await?;
     // Earlier releases have accepted any word, and members can still remove those.
     if !removed {
         check_reaction(&emoji)?;
@@ -424,6 +424,22 @@ impl Api {
             && self.group_value(group).await?.kind() != GroupKind::Group
         {
             application.require(Scope::Direct)?;
+        }
+        Ok(group)
+    }
+
+    /// The same for a request that brings a text or a file. The home would refuse it too, but only
+    /// after it has reached the disks.
+    pub(crate) async fn chat_to_write(
+        &self,
+        application: &Application,
+        text: &str,
+    ) -> Result<GroupId, Failure> {
+        let group = self.chat(application, text).await?;
+        if group.is_encrypted() {
+            let message =
+                "the conversation is encrypted: only a member with an SDK can write there";
+            return Err(Failure::new(Code::Forbidden, message));
         }
         Ok(group)
     }

@@ -77,7 +77,7 @@ pub(crate) struct ReactingUser {
 
 /// List the reactions and votes of a message
 ///
-/// A recalled message has none.
+/// A recalled message has none. In an encrypted conversation, each emoji is empty.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/reactions",
     params(
@@ -117,14 +117,25 @@ async fn list_reactions(
     users.truncate(PAGE_MAX);
     let ids = users.iter().map(|(user, _)| user.to_bytes()).collect();
     let subs = api.subs(ids).await;
+    let readable = |emoji: String| {
+        if group.is_encrypted() {
+            String::new()
+        } else {
+            emoji
+        }
+    };
     let users = users.into_iter().map(|(user, own)| ReactingUser {
         id: user.to_string(),
         sub: subs.of(user.as_bytes()),
-        emoji: own.reactions.into_iter().map(|one| one.emoji).collect(),
+        emoji: own
+            .reactions
+            .into_iter()
+            .map(|one| readable(one.emoji))
+            .collect(),
         choices: own.choices,
     });
     let reactions = totals.counts.into_iter().map(|total| ReactionTotal {
-        emoji: total.emoji,
+        emoji: readable(total.emoji),
         count: total.count,
     });
     Ok(Json(ReactionList {

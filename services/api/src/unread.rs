@@ -5,7 +5,6 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use folkmoot_ports::ReadState;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId};
@@ -110,7 +109,7 @@ impl Api {
         }
         Ok(UnreadGroup {
             id: group.to_string(),
-            direct: group.class() == Class::Direct,
+            direct: group.is_direct(),
             unread,
             mentions: state.mentions.min(unread),
             mentions_of_all: state.unread_at_all().min(unread),

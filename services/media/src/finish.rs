@@ -114,8 +114,7 @@ impl Media {
             return Err(Fault::new(Code::Invalid, detail));
         }
         let upload = &open.record;
-        let kind = type_of(&open.path, &upload.r#type).await?;
-        let ready = without_metadata(&open, &kind).await?;
+        let (kind, ready) = prepare(&open).await?;
         let picture = self.picture(&ready, &kind).await?.unwrap_or_default();
         let mut attachment = Attachment {
             object: file.to_bytes(),
@@ -187,6 +186,23 @@ impl Media {
             .await?;
         Ok(id)
     }
+}
+
+/// Whether an upload is encrypted. Of an encrypted conversation, only the picture is not.
+pub(crate) fn is_encrypted(upload: &StoredUpload) -> bool {
+    GroupId::from_slice(&upload.group).is_ok_and(|group| group.is_encrypted())
+        && !upload.r#type.starts_with("image/")
+}
+
+/// The type of an upload, and the file that others may receive.
+pub(crate) async fn prepare(open: &Open) -> Result<(String, PathBuf), Fault> {
+    // Encrypted bytes can begin like a picture by chance, and any change would destroy them.
+    if is_encrypted(&open.record) {
+        return Ok((kind::UNKNOWN.to_owned(), open.path.clone()));
+    }
+    let kind = type_of(&open.path, &open.record.r#type).await?;
+    let ready = without_metadata(open, &kind).await?;
+    Ok((kind, ready))
 }
 
 async fn type_of(path: &Path, claimed: &str) -> Result<String, Fault> {

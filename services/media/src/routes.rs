@@ -25,7 +25,7 @@ use tokio::time::{Instant, timeout};
 use crate::Media;
 use crate::answer::{Refusal, refuse, with_json_error};
 use crate::downloads::download;
-use crate::finish::clean_name;
+use crate::finish::{clean_name, is_encrypted};
 use crate::objects::missing;
 use crate::uploads::{self, SILENCE};
 
@@ -146,7 +146,7 @@ async fn create(
     media.check_size(size)?;
     media.quota.take(user, size, Instant::now())?;
     let file = media.new_id();
-    let record = StoredUpload {
+    let mut record = StoredUpload {
         group: group.to_bytes(),
         user: user.to_bytes(),
         head: media.head_of(group).await?,
@@ -154,6 +154,9 @@ async fn create(
         name: clean_name(&metadata(&headers, "filename")),
         r#type: metadata(&headers, "filetype"),
     };
+    if is_encrypted(&record) {
+        (record.name, record.r#type) = (clean_name(""), String::new());
+    }
     media.uploads.create(&file, &record)?;
     let location = format!("/v1/media/uploads/{file}");
     let state = media.uploads.take(&file, user).await?.state().await?;
@@ -369,6 +372,10 @@ async fn copy(
     let from: GroupId = wanted.from.parse().map_err(|_| missing())?;
     check_poster(&folkmoot_ports::member(&*media.cluster_port, to, user).await?)?;
     media.check_member(from, user).await?;
+    if from.is_encrypted() != to.is_encrypted() {
+        let detail = "only one of the conversations is encrypted: upload the files again";
+        return Err(invalid(detail).into());
+    }
     if wanted.objects.len() > COPIES_MAX {
         return Err(invalid(format!("objects: at most {COPIES_MAX}")).into());
     }

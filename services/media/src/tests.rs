@@ -2,17 +2,20 @@ use std::collections::BTreeSet;
 
 use folkmoot_object_store::Objects;
 use folkmoot_ports::media::{DELETION_NOTES, object_name};
-use folkmoot_wire::proto::{Attachment, EntryHeader, Kind, NodeRecord, SealedEntry, StoredObject};
-use folkmoot_wire::{Code, NodeId, ObjectId, RegionId, Slot, UserId};
+use folkmoot_wire::proto::{
+    Attachment, EntryHeader, Kind, NodeRecord, SealedEntry, StoredObject, StoredUpload,
+};
+use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId};
 use prost::Message;
 use tokio::time::{Duration, Instant};
 
 use crate::daily_quota::DailyQuota;
 use crate::downloads::{Part, part};
-use crate::finish::clean_name;
+use crate::finish::{clean_name, prepare};
 use crate::naming_entries::NamingEntries;
 use crate::objects::Records;
 use crate::search::adopted_nodes;
+use crate::uploads::Uploads;
 
 #[test]
 fn ranges_follow_http() {
@@ -124,4 +127,36 @@ async fn only_a_file_that_is_known_to_be_unused_leaves_a_note_for_the_backup() {
     let notes = folder.path().join(DELETION_NOTES);
     assert!(notes.join(object_name(&unused)).exists());
     assert!(!notes.join(object_name(&without_record)).exists());
+}
+
+#[tokio::test]
+async fn an_encrypted_file_that_begins_like_a_picture_stays_as_it_is() {
+    let folder = tempfile::tempdir().unwrap();
+    let uploads = Uploads::open(folder.path()).unwrap();
+    let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
+    let encrypted = GroupId::new_encrypted(RegionId(1), Slot(1), [2; 11]);
+    let normal = GroupId::new(RegionId(1), Slot(1), [2; 11]);
+    let bytes = [&[0xff, 0xd8, 0xff, 0xe1, 0, 9][..], &[7; 100]].concat();
+    let unknown = "application/octet-stream";
+    let cases = [
+        (1, encrypted, unknown, true),
+        (2, encrypted, "image/jpeg", false),
+        (3, normal, unknown, false),
+    ];
+    for (number, group, claimed, stays) in cases {
+        let file = ObjectId::new(NodeId(1), [number; 16]);
+        let record = StoredUpload {
+            group: group.to_bytes(),
+            user: user.to_bytes(),
+            r#type: claimed.into(),
+            ..StoredUpload::default()
+        };
+        uploads.create(&file, &record).unwrap();
+        let open = uploads.take(&file, user).await.unwrap();
+        std::fs::write(&open.path, &bytes).unwrap();
+        let prepared = prepare(&open).await;
+        let has_stayed = prepared
+            .is_ok_and(|(kind, path)| kind == unknown && std::fs::read(path).unwrap() == bytes);
+        assert_eq!(has_stayed, stays, "{group} {claimed}");
+    }
 }

@@ -265,7 +265,9 @@ impl Moderation {
         };
         let (mut messages, mut undecided) = (Vec::new(), Vec::new());
         for (append, verdict) in appends.iter().zip(&mut verdicts) {
-            let Some(append) = *append else { continue };
+            let Some(append) = append.filter(|append| !is_exempt(group, append)) else {
+                continue;
+            };
             *verdict = match is_encrypted(append) {
                 true => Verdict::Refuse(
                     "this server checks messages, so they cannot be encrypted".to_owned(),
@@ -342,6 +344,9 @@ impl Rules {
     }
 
     fn concern(&self, group: GroupId, append: &Append) -> bool {
+        if is_exempt(group, append) {
+            return false;
+        }
         let has_match = |text: &String| !self.words.find(Some(group), text).is_empty();
         is_encrypted(append)
             || (self.check.is_some() && has_content(append))
@@ -477,6 +482,12 @@ fn is_encrypted(append: &Append) -> bool {
     append.cipher != Cipher::None as i32
 }
 
+/// No rule can judge the messages of an encrypted conversation, and none may stop them all. Its names
+/// are judged like others.
+fn is_exempt(group: GroupId, append: &Append) -> bool {
+    group.is_encrypted() && is_encrypted(append) && has_content(append)
+}
+
 fn busy() -> Fault {
     Fault::new(Code::Busy, "the message cannot be checked now").retry_after(RETRY_MS)
 }
@@ -494,4 +505,30 @@ fn refusal(op: &Op, append: &Append, detail: String) -> Op {
         refuse.earlier_id = post.earlier_id.clone();
     }
     Op::Refuse(refuse)
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_cipher_exempts_only_the_messages_of_encrypted_conversations() {
+        let rules = Rules {
+            words: Words::new(Vec::new()).unwrap(),
+            check: None,
+            new_user_ms: 0,
+        };
+        let append = |kind: Kind| Append {
+            kind: kind as i32,
+            cipher: Cipher::Mls as i32,
+            ..Append::default()
+        };
+        let encrypted = GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]);
+        let normal = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        assert!(!rules.concern(encrypted, &append(Kind::Message)));
+        assert!(rules.concern(encrypted, &append(Kind::Rename)));
+        assert!(rules.concern(normal, &append(Kind::Message)));
+    }
 }

@@ -76,6 +76,7 @@ pub(crate) fn of(append: &Append) -> Vec<String> {
         | Kind::Recall
         | Kind::Dissolve
         | Kind::Listed
+        | Kind::Rekey
         | Kind::Unspecified => {}
     }
     if append.sender.is_empty() {

@@ -23,6 +23,8 @@ const AT_ONCE: usize = 32;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Unread {
     pub badge: u64,
+    /// The part of `badge` that is in encrypted conversations.
+    pub encrypted: u64,
     /// The seq up to which the user has read all of each listed group that may have unread messages,
     /// with its followed threads.
     pub cursors: BTreeMap<GroupId, u64>,
@@ -85,7 +87,11 @@ impl Push {
                 if let Some(read) = threads.chain((count > 0).then_some(cursor)).min() {
                     unread.cursors.insert(*group, read);
                 }
-                unread.badge += badge_of(state, count, is_muted);
+                let badge = badge_of(state, count, is_muted);
+                unread.badge += badge;
+                if group.is_encrypted() {
+                    unread.encrypted += badge;
+                }
             }
         }
         Ok(unread)

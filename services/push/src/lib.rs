@@ -8,6 +8,7 @@
 mod audience;
 mod badge;
 mod devices;
+mod encrypted;
 mod gathered;
 mod members;
 mod notification;

@@ -137,26 +137,25 @@ impl Push {
         seqs: Vec<u64>,
     ) -> Result<BTreeMap<u64, NewMessage>, Fault> {
         let found = all_messages(&*self.cluster_port, group, seqs).await?;
-        let decoded = |entry: &SealedEntry| Some((entry.decode_header().ok()?, entry.body.clone()));
         let changes = found.changes.iter().filter_map(decoded);
         let changes: BTreeMap<u64, _> = changes
-            .map(|(header, body)| (header.target, (header, body)))
+            .map(|(header, entry)| (header.target, (header, entry)))
             .collect();
         let entries = found.entries.iter().filter(|entry| !entry.is_erased());
         let mut contents = BTreeMap::new();
-        for (mut header, body) in entries.filter_map(decoded) {
-            let body = match changes.get(&header.seq) {
+        for (mut header, entry) in entries.filter_map(decoded) {
+            let current = match changes.get(&header.seq) {
                 Some((change, _)) if change.kind() == Kind::Recall => continue,
                 Some((edit, edited)) => {
                     if edit.adds_mentions {
                         header.mentions.extend_from_slice(&edit.mentions);
                     }
                     (header.mentions).retain(|user| !edit.removed_mentions.contains(user));
-                    edited.clone()
+                    *edited
                 }
-                None => body,
+                None => entry,
             };
-            contents.insert(header.seq, content(&header, body));
+            contents.insert(header.seq, content(&header, current));
         }
         Ok(contents)
     }
@@ -279,7 +278,7 @@ impl Push {
                 GroupKind::Direct => String::new(),
                 _ => news.value.name.clone(),
             };
-            let told = AbsentNews {
+            let mut told = AbsentNews {
                 shard: home.0,
                 group: news.group.to_bytes(),
                 name,
@@ -287,6 +286,10 @@ impl Push {
                 recalled: recalled.collect(),
                 users,
             };
+            // Only the newest message is ever shown.
+            for earlier in told.messages.iter_mut().rev().skip(1) {
+                (earlier.header, earlier.body) = Default::default();
+            }
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
                 tracing::info!(
                     shard = home.0,
@@ -332,9 +335,24 @@ fn member_of(row: Row) -> Option<(UserId, MemberValue)> {
     }
 }
 
-fn content(header: &EntryHeader, body: Bytes) -> NewMessage {
+fn decoded(entry: &SealedEntry) -> Option<(EntryHeader, &SealedEntry)> {
+    Some((entry.decode_header().ok()?, entry))
+}
+
+/// `current`: the message, or its latest edit.
+fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
+    let fits = current.header.len() + current.body.len() <= limits::keys::PUSHED_MAX;
+    // A copy, because a slice would keep its page of the log in memory for a day.
+    let pushed = |bytes: &Bytes| match header.key > 0 && fits {
+        true => Bytes::copy_from_slice(bytes),
+        false => Bytes::new(),
+    };
     let mut text = match header.cipher {
-        0 => Content::decode(body).unwrap_or_default().text,
+        0 => {
+            Content::decode(current.body.clone())
+                .unwrap_or_default()
+                .text
+        }
         _ => String::new(),
     };
     text.truncate(text.floor_char_boundary(TEXT_MAX));
@@ -346,5 +364,7 @@ fn content(header: &EntryHeader, body: Bytes) -> NewMessage {
         mentions: header.named().cloned().collect(),
         thread: header.thread,
         in_thread: header.in_thread,
+        header: pushed(&current.header),
+        body: pushed(&current.body),
     }
 }

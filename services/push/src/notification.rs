@@ -28,6 +28,8 @@ pub(crate) struct Notification {
     pub quotes: Option<u64>,
     /// It only replaces the text of a recalled message, and should not alert.
     pub is_recall: bool,
+    /// The message of an encrypted conversation, for a browser that can open it.
+    pub encrypted: Option<Value>,
 }
 
 impl Notification {
@@ -45,6 +47,9 @@ impl Notification {
         }
         if let Some(seq) = self.quotes {
             json["seq"] = seq.into();
+        }
+        if let Some(message) = &self.encrypted {
+            json["encrypted"] = message.clone();
         }
         if self.is_recall {
             json["recalled"] = true.into();
@@ -142,6 +147,7 @@ pub(crate) fn describe_newest(
         conversations: 1,
         quotes: (!is_without_text).then_some(last.seq),
         is_recall: false,
+        encrypted: None,
     })
 }
 

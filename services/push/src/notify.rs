@@ -14,6 +14,7 @@ use tokio::time::Instant;
 use crate::Push;
 use crate::audience::OwnChoices;
 use crate::badge::HOMES_WAIT;
+use crate::encrypted::{Readers, with_message};
 use crate::notification::describe;
 use crate::phones::has_key;
 use crate::quiet;
@@ -96,8 +97,10 @@ impl Push {
         if shown.is_empty() {
             return Ok(None);
         }
+        let has_encrypted = shown.keys().any(GroupId::is_encrypted);
+        let readers = self.readers(user, has_encrypted).await?;
         let now = Instant::now();
-        let failures = self.send_all(user, &devices, &shown, &unseen.failures);
+        let failures = self.send_all(user, &devices, &readers, &shown, &unseen.failures);
         let failures = failures.await;
         let again = failures.values().map(|failure| failure.again).min();
         unseen.notified(failures);
@@ -110,16 +113,18 @@ impl Push {
         &self,
         user: UserId,
         devices: &[PushDevice],
+        readers: &Readers,
         shown: &BTreeMap<GroupId, Conversation>,
         failures: &BTreeMap<u64, Failure>,
     ) -> BTreeMap<u64, Failure> {
         let now = Instant::now();
-        let news = shown
-            .values()
-            .filter(|conversation| conversation.has_news());
-        let oldest_news = news.filter_map(|conversation| conversation.at).min();
         let (mut due, mut remaining) = (Vec::new(), BTreeMap::new());
         for device in devices {
+            let shown = readers.conversations(device, shown);
+            let news = shown
+                .values()
+                .filter(|conversation| conversation.has_news());
+            let oldest_news = news.filter_map(|conversation| conversation.at).min();
             match failures.get(&device.device).copied() {
                 // The service has asked for this pause.
                 Some(mut failure) if failure.again > now => {
@@ -130,18 +135,19 @@ impl Push {
                 before => due.push((device, before)),
             }
         }
-        let badge = match due.iter().any(|(device, _)| has_key(device)) {
-            true => self.unread(user).await.ok().map(|unread| unread.badge),
+        let badges = match due.iter().any(|(device, _)| has_key(device)) {
+            true => self.badges(user).await.ok(),
             false => None,
         };
         let sent = join_all(due.into_iter().map(async |(device, before)| {
+            let shown = readers.conversations(device, shown);
             let missed = before.and_then(|failure| failure.missed);
             let (sent, missed) = match has_key(device) {
                 true => {
-                    self.notify_phone(user, device, shown, (missed, badge))
+                    self.notify_phone(user, device, &shown, (missed, badges.as_ref()))
                         .await
                 }
-                false => (self.notify_plainly(user, device, shown).await, None),
+                false => (self.notify_plainly(user, device, &shown).await, None),
             };
             let failure = failed(&sent, before, Instant::now(), self.random())?;
             Some((device.device, Failure { missed, ..failure }))
@@ -262,7 +268,8 @@ impl Push {
         let Some(notification) = describe(shown, &target.language, target.hide_text) else {
             return Sent::Done;
         };
-        let payload = Payload::Plain(notification);
+        let complete = with_message(&notification, &target, shown);
+        let payload = Payload::Plain(complete.unwrap_or(notification));
         self.send_to(user, device, &payload).await
     }
 

@@ -9,6 +9,8 @@ use futures_util::future::join_all;
 use tokio::time::Instant;
 
 use crate::Push;
+use crate::badge::Unread;
+use crate::encrypted::Readers;
 use crate::sealed::{Payload, Sealer};
 use crate::services::Sent;
 use crate::shown::Checked;
@@ -55,11 +57,13 @@ impl Push {
         user: UserId,
         device: &PushDevice,
         unseen: &BTreeMap<GroupId, Conversation>,
-        (missed, badge): (Option<Instant>, Option<u64>),
+        (missed, badges): (Option<Instant>, Option<&(Unread, Readers)>),
     ) -> (Sent, Option<Instant>) {
         let Some(sealer) = self.sealer(device) else {
             return (Sent::Done, None);
         };
+        let badge = badges.map(|(unread, readers)| readers.badge(device, unread));
+        let total = badges.map(|(unread, _)| unread.badge);
         for (at, payload) in lacking(&sealer, unseen, missed, badge) {
             let sent = self.send_to(user, device, &payload).await;
             if matches!(sent, Sent::Ended | Sent::Later(_)) {
@@ -69,7 +73,7 @@ impl Push {
             let due = due.filter(|(_, conversation)| conversation.is_due(missed));
             let seqs = due.map(|(group, conversation)| (*group, conversation.newest()));
             let mut shown = self.shown.lock();
-            shown.notified(user, seqs, badge, Instant::now());
+            shown.notified(user, seqs, total, Instant::now());
         }
         (Sent::Done, None)
     }
@@ -92,13 +96,14 @@ impl Push {
         if phones.is_empty() {
             return Ok(Checked::NoPhones);
         }
-        let unread = self.unread(user).await?;
+        let (unread, readers) = self.badges(user).await?;
         let Some(clearing) = self.shown.lock().clearing(&user, &unread, started) else {
             return Ok(Checked::Unchanged);
         };
         let sent = join_all(phones.iter().map(async |phone| {
             let sealer = self.sealer(phone)?;
-            let payload = sealer.clear(&clearing.read, clearing.is_all_read, clearing.badge)?;
+            let badge = readers.badge(phone, &unread);
+            let payload = sealer.clear(&clearing.read, clearing.is_all_read, badge)?;
             match self.send_to(user, phone, &payload).await {
                 Sent::Later(wait) => Some(wait),
                 Sent::Done | Sent::Refused(_) | Sent::Ended => None,

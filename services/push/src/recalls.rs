@@ -126,7 +126,8 @@ impl Push {
             return Ok(Sent::Done);
         };
         let payload = if has_key(device) {
-            sealer.recall(text.group, self.unread(user).await?.badge)
+            let (unread, readers) = self.badges(user).await?;
+            sealer.recall(text.group, readers.badge(device, &unread))
         } else {
             // Some of these devices make a sound for every notification.
             let time = kinds::person(&*self.cluster_port, user).await?.quiet_time;

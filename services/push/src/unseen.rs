@@ -62,6 +62,7 @@ impl Conversation {
     fn drop_old_texts(&mut self) {
         for (_, old) in self.messages.iter_mut().rev().skip(1) {
             old.text = String::new();
+            (old.header, old.body) = Default::default();
         }
     }
 

@@ -8,7 +8,6 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::search::{Reader, SearchService};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     HiddenRange, IndexHits, Row, Search, SearchHit, SearchIndex, SearchResults, SearchedGroup, row,
 };
@@ -108,7 +107,7 @@ impl SearchService for ClusterSearch {
         }
         let mut groups = self.groups(user, &request.group).await?;
         if matches!(reader, Reader::UserInGroups(_)) {
-            groups.retain(|group, _| group.class() != Class::Direct);
+            groups.retain(|group, _| !group.is_direct());
         }
         let is_first_page = request.page.is_empty();
         let mut run = Run {
@@ -160,6 +159,10 @@ impl ClusterSearch {
         let Some(user) = user.filter(|_| named.is_empty()) else {
             let group = GroupId::from_slice(named);
             let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+            if group.is_encrypted() {
+                let detail = "the conversation is encrypted, so only its devices can search it";
+                return Err(Fault::new(Code::Forbidden, detail));
+            }
             let mut own = None;
             if let Some(user) = user {
                 let row = self.cluster_port.row(user.self_group(), RowKey::Own(group));
@@ -174,6 +177,7 @@ impl ClusterSearch {
         self.each_row(user, RowKind::Listed, |key, row| {
             if let (RowKey::Listed(group), Some(row::Value::Listed(value))) = (key, row.value)
                 && value.listed
+                && !group.is_encrypted()
                 && groups.len() < limits::search::GROUPS_MAX
             {
                 groups.insert(group, Vec::new());

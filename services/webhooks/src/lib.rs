@@ -20,8 +20,7 @@ use folkmoot_outgoing::{Caller, Networks, Reach, SigningKey};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::call_log::{CallLog, LastCalls};
 use folkmoot_ports::events::{ConsumerId, Consumers};
-use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{EntryHeader, Hook};
+use folkmoot_wire::proto::{EntryHeader, Hook, Kind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 pub use event_json::{event_name, event_names};
@@ -225,14 +224,15 @@ impl Wanted {
             return self.groups.contains(group) && *group != GroupId::held_copies(group.region());
         }
         // A hook gets the entries of a record only if it names the record.
-        let is_left_out = self.without_direct_chats && group.class() == Class::Direct;
+        let is_left_out = self.without_direct_chats && group.is_direct();
         !(is_left_out || group.is_record())
     }
 
     fn has(&self, group: &GroupId, header: &EntryHeader) -> bool {
         let kind = event_name(header.kind());
         let has_kind = self.kinds.is_empty() || self.kinds.iter().any(|wanted| wanted == kind);
-        has_kind && !header.only_forgets && self.has_group(group)
+        let is_event = !header.only_forgets && header.kind() != Kind::Rekey;
+        has_kind && is_event && self.has_group(group)
     }
 }
 
@@ -261,5 +261,25 @@ mod tests {
         assert_eq!(gets(&[], true), [true, false, false]);
         assert_eq!(gets(&[], false), [true, true, false]);
         assert_eq!(gets(&all[1..], false), [false, true, true]);
+    }
+
+    #[test]
+    fn a_hook_gets_no_rekeys_and_treats_an_encrypted_chat_as_direct() {
+        let user = |number| UserId::new(RegionId(1), Slot(2), [number; 11]);
+        let chat = GroupId::encrypted_direct(&user(4), &user(5));
+        let gets = |kind: Kind, without_direct_chats| {
+            let wanted = Wanted::of(&Hook {
+                without_direct_chats,
+                ..Hook::default()
+            });
+            let header = EntryHeader {
+                kind: kind as i32,
+                ..EntryHeader::default()
+            };
+            wanted.has(&chat, &header)
+        };
+        assert!(gets(Kind::Message, false));
+        assert!(!gets(Kind::Message, true));
+        assert!(!gets(Kind::Rekey, false));
     }
 }

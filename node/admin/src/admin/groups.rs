@@ -294,7 +294,7 @@ pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> R
     if caller.way == Way::Machine {
         return Ok(());
     }
-    if group.class() != folkmoot_wire::id::Class::Group || group.is_record() {
+    if !group.is_group() || group.is_record() {
         let detail = "no role may read direct chats or private groups";
         return Err(Fault::new(Code::Forbidden, detail));
     }

@@ -7,7 +7,6 @@ use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Notes, Way, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     ChangeHook, ConsumerStatus, EventPlace, Hook, SkipEvent, StuckEvent, meta_command::Op,
 };
@@ -93,7 +92,7 @@ fn named_groups(hook: &Hook) -> impl Iterator<Item = GroupId> {
 fn gets_direct_chats(hook: &Hook) -> bool {
     match hook.groups.is_empty() {
         true => !hook.without_direct_chats,
-        false => named_groups(hook).any(|group| group.class() == Class::Direct),
+        false => named_groups(hook).any(|group| group.is_direct()),
     }
 }
 
@@ -143,7 +142,7 @@ pub(super) async fn skip(
         let detail = format!("{group} is not the id of a group: see `folkmoot hook ls`");
         Fault::new(Code::Invalid, detail)
     })?;
-    if group.class() == Class::Direct {
+    if group.is_direct() {
         caller.require(Right::ManageAccess)?;
     }
     if group.is_record() {
@@ -258,7 +257,7 @@ fn stuck_json(caller: &Caller, stuck: &StuckEvent) -> Option<Value> {
     let event = stuck.event.as_ref()?;
     let group = GroupId::from_slice(&event.group).ok()?;
     // The id of a direct chat tells who writes to whom.
-    if group.class() == Class::Direct && !caller.may(Right::ManageAccess) {
+    if group.is_direct() && !caller.may(Right::ManageAccess) {
         return None;
     }
     Some(json!({

@@ -351,6 +351,11 @@ pub const KEYS: &[Key] = &[
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",
     ),
     key(
+        "encryption",
+        "offer",
+        "end-to-end encryption of new conversations: `offer`, `direct` (apps preselect it for direct chats) or `off`",
+    ),
+    key(
         "link_previews",
         "on",
         "`off`: this node reads no pages for the previews of links that its users send",

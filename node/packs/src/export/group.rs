@@ -5,7 +5,6 @@ use std::iter::Peekable;
 
 use anyhow::{Context, bail};
 use folkmoot_crdt::profile::Profile;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 use folkmoot_wire::proto::{
     self, EntryHeader, Evidence, GroupValue, Kind, MemberStatus, SealedEntry, row,
@@ -146,7 +145,8 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
     let rules = value.rules.unwrap_or_default();
     Group {
         id: id.to_string(),
-        direct: id.class() == Class::Direct,
+        direct: id.is_direct(),
+        encrypted: id.is_encrypted(),
         // Older nodes stored a new name only in the profile.
         name: Some(profile.name())
             .filter(|name| !name.is_empty())

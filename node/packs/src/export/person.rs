@@ -105,7 +105,10 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
                 (known.name, known.left_ms) = (departure.name, Some(departure.left_ms));
             }
             (RowKey::Own(group), row::Value::Own(own)) => {
-                groups.entry(group).or_default().draft = own.draft;
+                let known = groups.entry(group).or_default();
+                if !group.is_encrypted() {
+                    known.draft = own.draft;
+                }
             }
             _ => {}
         }
@@ -184,6 +187,12 @@ impl Writer<'_, '_> {
             });
             profile["devices"] = devices.collect();
         }
+        if let Some(row::Value::Devices(all)) = services.row(own, RowKey::Devices)? {
+            let devices = all.devices.into_iter().map(
+                |held| json!({ "device": held.device.to_string(), "written_ms": held.written_ms }),
+            );
+            profile["devices_with_keys"] = devices.collect();
+        }
         Ok(profile)
     }
 
@@ -200,7 +209,7 @@ impl Writer<'_, '_> {
         let member = member_of(Some(row)).ok();
         let authority = member.as_ref().and_then(|member| member.authority);
         let name = match (id.class(), known) {
-            (Class::Direct, _) => self.peer_name(id)?,
+            (Class::Direct | Class::EncryptedDirect, _) => self.peer_name(id)?,
             (Class::SelfGroup, _) => "Only for yourself".to_owned(),
             (_, Some(known)) if member.is_none() => known.name.clone(),
             _ => value.name,
@@ -210,7 +219,8 @@ impl Writer<'_, '_> {
         let mut about = Some(json!({
             "id": id.to_string(),
             "name": name,
-            "direct": id.class() == Class::Direct,
+            "direct": id.is_direct(),
+            "encrypted": id.is_encrypted(),
             "member": member.is_some(),
             "nick": member.and_then(|member| member.self_).map(|own| own.nick),
             "left_ms": known.and_then(|known| known.left_ms).filter(|_| authority.is_none()),
@@ -229,8 +239,11 @@ impl Writer<'_, '_> {
         for row in services.rows(id, RowKind::Reaction) {
             if let (RowKey::Reaction(seq, user), row::Value::Reaction(value)) = row?
                 && user == self.user
-                && let Some(own) = response(user, value)
+                && let Some(mut own) = response(user, value)
             {
+                if id.is_encrypted() {
+                    own.emoji.fill("(encrypted)".to_owned());
+                }
                 self.begin_group(&mut about)?;
                 if !std::mem::replace(&mut has_responses, true) {
                     write!(self.data, r#"],"responses":["#)?;

@@ -23,6 +23,8 @@ use crate::services::{patiently, wait};
 
 pub(super) const DISSOLVED: &str = "group that was dissolved after its import";
 pub(super) const TAKEN: &str = "group whose id another group has";
+/// As a normal one, it would have the name and the members of a conversation that they trust.
+const ENCRYPTED: &str = "encrypted conversation";
 const NO_PAIR: &str = "direct chat without its two people";
 
 /// Why an import would leave the group out. Changes nothing.
@@ -31,6 +33,9 @@ pub(super) fn obstacle(
     position: usize,
     group: &Group,
 ) -> anyhow::Result<Option<&'static str>> {
+    if group.encrypted {
+        return Ok(Some(ENCRYPTED));
+    }
     if group.direct {
         let path = format::members_path(position);
         let records: Vec<Member> = import.pack.read(&path, json::lines)?;
@@ -49,6 +54,13 @@ pub(super) fn import<'a>(
     position: usize,
     group: &Group,
 ) -> anyhow::Result<Option<GroupReport>> {
+    if group.encrypted {
+        import
+            .report
+            .lock()
+            .leave_out(position, ENCRYPTED, &group.id);
+        return Ok(None);
+    }
     let records: Vec<Member> = import
         .pack
         .read(&format::members_path(position), json::lines)?;

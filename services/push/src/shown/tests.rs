@@ -21,6 +21,7 @@ fn unread(badge: u64, cursors: &[(u8, u64)]) -> Unread {
     let cursors = cursors.iter().map(|(unique, seq)| (group(*unique), *seq));
     Unread {
         badge,
+        encrypted: 0,
         cursors: cursors.collect(),
     }
 }

@@ -7,7 +7,6 @@ use axum::extract::{Extension, Path, Query, State};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
 use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of, team};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row,
     command, row,
@@ -45,7 +44,7 @@ pub(in crate::admin) async fn search(
 /// Reads the id of a group that has a page.
 pub(super) fn ordinary(text: &str) -> Result<GroupId, Fault> {
     let group = parse(text)?;
-    if group.class() != Class::Group || group.is_record() {
+    if !group.is_group() || group.is_record() {
         let detail = "there is no such group: direct chats have no page";
         return Err(Fault::new(Code::NotFound, detail));
     }

@@ -12,7 +12,6 @@ use folkmoot_node_core::questions::{self, WAIT};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::people::{Asker, find_person};
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{GroupValue, command, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, UserId};
@@ -171,12 +170,13 @@ impl<'a> Lookup<'a> {
 
     /// A group in a list. Without its value, most fields are null.
     pub(super) fn group_json(&self, group: GroupId, value: Option<&GroupValue>) -> Value {
-        let is_direct = group.class() == Class::Direct;
+        let is_direct = group.is_direct();
         json!({
             "id": group.to_string(),
             "frozen": value.is_some_and(|value| value.frozen),
             "name": value.filter(|_| !is_direct).map(|value| &value.name),
             "direct": is_direct,
+            "encrypted": group.is_encrypted(),
             "members": value.map(|value| value.member_count),
             "open": value.map(|value| value.open),
             "dissolved": value.map(|value| value.dissolved),

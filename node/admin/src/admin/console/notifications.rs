@@ -4,7 +4,6 @@
 mod tests;
 
 use folkmoot_wire::GroupId;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{GroupValue, MemberSelf, NotifyAbout};
 use serde::Serialize;
 
@@ -193,7 +192,7 @@ fn of_conversation(conversation: &Conversation) -> Option<Reason> {
         "large_group" => "In groups of up to 2,000 members, the person can choose all messages.",
         _ => chosen,
     };
-    if id.class() == Class::Direct {
+    if id.is_direct() {
         let text = format!("In a direct chat, {effect}.");
         return Some(reason(kind, Blocks::Some, &text, advice));
     }

@@ -11,7 +11,6 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::notified_devices;
 use folkmoot_ports::kinds;
 use folkmoot_push::{notifies_about, service_of};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
     AccountSession, CredentialsValue, GroupValue, MemberValue, NotifyAbout, PersonValue, Provider,
@@ -338,9 +337,9 @@ pub(in crate::admin) async fn groups(
     let (ids, next) = group_ids(&lookup, user, (after, PAGE as u32)).await?;
     let (mut reads, mut direct_chats) = (Vec::new(), 0);
     for id in ids {
-        match id.class() {
-            Class::Direct => direct_chats += 1,
-            _ => reads.push(membership_json(&lookup, user, id)),
+        match id.is_direct() {
+            true => direct_chats += 1,
+            false => reads.push(membership_json(&lookup, user, id)),
         }
     }
     let groups = join_all(reads).await;

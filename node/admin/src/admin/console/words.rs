@@ -10,7 +10,6 @@ use folkmoot_moderation::settings::{Action, Check, OnFailure, Settings, WordList
 use folkmoot_moderation::{Words, spreadsheet};
 use folkmoot_outgoing::SigningKey;
 use folkmoot_ports::ClusterPort;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::words as limits;
 use folkmoot_wire::proto::{ReplaceSetting, meta_command::Op};
 use folkmoot_wire::{Code, Fault, GroupId, version};
@@ -167,7 +166,7 @@ fn check_may_change(caller: &Caller, list: &WordList) -> Result<(), Fault> {
         .groups
         .iter()
         .filter_map(|id| id.parse::<GroupId>().ok());
-    let is_private = list.groups.is_empty() || groups.any(|group| group.class() != Class::Group);
+    let is_private = list.groups.is_empty() || groups.any(|group| !group.is_group());
     if list.action != Action::Report || !is_private {
         return Ok(());
     }

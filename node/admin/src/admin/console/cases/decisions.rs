@@ -11,7 +11,6 @@ use folkmoot_ports::cases::LateCopies;
 use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
 use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::reports::{DAY_MS, EVIDENCE_WAIT, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
@@ -75,7 +74,7 @@ pub(super) fn allowed(
     current: &Current,
 ) -> Vec<Decision> {
     let Subject { group, seq } = case.subject;
-    let (is_message, in_group) = (seq > 0, group.class() == Class::Group);
+    let (is_message, in_group) = (seq > 0, group.is_group());
     let is_erased = current
         .author
         .as_ref()

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::evidence::copy_of;
-use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     Attachment, CaseDecision, CaseVerdict, Content, Evidence, ReportReason, SealedEntry,
 };
@@ -47,7 +48,7 @@ pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> Value {
         (0, false) => "group",
         _ => "message",
     };
-    let direct = group.class() == Class::Direct;
+    let direct = group.is_direct();
     let place = json!({ "id": group.to_string(), "name": newest.name, "direct": direct });
     let regions = case
         .parts
@@ -138,10 +139,15 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
         let picture = (!picture.object.is_empty()).then(|| file(&picture));
         json!({ "name": profile.name, "text": profile.text, "picture": picture })
     });
+    let quoted = all().rfind(|evidence| !evidence.quote.is_empty());
+    let proof = quoted
+        .map(|evidence| &evidence.proof)
+        .filter(|proof| !proof.is_empty());
     json!({
         "versions": lines(all().flat_map(|evidence| &evidence.versions), &file),
         "context": lines(all().flat_map(|evidence| &evidence.context), &file),
-        "quote": all().map(|evidence| &evidence.quote).rfind(|quote| !quote.is_empty()),
+        "quote": quoted.map(|evidence| &evidence.quote),
+        "proof": proof.map(|proof| BASE64_STANDARD.encode(proof)),
         "profile": profile,
     })
 }
@@ -154,8 +160,11 @@ fn lines<'a>(
     let mut by_seq = BTreeMap::new();
     for entry in entries {
         let header = entry.decode_header().unwrap_or_default();
-        // The sender sets `cipher`, so a readable body is shown in any case.
-        let content = Content::decode(entry.body.clone()).unwrap_or_default();
+        // The sender sets `cipher`, so a readable body is shown, except where members see another text.
+        let content = Content::decode(entry.body.clone())
+            .ok()
+            .filter(|_| header.key == 0)
+            .unwrap_or_default();
         let mut files = Vec::new();
         for one in &content.attachments {
             files.push(joined(

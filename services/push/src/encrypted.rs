@@ -1,0 +1,100 @@
+//! Only devices with the user's own keys learn of encrypted conversations. Others could not open them,
+//! and released apps fail on their ids.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use folkmoot_wire::proto::push_target::Service;
+use folkmoot_wire::proto::{DevicesValue, PushDevice, PushTarget, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{DeviceId, Fault, GroupId, UserId};
+use serde_json::json;
+
+use crate::Push;
+use crate::badge::Unread;
+use crate::notification::Notification;
+use crate::unseen::Conversation;
+
+/// Bytes of JSON that every service for Web Push accepts (RFC 8291).
+const WEB_PUSH_MAX: usize = 3_993;
+
+/// The devices of a user that read encrypted conversations.
+#[derive(Default)]
+pub(crate) struct Readers(DevicesValue);
+
+impl Readers {
+    fn has(&self, device: &PushDevice) -> bool {
+        self.0.has(DeviceId(device.device))
+    }
+
+    /// The conversations of which a device may learn.
+    pub fn conversations<'a>(
+        &self,
+        device: &PushDevice,
+        all: &'a BTreeMap<GroupId, Conversation>,
+    ) -> Cow<'a, BTreeMap<GroupId, Conversation>> {
+        let mut shown = Cow::Borrowed(all);
+        if !self.has(device) && all.keys().any(GroupId::is_encrypted) {
+            shown.to_mut().retain(|group, _| !group.is_encrypted());
+        }
+        shown
+    }
+
+    /// The number on the icon of a device, which counts only what the user can read there.
+    pub fn badge(&self, device: &PushDevice, unread: &Unread) -> u64 {
+        match self.has(device) {
+            true => unread.badge,
+            false => unread.badge - unread.encrypted,
+        }
+    }
+}
+
+impl Push {
+    /// Reads nothing unless `are_needed`, so that users without encrypted conversations cost no more.
+    pub(crate) async fn readers(&self, user: UserId, are_needed: bool) -> Result<Readers, Fault> {
+        if !are_needed {
+            return Ok(Readers::default());
+        }
+        let row = self.cluster_port.row(user.self_group(), RowKey::Devices);
+        Ok(match row.await?.and_then(|row| row.value) {
+            Some(row::Value::Devices(devices)) => Readers(devices),
+            _ => Readers::default(),
+        })
+    }
+
+    /// What the user has not read, and the devices that count all of it.
+    pub(crate) async fn badges(&self, user: UserId) -> Result<(Unread, Readers), Fault> {
+        let unread = self.unread(user).await?;
+        let readers = self.readers(user, unread.encrypted > 0).await?;
+        Ok((unread, readers))
+    }
+}
+
+/// The notification about a single encrypted message, with this message for the worker of a browser.
+/// `None`: the device gets only the notification.
+pub(crate) fn with_message(
+    notification: &Notification,
+    target: &PushTarget,
+    shown: &BTreeMap<GroupId, Conversation>,
+) -> Option<Notification> {
+    let is_browser = matches!(target.service, Some(Service::Web(_)));
+    let (seq, message) = shown.get(&notification.group?)?.messages.last_key_value()?;
+    if !is_browser || target.hide_text || notification.messages != 1 || message.body.is_empty() {
+        return None;
+    }
+    let complete = Notification {
+        encrypted: Some(json!({
+            "header": BASE64_STANDARD.encode(&message.header),
+            "body": BASE64_STANDARD.encode(&message.body),
+        })),
+        // So a recall removes the text from the screen.
+        quotes: Some(*seq),
+        ..notification.clone()
+    };
+    (complete.to_json().to_string().len() <= WEB_PUSH_MAX).then_some(complete)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,74 @@
+use folkmoot_wire::proto::{KeyDevice, NewMessage, WebPush};
+use folkmoot_wire::{RegionId, Slot};
+
+use super::*;
+use crate::notification::describe;
+
+/// An encrypted conversation with one message of this size.
+fn unseen(bytes: usize) -> BTreeMap<GroupId, Conversation> {
+    let message = NewMessage {
+        seq: 4,
+        nick: "Ann".into(),
+        header: vec![1].into(),
+        body: vec![2; bytes].into(),
+        ..NewMessage::default()
+    };
+    let conversation = Conversation {
+        messages: BTreeMap::from([(4, message)]),
+        ..Conversation::default()
+    };
+    let group = GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]);
+    BTreeMap::from([(group, conversation)])
+}
+
+#[test]
+fn a_device_without_the_own_keys_neither_sees_nor_counts_encrypted_conversations() {
+    let readers = Readers(DevicesValue {
+        devices: vec![KeyDevice {
+            device: 1,
+            ..KeyDevice::default()
+        }],
+        ..DevicesValue::default()
+    });
+    let [reader, other] = [1, 2].map(|device| PushDevice {
+        device,
+        ..PushDevice::default()
+    });
+    let (mut all, normal) = (unseen(1), GroupId::new(RegionId(1), Slot(1), [1; 11]));
+    all.insert(normal, Conversation::default());
+    assert_eq!(*readers.conversations(&reader, &all), all);
+    assert!(readers.conversations(&other, &all).keys().eq([&normal]));
+    let unread = Unread {
+        badge: 5,
+        encrypted: 3,
+        ..Unread::default()
+    };
+    assert_eq!(readers.badge(&reader, &unread), 5);
+    assert_eq!(readers.badge(&other, &unread), 2);
+}
+
+#[test]
+fn only_a_browser_that_shows_texts_gets_the_message_and_only_if_it_fits() {
+    let sent = |service, hide_text, bytes| {
+        let target = PushTarget {
+            service: Some(service),
+            hide_text,
+            ..PushTarget::default()
+        };
+        let all = unseen(bytes);
+        let notification = describe(&all, "en", hide_text).unwrap();
+        with_message(&notification, &target, &all).map(|complete| complete.to_json())
+    };
+    let browser = || Service::Web(WebPush::default());
+    let json = sent(browser(), false, 1).unwrap();
+    assert_eq!(
+        json["encrypted"],
+        json!({ "header": "AQ==", "body": "Ag==" })
+    );
+    assert_eq!(json["body"], "New message");
+    assert_eq!(json["seq"], 4);
+    assert!(sent(browser(), false, 2_048).is_some());
+    assert_eq!(sent(browser(), false, 3_000), None);
+    assert_eq!(sent(browser(), true, 1), None);
+    assert_eq!(sent(Service::Fcm("token".into()), false, 1), None);
+}
