@@ -34,7 +34,14 @@ pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool 
     if case.copies.is_empty() {
         return true;
     }
-    if file.id.as_ref().is_some_and(|id| id.seq > 0) {
+    if let Some(id) = file.id.as_ref().filter(|id| id.seq > 0) {
+        // Only its reporters can quote an encrypted message, and the first one may not have.
+        if GroupId::from_slice(&id.group).is_ok_and(|group| group.is_encrypted())
+            && case.reporters.len() < CASE_COPIES
+            && !case.reporters.contains(&reporter)
+        {
+            return true;
+        }
         // Otherwise an author could make a rule copy large files with each edit.
         return file.edit > case.copied_edit && !(case.open && reporter.is_empty());
     }

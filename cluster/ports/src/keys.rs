@@ -96,7 +96,13 @@ pub async fn key_copies(
     let mut missing: Vec<u64> = (from..=last).collect();
     missing.retain(|number| !found.contains_key(number));
     if !missing.is_empty() {
-        to = to.min(keys_value(port, group).await?.number);
+        let mut newest = keys_value(port, group).await?.number;
+        if newest < from {
+            // Without a leader, a voter answers that may lack the latest rekey.
+            port.confirmed_head(group).await?;
+            newest = keys_value(port, group).await?.number;
+        }
+        to = to.min(newest);
         missing.retain(|number| *number <= to);
         let mut reads = Vec::with_capacity(missing.len());
         for number in &missing {

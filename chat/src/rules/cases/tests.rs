@@ -308,3 +308,23 @@ fn late_files_open_no_case_and_push_out_no_copy() {
     let copies = case(&home, 7).copies;
     assert!(copies.starts_with(&kept) && copies.len() == LATE_COPIES + CASE_COPIES);
 }
+
+#[test]
+fn each_of_the_first_reporters_of_an_encrypted_message_leaves_a_quote() {
+    let mut home = new_home();
+    let group = GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]).to_bytes();
+    for (earlier, reporter) in (2..9).enumerate() {
+        let id = Some(CaseId {
+            group: group.clone(),
+            seq: 7,
+        });
+        let report = Op::FileReport(FileReport {
+            id,
+            ..report_of(7, Some(user(reporter)))
+        });
+        let is_copied = matches!(run(&mut home, report.clone()), Got::Seq(_));
+        assert_eq!(is_copied, earlier < CASE_COPIES);
+        assert_eq!(run(&mut home, report), Got::Done);
+    }
+    assert_eq!(open_cases(&home), 1);
+}

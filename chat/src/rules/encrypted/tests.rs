@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     GroupKind, KeyCopy, Leaf, ProfileBody, React, Reaction, RecallAll, RekeyBody, SetContact,
     SetOwn, SetSticker, Tell, WriteNote, cut_log,
 };
-use folkmoot_wire::{RegionId, Slot, limits};
+use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
 
 use super::*;
@@ -83,7 +83,7 @@ impl Chat {
         matches!(row, Some(Value::KeyCopies(row)) if row.copy_for(key, &user(who)).is_some())
     }
 
-    /// The next rekey after `alter`. It offers copies to the users 1 to 9.
+    /// The next rekey after `alter`. It offers copies to the users 1 to 40.
     pub(crate) fn prepare(
         &mut self,
         by: u8,
@@ -112,7 +112,7 @@ impl Chat {
         let mut parts = EncryptedParts {
             info: "info".into(),
             tree: "tree".into(),
-            copies: (1..=9).map(copy).collect(),
+            copies: (1..=40).map(copy).collect(),
             ..EncryptedParts::default()
         };
         alter(&mut body, &mut parts);
@@ -313,6 +313,28 @@ fn a_message_that_is_encrypted_again_stands_once() {
     let entry = seq(chat.send(second));
     // A region that was cut off hands the first form over.
     assert_eq!(chat.send(first), Got::Again(entry));
+}
+
+#[test]
+fn messages_wait_a_while_for_the_rest_of_a_large_restart() {
+    let mut chat = Chat::without_keys();
+    let all: Vec<(u8, u64)> = (1..=40).map(|who| (who, 1)).collect();
+    for who in 4..=41 {
+        seq(chat.act(Kind::Join, who, who));
+    }
+    seq(chat.rekey(1, &all, &[]));
+    let (first, rest) = all.split_at(RESTART_USERS);
+    for is_continued in [true, false] {
+        let restart = chat.prepare(1, first, &[], |body, _| body.restart = true);
+        seq(chat.send(restart));
+        assert_eq!(chat.say(2, chat.keys().number), Got::No(Code::Busy));
+        if is_continued {
+            seq(chat.rekey(1, rest, &[]));
+        } else {
+            chat.home.ms += RESTART_MS;
+        }
+        seq(chat.say(2, chat.keys().number));
+    }
 }
 
 #[test]
