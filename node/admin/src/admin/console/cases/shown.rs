@@ -139,15 +139,22 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
         let picture = (!picture.object.is_empty()).then(|| file(&picture));
         json!({ "name": profile.name, "text": profile.text, "picture": picture })
     });
-    let quoted = all().rfind(|evidence| !evidence.quote.is_empty());
-    let proof = quoted
-        .map(|evidence| &evidence.proof)
-        .filter(|proof| !proof.is_empty());
+    // Any reporter may lie, so none replaces the quote of another.
+    let (mut quotes, mut proofs) = (Vec::new(), Vec::new());
+    for evidence in all() {
+        if !evidence.quote.is_empty() && !quotes.contains(&evidence.quote.as_str()) {
+            quotes.push(evidence.quote.as_str());
+        }
+        let proof = BASE64_STANDARD.encode(&evidence.proof);
+        if !proof.is_empty() && !proofs.contains(&proof) {
+            proofs.push(proof);
+        }
+    }
     json!({
         "versions": lines(all().flat_map(|evidence| &evidence.versions), &file),
         "context": lines(all().flat_map(|evidence| &evidence.context), &file),
-        "quote": quoted.map(|evidence| &evidence.quote),
-        "proof": proof.map(|proof| BASE64_STANDARD.encode(proof)),
+        "quote": (!quotes.is_empty()).then(|| quotes.join("\n\n")),
+        "proofs": proofs,
         "profile": profile,
     })
 }
