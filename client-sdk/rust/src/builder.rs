@@ -20,8 +20,12 @@ use crate::driver::edge_list::EdgeList;
 use crate::engine::{Engine, EngineOptions, Shared};
 use crate::error::{ClientError, Result};
 use crate::event::{EVENT_QUEUE, Event, Events};
+use crate::expiry::Expiry;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
+#[cfg(feature = "encryption")]
+use crate::keyring::{Keyring, Parts};
+use crate::keys::Keys;
 use crate::own_state::Own;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenFn, TokenProvider};
@@ -72,6 +76,9 @@ pub struct ClientBuilder {
     name: String,
     is_in_front: bool,
     is_visit: bool,
+    /// The name of this device, if it has encrypted conversations.
+    #[cfg(feature = "encryption")]
+    encryption: Option<String>,
     keep_alive: Duration,
     connect_deadline: Duration,
     request_deadline: Duration,
@@ -100,6 +107,8 @@ impl Default for ClientBuilder {
             name: concat!("folkmoot-client/", env!("CARGO_PKG_VERSION")).into(),
             is_in_front: true,
             is_visit: false,
+            #[cfg(feature = "encryption")]
+            encryption: None,
             keep_alive: limits::CLIENT_KEEP_ALIVE,
             connect_deadline: CONNECT_DEADLINE,
             request_deadline: REQUEST_DEADLINE,
@@ -261,6 +270,15 @@ impl ClientBuilder {
         self
     }
 
+    /// Turns [encrypted conversations](crate::Encryption) on. The user's other devices show this one
+    /// as `device_name`. The store keeps the keys: use a `SqliteStore` with a `key`.
+    #[cfg(feature = "encryption")]
+    #[must_use]
+    pub fn encryption(mut self, device_name: impl Into<String>) -> Self {
+        self.encryption = Some(device_name.into());
+        self
+    }
+
     /// Sets the backoff between attempts to connect, to send and to call.
     #[must_use]
     pub fn backoff(mut self, backoff: Backoff) -> Self {
@@ -398,8 +416,31 @@ impl ClientBuilder {
         let (notes, _) = broadcast::channel(EVENT_QUEUE);
         let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
-        let own = Arc::new(Own::new(archive.clone(), changed.clone()));
-        let expiry = Arc::default();
+        let expiry = Arc::<Expiry>::default();
+        #[cfg(feature = "encryption")]
+        let keyring = match self.encryption {
+            Some(name) => {
+                let parts = Parts {
+                    name,
+                    device,
+                    commands: tx.downgrade(),
+                    expiry: Arc::clone(&expiry),
+                    changed: changed.clone(),
+                };
+                let (store, rng) = (self.store.keys(), StdRng::from_rng(&mut rng));
+                Some(Keyring::load(parts, store, archive.clone(), saved.identity, rng).await?)
+            }
+            None => None,
+        };
+        #[cfg(feature = "encryption")]
+        let keys = keyring.clone().map(|keyring| keyring as Arc<dyn Keys>);
+        #[cfg(not(feature = "encryption"))]
+        let keys: Option<Arc<dyn Keys>> = None;
+        let own = Arc::new(Own::new(archive.clone(), changed.clone(), keys.clone()));
+        #[cfg(feature = "encryption")]
+        if let Some(keyring) = keyring.as_ref().filter(|_| !self.is_visit) {
+            keyring.start_upkeep(Events::new(events.subscribe()), own.clone());
+        }
         let shared = Shared {
             expiry: Arc::clone(&expiry),
             events,
@@ -411,6 +452,7 @@ impl ClientBuilder {
             contacts: contacts.clone(),
             own: own.clone(),
             archive: archive.clone(),
+            keys: keys.clone(),
         };
         let engine = Engine::new(options, device, saved, rng, shared);
         let known: Option<UserId> = engine.identity().map(|identity| identity.user);
@@ -456,6 +498,9 @@ impl ClientBuilder {
             expiry,
             archive,
             files,
+            keys,
+            #[cfg(feature = "encryption")]
+            keyring,
             user,
             device,
             room: self.room,

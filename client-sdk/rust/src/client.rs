@@ -17,6 +17,9 @@ use crate::event::{Event, Events};
 use crate::expiry::Expiry;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
+#[cfg(feature = "encryption")]
+use crate::keyring::Keyring;
+use crate::keys::Keys;
 use crate::own_state::Own;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
@@ -48,6 +51,10 @@ pub(crate) struct Inner {
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) files: FileRequests,
+    pub(crate) keys: Option<Arc<dyn Keys>>,
+    /// The same value.
+    #[cfg(feature = "encryption")]
+    pub(crate) keyring: Option<Arc<Keyring>>,
     pub(crate) user: UserId,
     pub(crate) device: DeviceId,
     pub(crate) room: usize,
@@ -219,6 +226,15 @@ impl Client {
         self.inner.archive.as_ref()
     }
 
+    pub(crate) fn keys(&self) -> Option<Arc<dyn Keys>> {
+        self.inner.keys.clone()
+    }
+
+    #[cfg(feature = "encryption")]
+    pub(crate) fn keyring(&self) -> Option<Arc<Keyring>> {
+        self.inner.keyring.clone()
+    }
+
     pub(crate) fn stream_calls(&self) -> &Semaphore {
         &self.inner.stream_calls
     }
@@ -240,6 +256,15 @@ impl Client {
     pub(crate) fn ended(&self) -> ClientError {
         let reason = self.inner.ended.get();
         reason.cloned().unwrap_or(ClientError::Closed)
+    }
+
+    /// Only for a request whose content the keys have encrypted.
+    pub(crate) async fn call_encrypted(&self, request: Request) -> Result<Body> {
+        let (reply, answer) = oneshot::channel();
+        let request = Box::new(request);
+        self.command(Command::EncryptedCall { request, reply })
+            .await?;
+        answer.await.unwrap_or_else(|_| Err(self.ended()))
     }
 
     pub(crate) async fn call(&self, request: Request) -> Result<Body> {

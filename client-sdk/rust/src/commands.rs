@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Activated, Send as SendRequest};
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::{Fault, GroupId, UserId};
 use tokio::sync::oneshot;
 
+use crate::core::encrypted_send::Encrypted;
+use crate::core::outbox::LocalId;
 use crate::core::timeline::{Point, Start};
 use crate::error::Result;
 use crate::feed::Feed;
@@ -23,6 +25,17 @@ pub(crate) enum Command {
     Call {
         request: Box<Request>,
         reply: oneshot::Sender<Result<Body>>,
+    },
+    /// A call whose content the keys have encrypted. Only this passes by the guard.
+    EncryptedCall {
+        request: Box<Request>,
+        reply: oneshot::Sender<Result<Body>>,
+    },
+    /// The keys have encrypted a message of the outbox, or cannot.
+    #[cfg_attr(not(feature = "encryption"), allow(dead_code))]
+    Encrypted {
+        local: LocalId,
+        result: Box<std::result::Result<Encrypted, Fault>>,
     },
     Activate {
         group: GroupId,

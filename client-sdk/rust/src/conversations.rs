@@ -55,7 +55,7 @@ pub struct Conversation {
     /// The number of users who have asked to join, if this user is an admin:
     /// [`Group::applicants`](crate::Group::applicants).
     pub applicants: u32,
-    /// The newest message.
+    /// The newest message. If this device cannot read it, its text says why.
     pub last: Option<LastMessage>,
     /// Whether only mentions by name notify this user.
     pub muted: bool,
@@ -72,6 +72,8 @@ pub struct Conversation {
     pub muted_until_ms: u64,
     /// What the user has written and not sent, on any device.
     pub draft: String,
+    /// Whether this user waits for a member to let them into this encrypted conversation.
+    pub waits: bool,
 }
 
 impl Conversation {
@@ -97,6 +99,7 @@ impl Conversation {
             notify: summary.notify(),
             pinned: summary.pinned,
             hidden: summary.hidden,
+            waits: summary.waits,
         })
     }
 }
@@ -263,14 +266,16 @@ impl Conversations {
                     break;
                 }
             }
+            let pending = self.client.open_last_lines(&mut groups).await;
             self.all_stale = false;
-            self.stale.clear();
+            self.stale = pending.into_iter().collect();
             let before = std::mem::take(&mut self.groups);
             self.update(groups, &before);
         } else {
             let asked: Vec<GroupId> = self.stale.iter().take(AT_ONCE).copied().collect();
             let names = asked.iter().map(GroupId::to_bytes).collect();
-            let (groups, _) = self.page(Bytes::new(), names).await?;
+            let (mut groups, _) = self.page(Bytes::new(), names).await?;
+            let pending = self.client.open_last_lines(&mut groups).await;
             let is_asked = |summary: &GroupSummary| {
                 GroupId::from_slice(&summary.group).is_ok_and(|group| asked.contains(&group))
             };
@@ -278,7 +283,8 @@ impl Conversations {
                 // The answer leaves out groups that the user has left.
                 let known = |group: &GroupId| Some((*group, self.groups.remove(group)?));
                 let before = asked.iter().filter_map(known).collect();
-                self.stale.retain(|group| !asked.contains(group));
+                self.stale
+                    .retain(|group| !asked.contains(group) || pending.contains(group));
                 self.update(groups, &before);
             } else {
                 // An older edge answers with the first page of the whole list.

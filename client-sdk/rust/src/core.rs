@@ -2,6 +2,8 @@
 //! and the time, and return actions, so tests can try every order of events.
 
 pub mod backoff;
+pub(crate) mod encrypted_send;
+pub(crate) mod guard;
 pub(crate) mod incoming;
 pub mod messages;
 pub(crate) mod note_draft;

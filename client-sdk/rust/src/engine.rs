@@ -5,6 +5,7 @@
 mod away;
 mod calls;
 mod due;
+mod encrypted;
 mod follows;
 mod frames;
 mod hello;
@@ -29,6 +30,7 @@ use tokio::sync::{broadcast, oneshot};
 
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
+use crate::core::guard;
 use crate::core::outbox::{LocalId, Outbox, OutboxOptions};
 use crate::core::session::Session;
 use crate::core::timeline::Point;
@@ -36,12 +38,14 @@ use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::expiry::Expiry;
 use crate::feed::Wakers;
+use crate::keys::{KeyNews, Keys};
 use crate::own_state::Own;
 use crate::receipt::Sent;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
 use away::AwayReport;
 use calls::Calls;
+use encrypted::Encrypting;
 use follows::Follows;
 pub(crate) use hello::Greeting;
 use watches::Watches;
@@ -86,6 +90,7 @@ pub(crate) struct Shared {
     pub(crate) own: Arc<Own>,
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
+    pub(crate) keys: Option<Arc<dyn Keys>>,
 }
 
 /// The purpose of an open request.
@@ -171,6 +176,8 @@ pub(crate) struct Engine {
     own: Arc<Own>,
     expiry: Arc<Expiry>,
     archive: Option<Arc<dyn Archive>>,
+    keys: Option<Arc<dyn Keys>>,
+    encrypting: Encrypting,
     output: Output,
 }
 
@@ -194,6 +201,7 @@ impl Engine {
             own,
             expiry,
             archive,
+            keys,
         } = shared;
         let mut outbox = Outbox::new(options.outbox);
         for (local, message) in saved.outbox {
@@ -236,6 +244,8 @@ impl Engine {
             own,
             expiry,
             archive,
+            keys,
+            encrypting: Encrypting::default(),
             output,
         }
     }
@@ -270,7 +280,12 @@ impl Engine {
     pub(crate) fn command(&mut self, command: Command, now: Duration) {
         match command {
             Command::Submit { group, send, reply } => self.submit(group, *send, reply),
-            Command::Call { request, reply } => self.call(*request, reply, now),
+            Command::Call { request, reply } => match guard::check(&request) {
+                Ok(()) => self.call(*request, reply, now),
+                Err(fault) => drop(reply.send(Err(fault.into()))),
+            },
+            Command::EncryptedCall { request, reply } => self.call(*request, reply, now),
+            Command::Encrypted { local, result } => self.encrypted(local, *result, now),
             Command::Activate {
                 group,
                 start,
@@ -386,6 +401,7 @@ impl Engine {
     /// Ends the session. Requests in flight are repeated in the next one.
     pub(crate) fn disconnected(&mut self, now: Duration) {
         self.greeting = None;
+        self.tell_keys(KeyNews::Disconnected);
         self.output.frames.clear();
         self.outbox.disconnected();
         for open in self.session.take().into_iter().flat_map(Session::end) {

@@ -3,9 +3,11 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{Chain, EntryError, chain_from, holds};
-use folkmoot_wire::proto::{Content, EntryHeader, Kind, ProfileBody, SealedEntry};
+use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, ProfileBody, SealedEntry};
 use folkmoot_wire::{ClientMsgId, GroupId, MessageId, UserId};
 use prost::Message;
+
+use crate::unreadable::{Opening, SignedWith, Unreadable, cipher_of, opening_of};
 
 /// A verified entry: its seq and its chain continue from the previous entry.
 #[derive(Debug, Clone, PartialEq)]
@@ -14,7 +16,8 @@ pub struct Entry {
     pub group: GroupId,
     /// The header.
     pub header: EntryHeader,
-    /// The body, as the sender sent it. Empty if `erased`.
+    /// The body, as the sender sent it. Empty if `erased`. In an encrypted conversation it is the
+    /// plain one, unless the entry is [unreadable](Entry::unreadable).
     pub body: Bytes,
     /// The value of the chain at this entry.
     pub chain: Chain,
@@ -30,14 +33,58 @@ pub struct Entry {
 impl Entry {
     /// An entry without the ones before it, which could prove it.
     pub(crate) fn unproven(group: GroupId, sealed: &SealedEntry) -> Result<Self, EntryError> {
-        Ok(Self {
+        let (header, chain) = (sealed.decode_header()?, chain_from(&sealed.chain)?);
+        Ok(Self::received(group, header, sealed, chain, false))
+    }
+
+    /// Every entry of a node comes through here, so that none can claim to be opened.
+    pub(crate) fn received(
+        group: GroupId,
+        header: EntryHeader,
+        sealed: &SealedEntry,
+        chain: Chain,
+        follows: bool,
+    ) -> Self {
+        let mut entry = Self {
             group,
-            header: sealed.decode_header()?,
+            header,
             body: sealed.body.clone(),
-            chain: chain_from(&sealed.chain)?,
+            chain,
             erased: sealed.is_erased(),
-            follows: false,
-        })
+            follows,
+        };
+        if group.is_encrypted()
+            && entry.has_content()
+            && (entry.erased || entry.header.cipher != Cipher::Mls as i32)
+        {
+            entry.header.cipher = cipher_of(Err(Unreadable::NotEncrypted));
+            entry.body = Bytes::new();
+        }
+        entry
+    }
+
+    fn has_content(&self) -> bool {
+        matches!(
+            self.kind(),
+            Kind::Message | Kind::Action | Kind::Notice | Kind::Edit
+        )
+    }
+
+    fn opening(&self) -> Option<Opening> {
+        let is_encrypted = self.group.is_encrypted() && self.has_content() && !self.erased;
+        is_encrypted.then(|| opening_of(self.header.cipher))
+    }
+
+    /// Why this device cannot read this message or edit of an encrypted conversation.
+    #[must_use]
+    pub fn unreadable(&self) -> Option<Unreadable> {
+        self.opening()?.err()
+    }
+
+    /// Which keys have signed this message or edit of an encrypted conversation.
+    #[must_use]
+    pub fn signed_with(&self) -> Option<SignedWith> {
+        self.opening()?.ok()
     }
 
     /// Removes nick and body, as the erasure of a person demands.
@@ -105,7 +152,7 @@ impl Entry {
     }
 
     /// The text of a message, action, notice or edit. `None` for other kinds,
-    /// and for encrypted or erased entries.
+    /// and for unreadable or erased entries.
     #[must_use]
     pub fn text(&self) -> Option<String> {
         self.content().map(|content| content.text)
@@ -119,11 +166,10 @@ impl Entry {
 
     /// The content of a message, action, notice or edit.
     pub(crate) fn content(&self) -> Option<Content> {
-        let has_content = matches!(
-            self.kind(),
-            Kind::Message | Kind::Action | Kind::Notice | Kind::Edit
-        );
-        if !has_content || self.erased || self.header.cipher != 0 {
+        let is_plain = self
+            .opening()
+            .map_or(self.header.cipher == 0, |opening| opening.is_ok());
+        if !self.has_content() || self.erased || !is_plain {
             return None;
         }
         let mut content = Content::decode(self.body.clone()).ok()?;
@@ -132,7 +178,9 @@ impl Entry {
             content.poll = None;
             content.fallback = false;
         }
-        if content.packet.is_some() && self.header.holds & holds::PACKET == 0 {
+        if content.packet.is_some()
+            && (self.header.holds & holds::PACKET == 0 || self.group.is_encrypted())
+        {
             content.packet = None;
             content.fallback = false;
         }

@@ -6,6 +6,7 @@ use folkmoot_wire::{Code, Fault, UserId, proto};
 
 use crate::core::outbox::Full;
 use crate::store::StoreError;
+use crate::unreadable::Unreadable;
 
 /// The result of an SDK operation.
 pub type Result<T> = std::result::Result<T, ClientError>;
@@ -76,6 +77,17 @@ pub(crate) fn fault_of(error: &proto::Error) -> Fault {
             Fault::new(Code::Invalid, &error.message).retry_after(error.retry_after_ms)
         }
         _ => Fault::from(error),
+    }
+}
+
+/// For a call that needs the content of a message.
+impl From<Unreadable> for ClientError {
+    fn from(reason: Unreadable) -> Self {
+        let code = match reason {
+            Unreadable::KeyPending => Code::Unavailable,
+            _ => Code::Forbidden,
+        };
+        Fault::new(code, reason.to_string()).into()
     }
 }
 

@@ -5,14 +5,16 @@
 use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 
 use folkmoot_wire::GroupId;
 use futures_util::Stream;
 use tokio::sync::{Notify, mpsc};
+use tokio::task::JoinHandle;
 
 use crate::core::timeline::Point;
 use crate::entry::Entry;
+use crate::keys::{Keys, Patience};
 
 /// Groups whose reader took entries. Wakes the driver.
 #[derive(Debug, Default)]
@@ -85,6 +87,10 @@ pub struct Entries {
     shared: Arc<Mutex<Shared>>,
     wakers: Arc<Wakers>,
     capacity: usize,
+    /// Those of an encrypted conversation.
+    keys: Option<(Arc<dyn Keys>, Patience)>,
+    /// The next entry, while it waits for a key.
+    opening: Option<JoinHandle<Vec<Entry>>>,
 }
 
 /// Creates both ends. `capacity` is the number of entries that can wait for the
@@ -106,6 +112,8 @@ pub(crate) fn feed(group: GroupId, capacity: usize, wakers: Arc<Wakers>) -> (Fee
         shared,
         wakers,
         capacity,
+        keys: None,
+        opening: None,
     };
     (feed, entries)
 }
@@ -123,12 +131,38 @@ impl Entries {
         self.group
     }
 
+    pub(crate) fn opened_by(mut self, keys: Option<Arc<dyn Keys>>, patience: Patience) -> Self {
+        self.keys = keys.map(|keys| (keys, patience));
+        self
+    }
+
+    fn poll_opened(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {
+        let Some((keys, patience)) = &self.keys else {
+            return self.rx.poll_recv(cx);
+        };
+        loop {
+            if let Some(task) = &mut self.opening {
+                let opened = ready!(Pin::new(task).poll(cx));
+                self.opening = None;
+                return Poll::Ready(opened.unwrap_or_default().pop());
+            }
+            let Some(mut entry) = ready!(self.rx.poll_recv(cx)) else {
+                return Poll::Ready(None);
+            };
+            keys.open_at_once(&mut entry);
+            if entry.unreadable().is_none() {
+                return Poll::Ready(Some(entry));
+            }
+            self.opening = Some(Arc::clone(keys).open(vec![entry], *patience));
+        }
+    }
+
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {
         {
             let mut shared = lock(&self.shared);
             shared.done = shared.given;
         }
-        let polled = self.rx.poll_recv(cx);
+        let polled = self.poll_opened(cx);
         let is_idle = match &polled {
             Poll::Ready(Some(entry)) => {
                 let mut shared = lock(&self.shared);

@@ -1,5 +1,9 @@
 //! Uploads and downloads of files.
 
+mod encrypted;
+mod place;
+mod source;
+
 use std::fmt;
 use std::io::SeekFrom;
 use std::path::{Path, PathBuf};
@@ -10,7 +14,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use folkmoot_wire::proto::Attachment;
-use folkmoot_wire::{Code, Fault, ObjectId};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use futures_util::stream;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -23,6 +27,8 @@ use crate::core::backoff::Backoff;
 use crate::error::{ClientError, Result};
 use crate::file_requests::{FileRequests, broken};
 use crate::group::Group;
+use encrypted::{Decryption, EncryptedFile};
+use source::{Source, unreadable};
 
 /// Bytes in one request. Some proxies pass on only whole requests.
 const PIECE: u64 = 8 * 1024 * 1024;
@@ -34,16 +40,20 @@ const CHUNK: usize = 64 * 1024;
 const TRIES: u32 = 10;
 /// An upload fails if the edge asks for a longer pause: the user has uploaded too much today.
 const PAUSE_MAX: Duration = Duration::from_secs(60);
+/// Bytes of a file that is forwarded through the memory of this device.
+const CARRIED_MAX: usize = 128 * 1024 * 1024;
 
 type Progress = Arc<dyn Fn(u64, u64) + Send + Sync>;
 
 /// A file to send. It remembers how far its upload is.
 #[derive(Clone)]
 pub struct Upload {
-    path: PathBuf,
+    source: Source,
     name: String,
     kind: String,
-    size: u64,
+    is_group_picture: bool,
+    /// The file as it goes to an encrypted conversation.
+    encrypted: Option<(GroupId, Arc<EncryptedFile>)>,
     progress: Option<Progress>,
     /// The path of the upload at the edge.
     begun: Option<String>,
@@ -56,7 +66,9 @@ pub struct Upload {
 impl fmt::Debug for Upload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut upload = f.debug_struct("Upload");
-        upload.field("path", &self.path).field("size", &self.size);
+        upload
+            .field("path", &self.source.path)
+            .field("size", &self.source.size);
         upload.finish_non_exhaustive()
     }
 }
@@ -71,17 +83,47 @@ impl Upload {
         let about = tokio::fs::metadata(&path)
             .await
             .map_err(|error| unreadable(&path, &error))?;
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        Ok(Self {
-            name: name.into_owned(),
-            size: about.len(),
-            path,
+        let name = path
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into_owned();
+        Ok(Self::new(
+            name,
+            Source {
+                path,
+                size: about.len(),
+                start: Bytes::new(),
+            },
+        ))
+    }
+
+    fn new(name: String, source: Source) -> Self {
+        Self {
+            source,
+            name,
             kind: String::new(),
+            is_group_picture: false,
+            encrypted: None,
             progress: None,
             begun: None,
             sent: 0,
             piece: PIECE,
-        })
+        }
+    }
+
+    /// Says that the file becomes the picture of the group, which is never encrypted.
+    #[must_use]
+    pub fn group_picture(mut self) -> Self {
+        self.is_group_picture = true;
+        self
+    }
+
+    /// The number of bytes that the edge gets.
+    fn size(&self) -> u64 {
+        self.encrypted
+            .as_ref()
+            .map_or(self.source.size, |(_, file)| file.size())
     }
 
     /// Sets the media type, such as `text/csv`. The edge finds out most types by
@@ -101,7 +143,7 @@ impl Upload {
 
     /// False if smaller pieces cannot help: the edge has refused the whole file, or they are small.
     fn halve_piece(&mut self) -> bool {
-        let refused = self.piece.min(self.size.saturating_sub(self.sent));
+        let refused = self.piece.min(self.size().saturating_sub(self.sent));
         let helps = self.begun.is_some() && refused > PIECE_MIN;
         if helps {
             self.piece = refused.div_ceil(2);
@@ -110,21 +152,21 @@ impl Upload {
     }
 }
 
-fn unreadable(path: &Path, error: &std::io::Error) -> ClientError {
-    ClientError::Config(format!("cannot read {}: {error}", path.display()))
-}
-
 /// A file that arrives.
 #[derive(Debug)]
-pub struct Download(Response);
+pub struct Download(Response, Option<Box<Decryption>>);
 
 impl Download {
     /// The next part of the file; `None` at its end.
     ///
     /// # Errors
-    /// When the connection broke.
+    /// When the connection broke, or an encrypted file is not the one that was sent. That may show
+    /// only at its end: use no part before.
     pub async fn next(&mut self) -> Result<Option<Bytes>> {
-        self.0.chunk().await.map_err(|error| broken(&error))
+        match &mut self.1 {
+            Some(decryption) => decryption.next(&mut self.0).await,
+            None => self.0.chunk().await.map_err(|error| broken(&error)),
+        }
     }
 
     /// The rest of the file, in memory.
@@ -132,7 +174,20 @@ impl Download {
     /// # Errors
     /// When the connection broke.
     pub async fn bytes(self) -> Result<Bytes> {
-        self.0.bytes().await.map_err(|error| broken(&error))
+        self.at_most(usize::MAX).await
+    }
+
+    async fn at_most(mut self, limit: usize) -> Result<Bytes> {
+        let mut bytes = Vec::new();
+        while let Some(part) = self.next().await? {
+            bytes.extend_from_slice(&part);
+            if bytes.len() > limit {
+                let detail =
+                    format!("the file has more than {limit} bytes: save it, and upload it");
+                return Err(Fault::new(Code::TooLarge, detail).into());
+            }
+        }
+        Ok(bytes.into())
     }
 }
 
@@ -167,9 +222,12 @@ impl Group {
     /// Continues after lost connections. To pause, drop the future; the next call
     /// with the same `upload` continues.
     ///
+    /// In an encrypted conversation, the file is encrypted, and gets no thumbnail.
+    ///
     /// # Errors
     /// When the edge refuses the file, or fails ten times in a row, or the file cannot be read.
     pub async fn upload(&self, upload: &mut Upload) -> Result<Attachment> {
+        self.encrypt_if_needed(upload).await?;
         let (backoff, mut rng) = (Backoff::default(), StdRng::from_os_rng());
         let mut failures = 0;
         loop {
@@ -200,6 +258,18 @@ impl Group {
         }
     }
 
+    async fn encrypt_if_needed(&self, upload: &mut Upload) -> Result<()> {
+        let keys = self.keys()?.filter(|_| !upload.is_group_picture);
+        if upload.encrypted.as_ref().map(|(group, _)| *group) != keys.as_ref().map(|_| self.id) {
+            (upload.encrypted, upload.begun, upload.sent) = (None, None, 0);
+            if let Some(keys) = keys {
+                let file = EncryptedFile::new(keys, upload.source.clone()).await?;
+                upload.encrypted = Some((self.id, Arc::new(file)));
+            }
+        }
+        Ok(())
+    }
+
     async fn try_upload(&self, upload: &mut Upload) -> Result<Attachment> {
         let files = self.files();
         let path = match upload.begun.clone() {
@@ -216,10 +286,10 @@ impl Group {
                 upload.sent
             }
             // The edge may have finished the upload, and its answer was lost.
-            Err(error) if error.code() == Some(Code::TargetNotFound) => upload.size,
+            Err(error) if error.code() == Some(Code::TargetNotFound) => upload.size(),
             Err(error) => return Err(error),
         };
-        while offset < upload.size {
+        while offset < upload.size() {
             let piece = piece(upload, offset).await?;
             let request = files
                 .request(Method::PATCH, &path)
@@ -233,6 +303,9 @@ impl Group {
         let finish = files.request(Method::POST, &path).await?;
         let finished = files.send(finish).await?.json::<Finished>().await;
         let file = finished.map_err(|error| broken(&error))?;
+        if let Some((_, encrypted)) = &upload.encrypted {
+            return Ok(encrypted.attachment(id_bytes(&file.object)?, &upload.name, &upload.kind));
+        }
         Ok(Attachment {
             object: id_bytes(&file.object)?,
             r#type: file.r#type,
@@ -252,12 +325,18 @@ impl Group {
     }
 
     async fn begin_upload(&self, upload: &Upload) -> Result<String> {
-        let (name, kind) = (STANDARD.encode(&upload.name), STANDARD.encode(&upload.kind));
+        let (name, kind) = match (self.id.is_encrypted(), upload.is_group_picture) {
+            (true, false) => ("", "application/octet-stream"),
+            // Only with such a type does the edge look into the file.
+            (true, true) => ("", "image/jpeg"),
+            (false, _) => (upload.name.as_str(), upload.kind.as_str()),
+        };
+        let (name, kind) = (STANDARD.encode(name), STANDARD.encode(kind));
         let request = self
             .files()
             .request(Method::POST, &format!("/{}", self.id))
             .await?
-            .header("upload-length", upload.size)
+            .header("upload-length", upload.size())
             .header(
                 "upload-metadata",
                 format!("filename {name},filetype {kind}"),
@@ -272,11 +351,66 @@ impl Group {
     }
 
     /// Reads a file of a message: `object` or `thumbnail` of an attachment.
+    /// In an encrypted conversation, this reads only the picture of the group: use
+    /// [`Group::download_file`].
     ///
     /// # Errors
     /// When there is no such file in this group, or no edge is reachable.
     pub async fn download(&self, file: &[u8]) -> Result<Download> {
-        self.download_with(file, "").await
+        let download = self.download_with(file, "").await?;
+        let kind = download.0.headers().get("content-type");
+        if self.id.is_encrypted()
+            && !kind.is_some_and(|kind| kind.as_bytes().starts_with(b"image/"))
+        {
+            let detail = "the file is encrypted: read it with `download_file`";
+            return Err(Fault::new(Code::Invalid, detail).into());
+        }
+        Ok(download)
+    }
+
+    /// Reads a file of a message, also an encrypted one.
+    ///
+    /// # Errors
+    /// As [`Group::download`].
+    pub async fn download_file(&self, file: &Attachment) -> Result<Download> {
+        self.download_opened(&file.object, &file.key, &file.hash)
+            .await
+    }
+
+    /// Reads the thumbnail of such a file.
+    ///
+    /// # Errors
+    /// As [`Group::download`].
+    pub async fn download_thumbnail(&self, file: &Attachment) -> Result<Download> {
+        self.download_opened(&file.thumbnail, &file.thumbnail_key, &file.thumbnail_hash)
+            .await
+    }
+
+    async fn download_opened(&self, file: &[u8], key: &[u8], hash: &Bytes) -> Result<Download> {
+        let decryption = self
+            .keys()?
+            .map(|keys| Decryption::new(keys, key, hash))
+            .transpose()?;
+        let Download(response, _) = self.download_with(file, "").await?;
+        Ok(Download(response, decryption.map(Box::new)))
+    }
+
+    /// Brings a file from an encrypted conversation to a normal one, or back. No node can do that.
+    pub(crate) async fn carry_file(&self, file: &Attachment, to: &Group) -> Result<Attachment> {
+        let start = self.download_file(file).await?.at_most(CARRIED_MAX).await?;
+        let source = Source {
+            path: PathBuf::new(),
+            size: start.len() as u64,
+            start,
+        };
+        let mut upload = Upload::new(file.name.clone(), source).kind(&file.r#type);
+        let mut copy = to.upload(&mut upload).await?;
+        if copy.width == 0 {
+            (copy.width, copy.height) = (file.width, file.height);
+            copy.thumbhash.clone_from(&file.thumbhash);
+        }
+        (copy.duration_ms, copy.waveform) = (file.duration_ms, file.waveform.clone());
+        Ok(copy)
     }
 
     /// As [`Group::download`], with a query at the end of the address.
@@ -287,7 +421,7 @@ impl Group {
         })?;
         let path = format!("/{}/{file}{query}", self.id);
         let request = self.files().request(Method::GET, &path).await?;
-        Ok(Download(self.files().send(request).await?))
+        Ok(Download(self.files().send(request).await?, None))
     }
 
     /// Copies files for a message in another group. Returns the new ids.
@@ -319,10 +453,27 @@ fn offset_of(response: &Response) -> Result<u64> {
 
 /// Reads the next piece from the disk while it is sent.
 async fn piece(upload: &Upload, offset: u64) -> Result<reqwest::Body> {
-    let fault = |error: std::io::Error| unreadable(&upload.path, &error);
-    let mut file = tokio::fs::File::open(&upload.path).await.map_err(fault)?;
+    if let Some((_, file)) = &upload.encrypted {
+        let (size, report) = (upload.source.size, upload.progress.clone());
+        let bytes = file.read(offset, upload.piece).await?;
+        let chunks = (0..bytes.len()).step_by(CHUNK).map(move |start| {
+            let end = bytes.len().min(start + CHUNK);
+            if let Some(report) = &report {
+                report(size.min(offset + end as u64), size);
+            }
+            Ok::<_, std::io::Error>(bytes.slice(start..end))
+        });
+        return Ok(reqwest::Body::wrap_stream(stream::iter(chunks)));
+    }
+    if !upload.source.start.is_empty() {
+        return Ok(upload.source.read(offset, upload.piece).await?.into());
+    }
+    let fault = |error: std::io::Error| unreadable(&upload.source.path, &error);
+    let mut file = tokio::fs::File::open(&upload.source.path)
+        .await
+        .map_err(fault)?;
     file.seek(SeekFrom::Start(offset)).await.map_err(fault)?;
-    let (size, report) = (upload.size, upload.progress.clone());
+    let (size, report) = (upload.size(), upload.progress.clone());
     let start = (file.take(upload.piece), offset);
     let chunks = stream::try_unfold(start, move |(mut file, sent)| {
         let report = report.clone();

@@ -17,6 +17,7 @@ use crate::commands::Command;
 use crate::core::timeline::{Point, Start};
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::feed::{Entries, Feed, feed};
+use crate::keys::Patience;
 use crate::message::SendOptions;
 use crate::receipt::{Receipt, Sent};
 
@@ -69,6 +70,10 @@ impl Client {
     /// # Errors
     /// When the edge refuses the request.
     pub async fn create_group(&self, group: NewGroup) -> Result<Group> {
+        self.create(group, false).await
+    }
+
+    pub(crate) async fn create(&self, group: NewGroup, encrypted: bool) -> Result<Group> {
         let request = Request::CreateGroup(CreateGroup {
             client_msg_id: Bytes::new(),
             name: group.name,
@@ -78,6 +83,7 @@ impl Client {
             open: group.open,
             nick: group.nick,
             threads_apart: false,
+            encrypted,
         });
         self.group_made(request).await
     }
@@ -154,6 +160,7 @@ impl Group {
     /// When the group does not exist for this user.
     pub async fn entries_from(&self, start: Start) -> Result<Entries> {
         let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
+        let entries = entries.opened_by(self.keys()?, Patience::Endless);
         self.start(start, Some(feed)).await?;
         Ok(entries)
     }
@@ -163,6 +170,7 @@ impl Group {
     /// `wait` is false, this returns without a connection.
     pub(crate) async fn entries_after(&self, point: Point, wait: bool) -> Result<Entries> {
         let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
+        let entries = entries.opened_by(self.keys()?, Patience::Brief);
         let (reply, answer) = oneshot::channel();
         let group = self.id;
         let command = Command::Show {

@@ -48,6 +48,8 @@ mod conversations;
 pub mod core;
 mod directory;
 mod driver;
+#[cfg(feature = "encryption")]
+mod encryption;
 mod engine;
 mod entry;
 mod error;
@@ -60,12 +62,16 @@ mod group;
 mod history;
 mod incoming;
 mod invites;
+#[cfg(feature = "encryption")]
+mod keyring;
+mod keys;
 mod lifecycle;
 mod meetings;
 mod message;
 mod moderation;
 mod moderator_notices;
 mod notes;
+mod opening;
 mod own;
 mod own_state;
 mod packets;
@@ -89,6 +95,7 @@ mod store;
 mod tests;
 mod threads;
 mod token;
+mod unreadable;
 mod unsent;
 mod view;
 
@@ -106,6 +113,8 @@ pub use core::packets::RedPacket;
 pub use core::polls::{Poll, PollOption};
 pub use core::reactions::Reaction;
 pub use core::timeline::{Point, Start};
+#[cfg(feature = "encryption")]
+pub use encryption::{Encryption, KeyUpdates};
 pub use entry::Entry;
 pub use error::{ClientError, Result};
 pub use event::{Event, Events, Presence, TentativeEntry};
@@ -115,6 +124,10 @@ pub use group::{Group, NewGroup, Range};
 pub use history::MessagePage;
 pub use incoming::{Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions};
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
+#[cfg(feature = "encryption")]
+pub use keyring::values::{
+    KeyAccess, KeyChange, KeyChangeKind, KeyDevice, KeyState, KeyStatus, SafetyNumber,
+};
 pub use meetings::{Attendee, Meeting, Place};
 pub use message::SendOptions;
 pub use moderator_notices::{ModeratorNotice, ModeratorNotices};
@@ -135,10 +148,12 @@ pub use settings::{GroupSettings, Rules, Settings};
 #[cfg(feature = "sqlite")]
 pub use store::SqliteStore;
 pub use store::{
-    Archive, FileStore, Identity, LocalStore, MemoryStore, Record, Saved, SavedMessage, StoreError,
+    Archive, FileStore, Identity, KeyStore, LocalStore, MemoryStore, Record, Saved, SavedMessage,
+    StoreError,
 };
 pub use threads::Inbox;
 pub use token::TokenProvider;
+pub use unreadable::{SignedWith, Unreadable};
 pub use unsent::Unsent;
 pub use view::View;
 

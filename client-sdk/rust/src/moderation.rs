@@ -66,15 +66,22 @@ impl Group {
     }
 
     /// Adds a user with a nick, whether the group is open or not.
+    /// In an encrypted group, this also lets the user in.
     ///
     /// # Errors
-    /// When this user is not an admin, or the group is full.
+    /// When this user is not an admin, the group is full, or it is encrypted and the other user has
+    /// no keys.
     pub async fn add(&self, user: UserId, nick: impl Into<String>) -> Result<Sent> {
         let body = JoinBody {
             nick: nick.into(),
             role: 0,
         };
-        self.over(user, Kind::Join, body.encode_to_vec()).await
+        let join = self.over(user, Kind::Join, body.encode_to_vec());
+        #[cfg(feature = "encryption")]
+        if self.id.is_encrypted() {
+            return self.client.encryption()?.add(self.id, user, join).await;
+        }
+        join.await
     }
 
     /// Removes a member. The user can join again if the group is open.

@@ -19,6 +19,7 @@ use crate::commands::Command;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
+use crate::keys::Keys;
 use crate::store::Archive;
 
 /// A draft is saved when its user has not written for this time.
@@ -91,6 +92,7 @@ pub(crate) struct Own {
     archive: Option<Arc<dyn Archive>>,
     /// Groups whose list entry is outdated.
     groups: broadcast::Sender<GroupId>,
+    keys: Option<Arc<dyn Keys>>,
 }
 
 impl fmt::Debug for Own {
@@ -104,6 +106,7 @@ impl Own {
     pub(crate) fn new(
         archive: Option<Arc<dyn Archive>>,
         groups: broadcast::Sender<GroupId>,
+        keys: Option<Arc<dyn Keys>>,
     ) -> Self {
         Self {
             state: Mutex::default(),
@@ -116,6 +119,7 @@ impl Own {
             runtime: Handle::current(),
             archive,
             groups,
+            keys,
         }
     }
 
@@ -210,7 +214,7 @@ impl Own {
             return;
         }
         let mut state = self.lock();
-        let states = states.groups.into_iter();
+        let states = states.groups.into_iter().map(|one| self.opened(one));
         let changed: Vec<_> = states.filter_map(|one| state.take(one)).collect();
         if changed.is_empty() {
             return;
@@ -229,6 +233,22 @@ impl Own {
             let _ = self.groups.send(group);
         }
         self.changes.send_replace(());
+    }
+
+    /// The state with its plain draft. One that does not open counts as none.
+    fn opened(&self, mut state: OwnState) -> OwnState {
+        if let (Ok(group), Some(value)) = (GroupId::from_slice(&state.group), &mut state.value)
+            && group.is_encrypted()
+        {
+            let draft = self
+                .keys
+                .as_ref()
+                .and_then(|keys| keys.open_draft(group, &value.draft));
+            value.draft = draft.unwrap_or_default();
+            // Only a node can have written these.
+            value.notices.clear();
+        }
+        state
     }
 
     async fn restore(&self) {
@@ -311,15 +331,16 @@ impl Task {
         }
     }
 
-    async fn call(&self, request: Request) -> Result<OwnStates> {
+    async fn call(&self, request: Request, is_encrypted: bool) -> Result<OwnStates> {
         let (reply, answer) = oneshot::channel();
         let request = Box::new(request);
+        let command = match is_encrypted {
+            true => Command::EncryptedCall { request, reply },
+            false => Command::Call { request, reply },
+        };
         let sent = match self.commands.upgrade() {
-            Some(commands) => commands
-                .send(Command::Call { request, reply })
-                .await
-                .is_ok(),
-            None => false,
+            Some(commands) => commands.send(command).await.is_ok(),
+            None => return Err(ClientError::Closed),
         };
         match answer.await {
             Ok(answer) => match answer? {
@@ -338,7 +359,9 @@ impl Task {
         let since = self.own.lock().since();
         let (mut page, mut latest) = (Bytes::new(), since.max(1));
         for _ in 0..limits::CONTACT_ROWS {
-            let answer = self.call(Request::GetOwn(GetOwn { since, page })).await?;
+            let answer = self
+                .call(Request::GetOwn(GetOwn { since, page }), false)
+                .await?;
             latest = latest.max(answer.since);
             page = answer.next.clone();
             self.own.take(answer);
@@ -359,8 +382,25 @@ impl Task {
     /// Saves the drafts. Returns whether the home has all of them.
     async fn save(&self) -> Result<bool> {
         let updates = self.own.lock().begin_saving();
-        for (group, update) in updates {
-            match self.call(Request::UpdateOwn(update)).await {
+        for (group, mut update) in updates {
+            let secret = update
+                .draft
+                .as_mut()
+                .filter(|draft| group.is_encrypted() && !draft.is_empty());
+            let is_encrypted = secret.is_some();
+            if let Some(draft) = secret {
+                let encrypted = self
+                    .own
+                    .keys
+                    .as_ref()
+                    .map(|keys| keys.encrypt_draft(group, draft));
+                // Without keys, the draft stays on this device.
+                let Some(Ok(encrypted)) = encrypted else {
+                    continue;
+                };
+                *draft = encrypted;
+            }
+            match self.call(Request::UpdateOwn(update), is_encrypted).await {
                 Ok(states) => self.own.take(states),
                 // The user is no longer a member.
                 Err(ClientError::Fault(fault)) if fault.code == Code::NotFound => {

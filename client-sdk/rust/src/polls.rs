@@ -4,6 +4,7 @@ use folkmoot_wire::proto;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{EndPoll, VoteIn};
+use folkmoot_wire::{Code, Fault};
 
 use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
@@ -63,12 +64,30 @@ impl Group {
     /// When the message has no such option, the poll is closed, this user is not allowed to vote,
     /// or no edge answered in time.
     pub async fn vote(&self, seq: u64, choices: &[u32]) -> Result<()> {
-        let request = Request::VoteIn(VoteIn {
-            group: self.id.to_bytes(),
-            seq,
-            choices: choices.to_vec(),
-        });
-        self.change_poll(request).await
+        let request = |choices| {
+            Request::VoteIn(VoteIn {
+                group: self.id.to_bytes(),
+                seq,
+                choices,
+            })
+        };
+        let Some(keys) = self.keys()? else {
+            return self.change_poll(request(choices.to_vec())).await;
+        };
+        let message = self.readable(seq).await?;
+        let order = keys.poll_order(&message);
+        if !choices.iter().all(|choice| order.contains(choice)) {
+            return Err(Fault::new(Code::Invalid, "the message has no such option").into());
+        }
+        let positions: Vec<u32> = (0..)
+            .zip(&order)
+            .filter(|(_, option)| choices.contains(option))
+            .map(|(at, _)| at)
+            .collect();
+        self.client
+            .call_encrypted(request(positions))
+            .await
+            .map(drop)
     }
 
     /// Closes a poll, so that nobody can vote anymore. The author of the message and

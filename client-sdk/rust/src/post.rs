@@ -229,6 +229,9 @@ impl Group {
     pub async fn forward(&self, seq: u64, to: &Group) -> Result<Sent> {
         let message = self.message(seq).await?.filter(|message| !message.recalled);
         let message = message.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
+        if let Some(reason) = message.unreadable {
+            return Err(reason.into());
+        }
         if message.packet.is_some() {
             return Err(Fault::new(Code::Invalid, "a red packet cannot be forwarded").into());
         }
@@ -240,6 +243,12 @@ impl Group {
         post.content.preview = message.preview;
         post.content.poll = message.poll.map(Poll::again);
         let files = &mut post.content.attachments;
+        if self.id.is_encrypted() != to.id.is_encrypted() {
+            for file in files {
+                *file = self.carry_file(file, to).await?;
+            }
+            return to.post(post).await;
+        }
         let ids = files
             .iter_mut()
             .flat_map(|file| [&mut file.object, &mut file.thumbnail]);

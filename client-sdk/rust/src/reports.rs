@@ -19,6 +19,7 @@ pub struct Report {
 
 impl Report {
     /// Reports a message. Moderators get a copy, which stays if its author recalls it.
+    /// That also holds in an encrypted conversation, with the signature of the author.
     pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
         let mut report = Self::group(group, reason);
         (report.request.seq, report.is_of_message) = (seq, true);
@@ -76,12 +77,21 @@ impl Client {
     /// # Errors
     /// When this user cannot see what is reported or is its author, has sent 20 reports in a day
     /// (`TooManyRequests`), or no edge answered in time.
-    pub async fn report(&self, report: Report) -> Result<()> {
+    pub async fn report(&self, mut report: Report) -> Result<()> {
         // The whole group would be reported.
         if report.is_of_message && report.request.seq == 0 {
             return Err(Fault::new(Code::Invalid, "no message has the seq 0").into());
         }
         check_length(&report.request.text)?;
+        if report.is_of_message
+            && let Ok(group) = GroupId::from_slice(&report.request.group)
+            && let Some((text, proof)) = self.group(group).evidence(report.request.seq).await?
+        {
+            report.request.proof = proof;
+            if report.request.quote.is_empty() {
+                report = report.quote(&text);
+            }
+        }
         match self.call(Request::SendReport(report.request)).await? {
             Body::Ok(_) => Ok(()),
             other => Err(unexpected_answer(&other)),

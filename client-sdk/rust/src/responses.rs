@@ -5,7 +5,7 @@ use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetMessages, GetReactors, GetResponses, ReactTo, Reactors, Responses};
-use folkmoot_wire::{Code, GroupId, limits};
+use folkmoot_wire::{Code, GroupId, limits, text};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
 
@@ -16,6 +16,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::group::Group;
+use crate::keys::Patience;
 
 /// A part of a thread.
 #[derive(Debug, Clone, PartialEq)]
@@ -42,13 +43,25 @@ impl Group {
     /// # Errors
     /// When this user is not allowed to, or no edge answered in time.
     pub async fn react(&self, seq: u64, emoji: impl Into<String>, on: bool) -> Result<()> {
-        let request = Request::ReactTo(ReactTo {
-            group: self.id.to_bytes(),
-            seq,
-            emoji: emoji.into(),
-            remove: !on,
-        });
-        match self.client.call(request).await? {
+        let emoji = emoji.into();
+        let request = |emoji| {
+            Request::ReactTo(ReactTo {
+                group: self.id.to_bytes(),
+                seq,
+                emoji,
+                remove: !on,
+            })
+        };
+        let answer = match self.keys()? {
+            Some(keys) => {
+                text::check_reaction(&emoji)?;
+                let message = self.readable(seq).await?;
+                let encrypted = keys.encrypt_reaction(&message, &emoji)?;
+                self.client.call_encrypted(request(encrypted)).await
+            }
+            None => self.client.call(request(emoji)).await,
+        };
+        match answer? {
             Body::Ok(_) => Ok(()),
             other => Err(unexpected_answer(&other)),
         }
@@ -68,7 +81,7 @@ impl Group {
             page: after,
         });
         match self.client.call(request).await? {
-            Body::Reactors(reactors) => Ok(reactors),
+            Body::Reactors(reactors) => self.open_reactors(seq, reactors).await,
             other => Err(unexpected_answer(&other)),
         }
     }
@@ -115,6 +128,11 @@ impl Group {
     }
 
     pub(crate) async fn look_up(&self, wanted: GetMessages) -> Result<Found> {
+        let found = self.look_up_unopened(wanted).await?;
+        self.open_found(found, Patience::OneAttempt).await
+    }
+
+    pub(crate) async fn look_up_unopened(&self, wanted: GetMessages) -> Result<Found> {
         let request = Request::GetMessages(GetMessages {
             group: self.id.to_bytes(),
             ..wanted

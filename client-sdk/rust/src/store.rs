@@ -4,6 +4,7 @@
 
 mod archive;
 mod file;
+mod keys;
 mod memory;
 mod record;
 #[cfg(feature = "sqlite")]
@@ -23,6 +24,7 @@ use crate::core::timeline::Point;
 
 pub use archive::Archive;
 pub use file::FileStore;
+pub use keys::KeyStore;
 pub use memory::MemoryStore;
 #[cfg(feature = "sqlite")]
 pub use sqlite::SqliteStore;
@@ -242,6 +244,12 @@ pub trait LocalStore: Send {
     /// What the user has seen. By default, the store has none, and the client
     /// reads everything from the edge.
     fn archive(&self) -> Option<Arc<dyn Archive>> {
+        None
+    }
+
+    /// The place for the keys of encrypted conversations. By default, the store has none, and the
+    /// client cannot have such conversations.
+    fn keys(&self) -> Option<Arc<dyn KeyStore>> {
         None
     }
 }

@@ -1,5 +1,7 @@
 //! A group's messages, kept up to date.
 
+mod reopening;
+
 use std::collections::VecDeque;
 
 use folkmoot_wire::entry::chain_from;
@@ -15,9 +17,11 @@ use crate::error::{ClientError, Result};
 use crate::expiry;
 use crate::feed::Entries;
 use crate::group::{Group, Range};
+use crate::keys::Patience;
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
+use reopening::Reopening;
 
 /// Entries with which a new view begins.
 const FIRST_PAGE: u32 = 50;
@@ -62,6 +66,8 @@ pub struct View {
     next_expiry_ms: Option<u64>,
     /// Changes that `next` has yet to return.
     changes: VecDeque<Change>,
+    /// Only in an encrypted conversation.
+    reopening: Option<Reopening>,
 }
 
 impl Group {
@@ -81,7 +87,7 @@ impl Group {
                 seq: last.seq(),
                 chain: Some(last.chain),
             };
-            let mut messages = Messages::new(self.id, end, MESSAGES_MAX);
+            let mut messages = self.no_messages(end)?;
             count(&mut pager, &stored);
             messages.prepend_entries(stored);
             if let Some(archive) = self.client.archive() {
@@ -112,7 +118,7 @@ impl Group {
             seq,
             chain: chain_from(chain).ok(),
         };
-        let messages = Messages::new(self.id, end, MESSAGES_MAX);
+        let messages = self.no_messages(end)?;
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
         view.prepend(&page, &mut pager)?;
@@ -120,6 +126,14 @@ impl Group {
         view.drop_expired();
         view.ask_for_responses();
         Ok(view)
+    }
+
+    fn no_messages(&self, end: Point) -> Result<Messages> {
+        let mut messages = Messages::new(self.id, end, MESSAGES_MAX);
+        if let Some(keys) = self.keys()? {
+            messages.keys = Some(keys);
+        }
+        Ok(messages)
     }
 
     /// A view of these messages that continues after `end`. If `wait` is false,
@@ -135,6 +149,7 @@ impl Group {
             kept: self.client.expiry().changes(),
             next_expiry_ms: None,
             changes: VecDeque::new(),
+            reopening: self.keys()?.map(Reopening::new),
             entries: self.entries_after(end, wait).await?,
             messages,
             complete: false,
@@ -218,6 +233,14 @@ impl View {
                     }
                     continue;
                 }
+                entries = Reopening::next(self.reopening.as_mut(), &self.messages) => {
+                    let opened = self.reopen(entries);
+                    self.changes.extend(opened.into_iter().map(Change::Opened));
+                    if self.drop_expired() {
+                        self.changes.push_back(Change::Expired);
+                    }
+                    continue;
+                }
                 news = self.responses.next() => {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
@@ -237,6 +260,11 @@ impl View {
                 }
             };
             self.unsent.seen(&entry);
+            if let Some(reopening) = &mut self.reopening
+                && entry.unreadable().is_some()
+            {
+                reopening.again();
+            }
             if let Some(archive) = self.group.client.archive() {
                 archive.keep(vec![entry.clone()]);
             }
@@ -333,7 +361,28 @@ impl View {
                 self.prepend(&page, &mut pager)?;
             }
         }
+        if self.reopening.is_some() {
+            let entries = self.messages.unreadable().cloned().collect();
+            let entries = self.group.open(entries, Patience::Brief).await?;
+            self.reopen(entries);
+        }
         Ok(())
+    }
+
+    /// Takes and keeps entries that were unreadable. Returns the messages that look different now.
+    fn reopen(&mut self, mut entries: Vec<Entry>) -> Vec<u64> {
+        let mut changed = Vec::new();
+        entries.retain(|entry| {
+            let seq = self.messages.reopen(entry);
+            changed.extend(seq.filter(|seq| self.get(*seq).is_some()));
+            seq.is_some()
+        });
+        if let Some(archive) = self.group.client.archive()
+            && !entries.is_empty()
+        {
+            archive.keep(entries);
+        }
+        changed
     }
 
     /// Adds the page before the first entry, and keeps it.

@@ -6,6 +6,7 @@
 mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
@@ -16,9 +17,10 @@ use folkmoot_wire::{GroupId, UserId, link_preview, without};
 use crate::app_data::{self, AppData};
 use crate::core::packets::RedPacket;
 use crate::core::polls::Poll;
-use crate::core::reactions::{KnownResponses, Reaction};
+use crate::core::reactions::{KnownResponses, Reaction, ResponseKeys};
 use crate::core::timeline::Point;
 use crate::entry::Entry;
+use crate::unreadable::{SignedWith, Unreadable};
 
 /// A message, or another entry that users see, such as a join.
 #[derive(Debug, Clone, PartialEq)]
@@ -28,14 +30,18 @@ pub struct Message {
     /// empty if the message was recalled.
     pub entry: Entry,
     /// The current text. `None` if the entry has none or only files, if it is
-    /// encrypted, and if the message was recalled.
+    /// unreadable, and if the message was recalled.
     pub text: Option<String>,
+    /// In an encrypted conversation: why this device cannot read the message. Show it as a line.
+    pub unreadable: Option<Unreadable>,
+    /// In an encrypted conversation: which keys of the sender have signed the current text.
+    pub signed_with: Option<SignedWith>,
     /// What the message is in the application, such as `shop.order`. Show the text if you do not
     /// know the kind.
     pub content_kind: Option<String>,
     /// The application's own data. Every member can send any data: check it before you use it.
     pub data: Option<AppData>,
-    /// The files. [`Group::download`](crate::Group::download) reads them.
+    /// The files. [`Group::download_file`](crate::Group::download_file) reads them.
     pub attachments: Vec<Attachment>,
     /// The preview of a link in the text. The sender can write anything into it: show the host of
     /// its address too.
@@ -77,6 +83,8 @@ impl Message {
         let content = entry.content().unwrap_or_default();
         Self {
             text: entry.shown_text(),
+            unreadable: entry.unreadable(),
+            signed_with: entry.signed_with(),
             content_kind: Some(content.kind).filter(|kind| !kind.is_empty()),
             data: app_data::parse(&content.data),
             poll: content.poll.as_ref().map(Poll::of),
@@ -136,6 +144,7 @@ impl Message {
         if by.kind() == Kind::Recall {
             self.recalled = true;
             self.text = None;
+            self.unreadable = None;
             self.content_kind = None;
             self.data = None;
             self.attachments.clear();
@@ -149,7 +158,13 @@ impl Message {
         if by.erased {
             return None; // the user may no longer read the message, so its new text is unknown
         }
+        if by.group.is_encrypted()
+            && (by.kind() != Kind::Edit || by.header.sender != self.entry.header.sender)
+        {
+            return None; // its signature proves only who wrote the edit
+        }
         self.text = by.shown_text();
+        (self.unreadable, self.signed_with) = (by.unreadable(), by.signed_with());
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
         self.data = app_data::parse(&content.data);
@@ -188,6 +203,8 @@ pub enum Change {
     Expired,
     /// There are other private notices.
     Notices,
+    /// An unreadable message can be read now, or has another reason.
+    Opened(u64),
 }
 
 /// Why a page of the log was not added.
@@ -216,6 +233,8 @@ pub(crate) struct Messages {
     limit: usize,
     /// The entries that the user has deleted.
     hidden: Vec<HiddenRange>,
+    /// Those of an encrypted conversation.
+    pub(crate) keys: Option<Arc<dyn ResponseKeys>>,
 }
 
 impl Messages {
@@ -230,6 +249,7 @@ impl Messages {
             changes: BTreeMap::new(),
             limit,
             hidden: Vec::new(),
+            keys: None,
         }
     }
 
@@ -305,6 +325,49 @@ impl Messages {
         changes.find(|by| by.kind() == Kind::Recall).map(Entry::seq)
     }
 
+    /// The messages and edits that this device has not opened.
+    pub(crate) fn unreadable(&self) -> impl Iterator<Item = &Entry> {
+        let messages = self.messages.iter().filter(|message| !message.recalled);
+        let entries = messages
+            .map(|message| &message.entry)
+            .chain(self.changes.values().flatten());
+        entries.filter(|entry| entry.unreadable().is_some())
+    }
+
+    /// Replaces an unreadable entry with the result of another attempt. Returns the seq of its
+    /// message, unless nothing has changed.
+    pub(crate) fn reopen(&mut self, entry: &Entry) -> Option<u64> {
+        let (seq, known) = if entry.kind() == Kind::Edit {
+            let mut changes = self.changes.get_mut(&entry.header.target)?.iter_mut();
+            (
+                entry.header.target,
+                changes.find(|by| by.seq() == entry.seq())?,
+            )
+        } else {
+            let at = self
+                .place(entry.seq())
+                .filter(|at| !self.messages[*at].recalled)?;
+            (entry.seq(), &mut self.messages[at].entry)
+        };
+        if known.chain != entry.chain || Some(known.unreadable()?) == entry.unreadable() {
+            return None;
+        }
+        known.clone_from(entry);
+        if let Some(at) = self.place(seq) {
+            let mut message = Message::new(self.messages[at].entry.clone());
+            for by in self.changes.get(&seq).into_iter().flatten() {
+                message.change(by);
+            }
+            let before = &self.messages[at];
+            (message.replies, message.last_reply) = (before.replies, before.last_reply);
+            self.messages[at] = message;
+            if self.responses.contains_key(&seq) {
+                self.refresh(seq);
+            }
+        }
+        Some(seq)
+    }
+
     /// Adds the next entry of the log. Returns what users notice.
     pub(crate) fn append(&mut self, entry: Entry) -> Vec<Change> {
         if !entry.follows {
@@ -315,6 +378,7 @@ impl Messages {
             *self = Self {
                 hidden: std::mem::take(&mut self.hidden),
                 moment: self.moment,
+                keys: self.keys.take(),
                 ..Self::new(self.group, base, self.limit)
             };
             self.add(entry);
@@ -346,7 +410,7 @@ impl Messages {
                 change
             }
             // Kinds of a newer version, and those for programs.
-            Kind::Unspecified | Kind::Listed => None,
+            Kind::Unspecified | Kind::Listed | Kind::Rekey => None,
             _ => {
                 let seq = entry.seq();
                 self.messages.push_back(Message::new(entry));
@@ -452,14 +516,7 @@ pub(super) fn verify(group: GroupId, page: &LogSlice, before: Chain) -> Result<V
     for (seq, sealed) in (from..).zip(&page.entries) {
         let verified = sealed.verify(&chain, seq);
         let (header, next) = verified.map_err(|error| error.to_string())?;
-        entries.push(Entry {
-            group,
-            header,
-            body: sealed.body.clone(),
-            chain: next,
-            erased: sealed.is_erased(),
-            follows: true,
-        });
+        entries.push(Entry::received(group, header, sealed, next, true));
         chain = next;
     }
     Ok(entries)

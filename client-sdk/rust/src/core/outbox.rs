@@ -216,7 +216,7 @@ impl Outbox {
         });
         let group = after.or_else(|| self.ready.first().copied())?;
         self.turn = Some(group);
-        let window = self.options.window.max(1);
+        let window = self.window(group);
         let lane = self.lanes.get_mut(&group)?;
         let item = lane.next(window)?;
         let first = item.id.is_none();
@@ -340,6 +340,26 @@ impl Outbox {
         self.groups.is_empty()
     }
 
+    /// Encrypted messages travel one by one: one with a newer key could overtake a refused one.
+    fn window(&self, group: GroupId) -> usize {
+        match self.options.window {
+            window if window > 1 && !group.is_encrypted() => window,
+            _ => 1,
+        }
+    }
+
+    /// The group of the latest attempt.
+    pub(crate) fn turn(&self) -> Option<GroupId> {
+        self.turn
+    }
+
+    /// A message that no edge has accepted.
+    pub(crate) fn get_mut(&mut self, local: LocalId) -> Option<&mut Item> {
+        let lane = self.lanes.get_mut(self.groups.get(&local)?)?;
+        let at = lane.find(local)?;
+        lane.items.get_mut(at)
+    }
+
     fn release(&mut self, now: Duration) {
         while let Some(&(until, group)) = self.held.first() {
             if until > now {
@@ -387,7 +407,7 @@ impl Outbox {
     }
 
     fn refresh(&mut self, group: GroupId) {
-        let window = self.options.window.max(1);
+        let window = self.window(group);
         let is_ready = self
             .lanes
             .get_mut(&group)

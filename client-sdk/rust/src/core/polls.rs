@@ -60,6 +60,23 @@ impl Poll {
         (self.voters, self.closed) = (told.voters, told.closed);
     }
 
+    /// As [`Poll::count`], if the nodes count the options in another `order`.
+    pub(super) fn count_shuffled(&mut self, told: &PollValue, own: &[u32], order: &[u32]) {
+        let mut votes: Vec<(&u32, &u64)> = order
+            .iter()
+            .zip(told.votes.iter().chain(std::iter::repeat(&0)))
+            .collect();
+        votes.sort_unstable();
+        let votes = votes.into_iter().map(|(_, votes)| *votes).collect();
+        self.count(
+            &PollValue {
+                votes,
+                ..told.clone()
+            },
+            &options_at(order, own),
+        );
+    }
+
     /// The same poll for another group, where it begins again.
     pub(crate) fn again(self) -> proto::Poll {
         proto::Poll {
@@ -70,4 +87,12 @@ impl Poll {
             closes_at_ms: 0,
         }
     }
+}
+
+/// The options at these positions of a shuffled poll.
+pub(crate) fn options_at(order: &[u32], positions: &[u32]) -> Vec<u32> {
+    let options = positions.iter().filter_map(|at| order.get(*at as usize));
+    let mut options: Vec<u32> = options.copied().collect();
+    options.sort_unstable();
+    options
 }

@@ -2,6 +2,16 @@
 
 use folkmoot_wire::proto::{self, MessageReactions, OwnReactions};
 
+use crate::entry::Entry;
+
+/// Opens the responses to a message of an encrypted conversation.
+pub(crate) trait ResponseKeys: std::fmt::Debug + Send + Sync {
+    fn open_reaction(&self, message: &Entry, encrypted: &str) -> Option<String>;
+
+    /// The option of the poll for each position that nodes count. Empty without a poll or its key.
+    fn poll_order(&self, message: &Entry) -> Vec<u32>;
+}
+
 /// The members who reacted to a message with one emoji.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]

@@ -116,13 +116,27 @@ impl Messages {
                 last = last.max(message.seq());
             }
         }
-        let reactions = match self.all()[at].recalled {
+        let mut reactions = match self.all()[at].recalled {
             true => Vec::new(),
             false => known.reactions(),
         };
+        let entry = &self.all()[at].entry;
+        if let Some(keys) = &self.keys {
+            reactions.retain_mut(|reaction| {
+                reaction.emoji = keys
+                    .open_reaction(entry, &reaction.emoji)
+                    .unwrap_or_default();
+                !reaction.emoji.is_empty()
+            });
+        }
         let mut poll = self.all()[at].poll.clone();
         if let (Some(poll), Some(votes)) = (&mut poll, &known.reactions.poll) {
-            poll.count(votes, &known.own.choices);
+            match &self.keys {
+                Some(keys) => {
+                    poll.count_shuffled(votes, &known.own.choices, &keys.poll_order(entry))
+                }
+                None => poll.count(votes, &known.own.choices),
+            }
         }
         let mut packet = self.all()[at].packet.clone();
         if let (Some(packet), Some(value)) = (&mut packet, &known.reactions.packet) {

@@ -12,6 +12,7 @@ mod reorder_buffer;
 mod tests;
 
 use folkmoot_wire::entry::{Chain, chain_from, genesis};
+use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{Activated, Deliver, Head, LogSlice, Resume, SealedEntry};
 use folkmoot_wire::{GroupId, limits};
 
@@ -173,6 +174,12 @@ impl Timeline {
         self.active
     }
 
+    /// Whether nobody has let the user into this encrypted conversation yet. Only another activation
+    /// tells where their history begins.
+    pub(crate) fn waits(&self) -> bool {
+        self.visible_from == WAITING
+    }
+
     /// The request to activate the group. Pass the answer to
     /// [`Timeline::activated`].
     pub fn resume(&mut self) -> Resume {
@@ -201,6 +208,9 @@ impl Timeline {
         self.reorder_buffer.clear();
         self.genesis = Some(genesis(cluster, &self.group));
         self.visible_from = answer.visible_from;
+        if self.waits() {
+            return output;
+        }
         let head = answer.head.clone().unwrap_or_default();
         let is_replaced = self.resumed_with > 0 && !answer.resumed;
         if is_replaced {
@@ -298,7 +308,7 @@ impl Timeline {
             return output;
         };
         self.known = self.known.max(covers.to);
-        if covers.to <= position.seq || covers.from > covers.to {
+        if self.waits() || covers.to <= position.seq || covers.from > covers.to {
             return output;
         }
         if covers.from > position.seq + 1 || position.chain.is_none() {
@@ -322,7 +332,12 @@ impl Timeline {
     /// [`Timeline::fetch_failed`].
     pub fn fetch(&mut self) -> Option<Fetch> {
         let position = self.position?;
-        if !self.active || self.fetching || self.credit == 0 || self.known <= position.seq {
+        if !self.active
+            || self.waits()
+            || self.fetching
+            || self.credit == 0
+            || self.known <= position.seq
+        {
             return None;
         }
         self.fetching = true;
@@ -406,14 +421,13 @@ impl Timeline {
             });
             self.known = self.known.max(seq + 1);
             self.credit -= 1;
-            out.push(Entry {
-                group: self.group,
+            out.push(Entry::received(
+                self.group,
                 header,
-                body: sealed.body.clone(),
+                sealed,
                 chain,
-                erased: sealed.is_erased(),
-                follows: std::mem::replace(&mut self.follows, true),
-            });
+                std::mem::replace(&mut self.follows, true),
+            ));
         }
         true
     }
@@ -457,7 +471,7 @@ impl Timeline {
             *position = self.floor;
             self.follows = false;
         }
-        if self.visible_from > position.seq + 1 {
+        if self.visible_from != WAITING && self.visible_from > position.seq + 1 {
             *position = Point {
                 seq: self.visible_from - 1,
                 chain: None,

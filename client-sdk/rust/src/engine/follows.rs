@@ -21,6 +21,9 @@ use crate::expiry::Kept;
 use crate::feed::Feed;
 use crate::store::Record;
 
+/// A member who waits to be let in asks this often, in case that the push is lost.
+const ASK_WHILE_WAITING: Duration = Duration::from_secs(5);
+
 type Waiter = oneshot::Sender<Result<Activated>>;
 
 #[derive(Debug)]
@@ -75,6 +78,16 @@ impl Follows {
             for waiter in follow.waiters.drain(..) {
                 let _ = waiter.send(Err(reason.clone()));
             }
+        }
+    }
+
+    /// Activates a group again into which somebody may have let the user.
+    pub(super) fn ask_if_waiting(&mut self, group: GroupId) {
+        if let Some(follow) = self.groups.get_mut(&group)
+            && follow.timeline.waits()
+        {
+            follow.not_before = None;
+            self.due.now(group);
         }
     }
 
@@ -201,6 +214,9 @@ impl Engine {
         let output = follow.timeline.activated(answer, &identity.cluster);
         for waiter in follow.waiters.drain(..) {
             let _ = waiter.send(Ok(answer.clone()));
+        }
+        if follow.timeline.waits() {
+            self.follows.wait_until(group, now + ASK_WHILE_WAITING);
         }
         self.pass_on(group, output);
         // The bump for its last entries no longer comes.
@@ -344,6 +360,11 @@ impl Engine {
         if !output.entries.is_empty() {
             self.report_change(group);
         }
+        if group.is_encrypted() {
+            for entry in &output.entries {
+                self.note_kind(group, entry.kind());
+            }
+        }
         for note in output.notes {
             match note {
                 Note::Reset => {
@@ -395,7 +416,7 @@ impl Engine {
             if follow.asked || follow.not_before.is_some_and(|at| at > now) {
                 continue;
             }
-            if !follow.timeline.is_active() {
+            if !follow.timeline.is_active() || follow.timeline.waits() {
                 follow.asked = true;
                 let groups = vec![follow.timeline.resume()];
                 self.request(

@@ -11,6 +11,7 @@ use prost::Message;
 use super::{AwayReport, End, Engine, Open};
 use crate::error::{ClientError, fault_of};
 use crate::event::Event;
+use crate::keys::KeyNews;
 
 impl Engine {
     /// Handles one frame. Returns the stream that a barrier names. An error
@@ -116,6 +117,7 @@ impl Engine {
                 if Some(id) == self.own_group() {
                     let _ = self.contacts.send(Contacts::default());
                     self.own.missed();
+                    self.tell_keys(KeyNews::Changed(id));
                 }
                 self.gap(id, &gap.head.unwrap_or_default());
             }
@@ -154,6 +156,11 @@ impl Engine {
             Body::ThreadsChanged(push) => {
                 // An error means that nobody has a list of conversations.
                 let _ = self.changed.send(group(&push.group)?);
+            }
+            Body::KeysChanged(push) => {
+                let group = group(&push.group)?;
+                self.follows.ask_if_waiting(group);
+                self.tell_keys(KeyNews::Changed(group));
             }
             Body::OwnChanged(push) => self.own.take(push),
             Body::Tentative(push) => {

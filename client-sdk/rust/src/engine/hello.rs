@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::{AwayReport, End, Engine};
 use crate::error::ClientError;
 use crate::event::Event;
+use crate::keys::KeyNews;
 use crate::store::{Identity, Record};
 
 /// The data of an edge.
@@ -26,6 +27,8 @@ impl Engine {
         let asks = self.options.asks_for_edges;
         let features = version::FEATURES.iter();
         let features = features.filter(|feature| asks || **feature != version::EDGES);
+        let has_keys = self.keys.is_some();
+        let features = features.filter(|feature| has_keys || **feature != version::ENCRYPTED);
         self.away = AwayReport::sent(self.is_away());
         Hello {
             version_min: version::CLIENT.min,
@@ -72,6 +75,7 @@ impl Engine {
         // wrong clock, every other edge would refuse the client's messages.
         self.stamp = Hlc::from_u64(welcome.stamp);
         self.expiry.set_time(self.stamp.millis());
+        self.tell_keys(KeyNews::Connected(user, welcome.encryption()));
         if let Some(session) = &mut self.session {
             session.welcomed(welcome.heartbeat_ms);
             session.align_heartbeat(self.options.keep_alive);

@@ -12,9 +12,11 @@ use prost::Message;
 use tokio::sync::oneshot;
 
 use super::{End, Engine, Open};
+use crate::core::encrypted_send::is_about_the_key;
 use crate::core::outbox::{Item, LocalId, Verdict};
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::{Event, TentativeEntry};
+use crate::keys::KeyNews;
 use crate::receipt::Sent;
 use crate::store::Record;
 
@@ -22,7 +24,7 @@ impl Engine {
     pub(super) fn submit(
         &mut self,
         group: GroupId,
-        send: SendRequest,
+        mut send: SendRequest,
         reply: oneshot::Sender<Result<Sent>>,
     ) {
         // Refuse the message here. The edge would end the session because of
@@ -37,6 +39,12 @@ impl Engine {
                 limits::MENTIONS_MAX
             );
             let _ = reply.send(Err(Fault::new(Code::TooLarge, what).into()));
+            return;
+        }
+        if group.is_encrypted()
+            && let Err(fault) = self.admit_encrypted(group, &mut send)
+        {
+            let _ = reply.send(Err(fault.into()));
             return;
         }
         match self.outbox.push(group, send.clone()) {
@@ -64,7 +72,10 @@ impl Engine {
                     id: attempt.id,
                 });
             }
-            self.request(Request::Send(attempt.send), Open::Send(attempt.local), now);
+            match self.outbox.turn().filter(GroupId::is_encrypted) {
+                Some(group) => self.send_encrypted(group, attempt, now),
+                None => self.request(Request::Send(attempt.send), Open::Send(attempt.local), now),
+            }
         }
     }
 
@@ -130,15 +141,30 @@ impl Engine {
                 None => self.accepted_settled(group, id, settled),
             }
         }
+        let entries = push
+            .entries
+            .into_iter()
+            .filter_map(|entry| match group.is_encrypted() {
+                true => self.open_tentative(group, &entry),
+                false => tentative(entry),
+            });
         self.emit(Event::Tentative {
             group,
-            entries: push.entries.into_iter().filter_map(tentative).collect(),
+            entries: entries.collect(),
             settled: push.settled,
         });
     }
 
     /// Handles the result of an accepted message.
     fn accepted_settled(&mut self, group: GroupId, client_msg_id: ClientMsgId, settled: &Settled) {
+        if settled
+            .error
+            .as_ref()
+            .is_some_and(|error| is_about_the_key(&fault_of(error)))
+        {
+            self.tell_keys(KeyNews::Ended(group));
+            return self.outbox.ask_again(group);
+        }
         let Some(item) = self.outbox.settled(group, client_msg_id) else {
             return;
         };
@@ -155,7 +181,10 @@ impl Engine {
         self.settled(&item, result);
     }
 
-    pub(super) fn send_failed(&mut self, local: LocalId, fault: Fault, now: Duration) {
+    pub(super) fn send_failed(&mut self, local: LocalId, mut fault: Fault, now: Duration) {
+        if is_about_the_key(&fault) {
+            fault = self.key_refused(local, fault);
+        }
         if let Verdict::Settled(item) = self.outbox.failed(local, &fault, now, &mut *self.rng) {
             self.settled(&item, Err(fault));
         }
@@ -163,6 +192,9 @@ impl Engine {
 
     fn settled(&mut self, item: &Item, result: std::result::Result<Sent, Fault>) {
         let local = item.local;
+        if item.group.is_encrypted() {
+            self.encrypted_settled(item);
+        }
         self.settled_early.remove(&local);
         let seq = result.as_ref().ok().map(|sent| sent.seq);
         self.unsents

@@ -14,8 +14,11 @@ use super::positions::Positions;
 use super::schedule::{Fetch, Listed};
 use crate::client::Client;
 use crate::core::incoming::{IncomingStart, Position, Reader, Turn};
+use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Range;
+use crate::keys::Patience;
+use crate::unreadable::Unreadable;
 
 /// Entries of one turn.
 const TURN: u32 = 50;
@@ -130,9 +133,17 @@ impl Source {
             }
         });
         let page = page.await?;
-        let turn = reader
+        let mut turn = reader
             .turn(position, &page)
             .map_err(ClientError::Protocol)?;
+        turn.messages = group.open(turn.messages, Patience::Brief).await?;
+        // The stream gives a message only once, so it waits for one that can still open.
+        let mut reasons = turn.messages.iter().filter_map(Entry::unreadable);
+        if let Some(reason) =
+            reasons.find(|it| matches!(it, Unreadable::KeyPending | Unreadable::NoKeys))
+        {
+            return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
+        }
         Ok((position, turn))
     }
 

@@ -7,18 +7,20 @@ mod log;
 mod seal;
 mod search;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Contacts, GroupSummary, OwnStates, Responses};
 use tokio::sync::oneshot;
 use tracing::warn;
 
-use super::{Archive, LocalStore, Record, Saved, StoreError};
+use super::{Archive, KeyStore, LocalStore, Record, Saved, StoreError};
 use crate::core::messages::Message;
 use crate::entry::Entry;
 use database::Database;
@@ -96,7 +98,7 @@ impl SqliteStore {
         }
     }
 
-    /// Seals texts, names and unsent messages with this key. Searches then read
+    /// Seals texts, names, keys and unsent messages with this key. Searches then read
     /// all messages, because there is no index. Always open the file with the
     /// same key.
     #[must_use]
@@ -198,6 +200,42 @@ impl LocalStore for SqliteStore {
 
     fn archive(&self) -> Option<Arc<dyn Archive>> {
         Some(self.shelf.clone())
+    }
+
+    fn keys(&self) -> Option<Arc<dyn KeyStore>> {
+        Some(Arc::new(KeyShelf {
+            shelf: self.shelf.clone(),
+            closed: self.closed(),
+        }))
+    }
+}
+
+struct KeyShelf {
+    shelf: Arc<Shelf>,
+    /// The error once the store is closed.
+    closed: StoreError,
+}
+
+#[async_trait]
+impl KeyStore for KeyShelf {
+    async fn load(&self) -> Result<BTreeMap<String, Bytes>, StoreError> {
+        let read = |database: &mut Option<Database>| {
+            let database = database.as_ref()?;
+            Some(
+                database
+                    .keys()
+                    .map_err(|error| database.failed("read its keys", &error)),
+            )
+        };
+        let read = self.shelf.run(read).await.flatten();
+        read.unwrap_or_else(|| Err(self.closed.clone()))
+    }
+
+    async fn write(&self, changes: Vec<(String, Option<Bytes>)>) -> Result<(), StoreError> {
+        let write =
+            move |database: &mut Option<Database>| Some(database.as_ref()?.write_keys(changes));
+        let written = self.shelf.run(write).await.flatten();
+        written.unwrap_or_else(|| Err(self.closed.clone()))
     }
 }
 

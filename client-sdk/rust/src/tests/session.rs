@@ -113,7 +113,8 @@ impl World {
             notes: broadcast::Sender::new(1),
             expiry: Arc::default(),
             contacts: broadcast::Sender::new(1),
-            own: Arc::new(Own::new(None, broadcast::Sender::new(1))),
+            own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),
+            keys: None,
             archive: None,
         };
         let rng = Box::new(StdRng::seed_from_u64(1));

@@ -102,6 +102,24 @@ impl Outbox {
         Some(item)
     }
 
+    /// Whether an accepted message of an encrypted conversation has another key than this one.
+    pub(crate) fn has_accepted_with_other_key(&self, group: GroupId, key: u64) -> bool {
+        let mut items = self
+            .accepted
+            .0
+            .get(&group)
+            .into_iter()
+            .flat_map(|kept| &kept.items);
+        items.any(|item| ![0, key].contains(&item.send.key))
+    }
+
+    /// Sends the accepted messages of a group again, in their order.
+    pub(crate) fn ask_again(&mut self, group: GroupId) {
+        if let Some(kept) = self.accepted.0.get_mut(&group) {
+            kept.ask_at = Duration::ZERO;
+        }
+    }
+
     /// The home has answered, so waiting messages can be sent at once. After a
     /// long outage, their next attempt could be far away.
     fn resume_after_outage(&mut self, group: GroupId) {

@@ -1,5 +1,6 @@
 //! The file: its tables, and the state that the client must not lose.
 
+mod keys;
 mod pause;
 
 use std::cell::Cell;

@@ -70,6 +70,14 @@ impl Database {
                 let is_edit = entry.kind() == Kind::Edit;
                 return self.blank(&group, if is_edit { entry.header.target } else { seq });
             }
+            Some(known) if known.chain == entry.chain && known.unreadable().is_some() => {
+                self.replace(entry)?;
+                if known.header.erase_at_ms != entry.header.erase_at_ms {
+                    self.expect_expiry(entry)?;
+                }
+                let is_edit = entry.kind() == Kind::Edit;
+                return self.refresh(&group, if is_edit { entry.header.target } else { seq });
+            }
             Some(known) if known.chain == entry.chain => return Ok(()),
             // The edge has another history than before.
             Some(_) => self.forget(&group)?,

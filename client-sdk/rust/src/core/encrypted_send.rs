@@ -1,0 +1,101 @@
+//! A message of an encrypted conversation in the outbox.
+//!
+//! It keeps its plain body, and is encrypted for each attempt with the key of that moment. The home
+//! knows it again by its id. Only this file makes requests of it.
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{Cipher, Content, EncryptedBody, Kind, Poll, PollRules, Send};
+use folkmoot_wire::text::check_length;
+use folkmoot_wire::{Code, Fault, GroupId, app_data, limits};
+use prost::Message;
+
+/// An encrypted body, with the number and the check of its key.
+#[derive(Debug)]
+pub(crate) struct Encrypted {
+    pub(crate) key: u64,
+    pub(crate) key_check: u64,
+    pub(crate) body: Bytes,
+}
+
+pub(crate) fn needs_key(group: GroupId, send: &Send) -> bool {
+    group.is_encrypted() && matches!(send.kind(), Kind::Message | Kind::Action | Kind::Edit)
+}
+
+/// Checks what an edge checks in a plain message, and notes what nodes need to know of the content.
+pub(crate) fn prepare(send: &mut Send) -> Result<(), Fault> {
+    let invalid = |detail: &str| Fault::new(Code::Invalid, detail);
+    let content =
+        Content::decode(send.body.clone()).map_err(|_| invalid("the body must be a Content"))?;
+    app_data::check_content(&content)?;
+    if content.attachments.len() > limits::ATTACHMENTS_MAX {
+        let detail = format!("a message has at most {} files", limits::ATTACHMENTS_MAX);
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    if content.attachments.iter().any(|file| file.key.is_empty()) {
+        return Err(invalid(
+            "a file is not encrypted: upload it to this conversation",
+        ));
+    }
+    let files = content
+        .attachments
+        .iter()
+        .flat_map(|file| [&file.object, &file.thumbnail]);
+    send.files = files.filter(|id| !id.is_empty()).cloned().collect();
+    send.poll = content.poll.as_ref().map(rules_of).transpose()?;
+    Ok(())
+}
+
+fn rules_of(poll: &Poll) -> Result<PollRules, Fault> {
+    check_length("question", &poll.question, limits::POLL_QUESTION_MAX)?;
+    for option in &poll.options {
+        check_length("option", option, limits::POLL_OPTION_MAX)?;
+    }
+    let mut texts = poll.options.iter().chain([&poll.question]);
+    if !limits::POLL_OPTIONS.contains(&poll.options.len())
+        || texts.any(|text| text.trim().is_empty())
+    {
+        return Err(Fault::new(
+            Code::Invalid,
+            "a poll needs a question and 2 to 12 options, none of them empty",
+        ));
+    }
+    Ok(PollRules {
+        options: poll.options.len() as u32,
+        several: poll.several,
+        anonymous: poll.anonymous,
+        closes_at_ms: poll.closes_at_ms,
+    })
+}
+
+/// The request, without the plain body.
+pub(crate) fn for_edge(send: &Send, encrypted: Encrypted) -> Send {
+    Send {
+        body: encrypted.body,
+        key: encrypted.key,
+        key_check: encrypted.key_check,
+        cipher: Cipher::Mls.into(),
+        ..send.clone()
+    }
+}
+
+/// A request that only asks for the result of an earlier attempt: no conversation has its key.
+pub(crate) fn inquiry(send: &Send) -> Send {
+    let nothing = Bytes::from_static(&[0; 16]);
+    let body = EncryptedBody {
+        salt: nothing.clone(),
+        r#box: nothing,
+    };
+    for_edge(
+        send,
+        Encrypted {
+            key: u64::MAX,
+            key_check: 0,
+            body: body.encode_to_vec().into(),
+        },
+    )
+}
+
+/// Whether the home wants another key.
+pub(crate) fn is_about_the_key(fault: &Fault) -> bool {
+    matches!(fault.code, Code::RekeyFirst | Code::OldKey)
+}

@@ -1,0 +1,158 @@
+//! Keeps what members write in an encrypted conversation from the nodes. A node's refusal would come
+//! too late. The engine passes each call and each message through here, and a new request or kind of
+//! entry does not compile until it has its line.
+
+#[cfg(test)]
+mod tests;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::{Kind, Send, SettingsChange};
+use folkmoot_wire::{Code, Fault, GroupId};
+
+/// Refuses a request that would show a node something of an encrypted conversation.
+pub(crate) fn check(request: &Request) -> Result<(), Fault> {
+    let (group, what) = match request {
+        Request::Send(send) => return check_send(send),
+        Request::ReactTo(r) => (&r.group, "plain reactions"),
+        Request::VoteIn(r) => (&r.group, "plain votes"),
+        Request::UpdateOwn(r) if r.draft.as_ref().is_some_and(|draft| !draft.is_empty()) => {
+            (&r.group, "plain drafts")
+        }
+        Request::ChangeSettings(r) if r.change.as_ref().is_some_and(has_text) => {
+            (&r.group, "topic and no announcement")
+        }
+        Request::ChangeSettings(r) if r.change.as_ref().is_some_and(has_file_key) => (
+            &r.group,
+            "encrypted picture (upload it with `Upload::group_picture`)",
+        ),
+        Request::UpdateProfile(r) => (&r.group, "profile document"),
+        Request::Search(r) => (&r.group, "search on the server"),
+        Request::SendPacket(r) => (&r.group, "red packets"),
+        Request::TellMember(r) => (&r.group, "private notices"),
+        Request::CreateWebhook(r) => (&r.group, "webhooks"),
+        Request::WriteNote(r) => (&r.group, "notes"),
+        Request::AddSticker(r) => (&r.group, "stickers"),
+        Request::Schedule(r) => (&r.group, "scheduled messages"),
+        Request::EditScheduled(r) => (&r.group, "scheduled messages"),
+        // These have only what nodes see anyway, or what a user shows to moderators.
+        Request::Hello(_)
+        | Request::Ping(_)
+        | Request::Activate(_)
+        | Request::Deactivate(_)
+        | Request::History(_)
+        | Request::MarkRead(_)
+        | Request::GetCursors(_)
+        | Request::GetMembers(_)
+        | Request::CreateGroup(_)
+        | Request::GetGroup(_)
+        | Request::ListGroups(_)
+        | Request::GetProfile(_)
+        | Request::Goodbye(_)
+        | Request::OpenDirect(_)
+        | Request::UpdateSelf(_)
+        | Request::DigestRows(_)
+        | Request::GetUnread(_)
+        | Request::GetReceipts(_)
+        | Request::GetReaders(_)
+        | Request::WatchPresence(_)
+        | Request::Typing(_)
+        | Request::FindEdges(_)
+        | Request::GetResponses(_)
+        | Request::GetReactors(_)
+        | Request::GetMessages(_)
+        | Request::PreviewLink(_)
+        | Request::GetPeople(_)
+        | Request::FindUser(_)
+        | Request::SetCard(_)
+        | Request::EndPoll(_)
+        | Request::GetSettings(_)
+        | Request::ChangeSettings(_)
+        | Request::SetGroupData(_)
+        | Request::GetDetails(_)
+        | Request::UpdateDetails(_)
+        | Request::TakeShare(_)
+        | Request::GetBalance(_)
+        | Request::UpdateContact(_)
+        | Request::GetContacts(_)
+        | Request::UpdateOwn(_)
+        | Request::GetOwn(_)
+        | Request::PreviewGroup(_)
+        | Request::JoinBy(_)
+        | Request::ChangeInvite(_)
+        | Request::GetInvites(_)
+        | Request::AnswerApplicant(_)
+        | Request::Meet(_)
+        | Request::EnterMeeting(_)
+        | Request::LeaveMeeting(_)
+        | Request::GetPush(_)
+        | Request::SetPush(_)
+        | Request::GetBots(_)
+        | Request::RevokeWebhook(_)
+        | Request::GetNotes(_)
+        | Request::GetNote(_)
+        | Request::DeleteNote(_)
+        | Request::GetStickers(_)
+        | Request::RemoveSticker(_)
+        | Request::GetScheduled(_)
+        | Request::Reschedule(_)
+        | Request::SetAway(_)
+        | Request::MarkThread(_)
+        | Request::GetInbox(_)
+        | Request::GetDirectory(_)
+        | Request::GetBan(_)
+        | Request::SendReport(_)
+        | Request::AnswerNotice(_)
+        | Request::Rekey(_)
+        | Request::GetGroupKeys(_)
+        | Request::GetKeyCopies(_)
+        | Request::GiveUpLeaves(_)
+        | Request::GetDevices(_)
+        | Request::GetOwnKeys(_)
+        | Request::SetDevices(_)
+        | Request::ReportUnreadable(_) => return Ok(()),
+    };
+    refuse_if_encrypted(group, what)
+}
+
+/// The same for an entry that travels as it is.
+pub(crate) fn check_send(send: &Send) -> Result<(), Fault> {
+    let what = match send.kind() {
+        Kind::Recall | Kind::Leave | Kind::Unban | Kind::Dissolve if send.body.is_empty() => {
+            return Ok(());
+        }
+        Kind::Join | Kind::Rename | Kind::Role | Kind::Mute | Kind::Ban | Kind::Slow => {
+            return Ok(());
+        }
+        Kind::Message | Kind::Action | Kind::Edit => "plain messages",
+        Kind::Notice => "notices",
+        Kind::Profile => "profile document",
+        Kind::Recall
+        | Kind::Leave
+        | Kind::Unban
+        | Kind::Dissolve
+        | Kind::Create
+        | Kind::Listed
+        | Kind::Rekey
+        | Kind::Unspecified => "such entries",
+    };
+    refuse_if_encrypted(&send.group, what)
+}
+
+fn has_text(change: &SettingsChange) -> bool {
+    change.topic.is_some() || change.announcement.is_some()
+}
+
+fn has_file_key(change: &SettingsChange) -> bool {
+    change
+        .picture
+        .as_ref()
+        .is_some_and(|file| !file.key.is_empty())
+}
+
+fn refuse_if_encrypted(group: &[u8], what: &str) -> Result<(), Fault> {
+    if GroupId::from_slice(group).is_ok_and(|group| group.is_encrypted()) {
+        let detail = format!("an encrypted conversation has no {what}: nothing was sent");
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
+}

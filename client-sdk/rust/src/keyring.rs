@@ -1,0 +1,411 @@
+//! The keys of a client. `folkmoot-keys` decides; this module stores and sends.
+//!
+//! Whatever takes a lock or writes runs in a task of its own, so that no caller can stop it halfway.
+//! The locks are taken in this order: a group, the self group, the vault.
+
+mod devices;
+mod reading;
+mod rekeys;
+mod requests;
+mod upkeep;
+pub(crate) mod values;
+mod vault;
+mod writing;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use folkmoot_keys::{Device, Error as KeysError, Id, Key};
+use folkmoot_wire::proto::{EncryptionMode, Send as SendRequest};
+use folkmoot_wire::{Code, DeviceId, Fault, GroupId, UserId, limits, text};
+use rand::Rng;
+use rand::rngs::StdRng;
+use tokio::sync::{Notify, OwnedMutexGuard, Semaphore, broadcast, mpsc, watch};
+use tokio::task::JoinHandle;
+use tokio::time::{Instant, timeout};
+
+use crate::commands::Command;
+use crate::core::outbox::LocalId;
+use crate::core::reactions::ResponseKeys;
+use crate::entry::Entry;
+use crate::error::{ClientError, Result};
+use crate::expiry::Expiry;
+use crate::keys::{KeyNews, Keys, Patience};
+use crate::store::{Archive, Identity, KeyStore};
+use crate::unreadable::Unreadable;
+pub(crate) use rekeys::Wish;
+use vault::Vault;
+
+/// Open calls for keys, and as many again before messages. The others stay free for the application.
+const CALLS: usize = 16;
+/// Key events that a client remembers.
+const EVENTS: usize = 200;
+/// How long a reader or a writer waits for an answer without which it can go on.
+const BRIEF: Duration = Duration::from_secs(3);
+/// After such a wait, the next ones do not wait for this time.
+const GIVEN_UP: Duration = Duration::from_secs(10);
+/// Devices look at changed keys within this time, so that one of them is first.
+const SPREAD: Duration = Duration::from_secs(5);
+
+/// What the keys get from their client.
+pub(crate) struct Parts {
+    /// The name of this device.
+    pub(crate) name: String,
+    pub(crate) device: DeviceId,
+    /// Does not keep the client alive.
+    pub(crate) commands: mpsc::WeakSender<Command>,
+    /// Has the time of the cluster. The clock of the device counts nowhere.
+    pub(crate) expiry: Arc<Expiry>,
+    /// Groups whose list entry is outdated.
+    pub(crate) changed: broadcast::Sender<GroupId>,
+}
+
+pub(crate) struct Keyring {
+    parts: Parts,
+    vault: Vault,
+    state: Mutex<State>,
+    calls: Semaphore,
+    looks: Semaphore,
+    /// Wakes the upkeep.
+    work: Notify,
+}
+
+/// What somebody waits for only briefly.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Wait {
+    OwnKeys,
+    Reading(GroupId),
+    Writing(GroupId),
+}
+
+struct State {
+    rng: StdRng,
+    user: Option<UserId>,
+    mode: EncryptionMode,
+    is_online: bool,
+    /// The groups whose keys must be read before the next message, with the number of that news. The
+    /// self group stands for the own keys, here and below.
+    doubted: BTreeMap<GroupId, u64>,
+    news: u64,
+    /// When the upkeep looks at a group.
+    due: BTreeMap<GroupId, Instant>,
+    locks: BTreeMap<GroupId, Arc<tokio::sync::Mutex<()>>>,
+    given_up_until: BTreeMap<Wait, Instant>,
+    /// The unreadable entries that the nodes have counted.
+    reported: BTreeSet<(GroupId, u64)>,
+    events: VecDeque<String>,
+}
+
+impl fmt::Debug for Keyring {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Keyring").finish_non_exhaustive()
+    }
+}
+
+impl Keyring {
+    pub(crate) async fn load(
+        parts: Parts,
+        store: Option<Arc<dyn KeyStore>>,
+        archive: Option<Arc<dyn Archive>>,
+        identity: Option<Identity>,
+        mut rng: StdRng,
+    ) -> Result<Arc<Self>> {
+        let store = store.ok_or_else(|| ClientError::Config("this local store cannot keep keys: use a `SqliteStore` for encrypted conversations".into()))?;
+        let vault = Vault::load(store, rng.random()).await?;
+        match (vault.device(), archive) {
+            (Ok(device), _) if device.leaf().device != parts.device.0 => {
+                let what = "the local store has the keys of another device: leave `device` out, or use another store";
+                return Err(ClientError::Config(what.into()));
+            }
+            // Until now, the edges have left out the invitations to encrypted groups.
+            (Err(_), Some(archive)) => {
+                archive.keep_contacts(folkmoot_wire::proto::Contacts::default())
+            }
+            _ => {}
+        }
+        let state = State {
+            rng,
+            user: None,
+            mode: EncryptionMode::Unspecified,
+            is_online: false,
+            doubted: BTreeMap::new(),
+            news: 0,
+            due: BTreeMap::new(),
+            locks: BTreeMap::new(),
+            given_up_until: BTreeMap::new(),
+            reported: BTreeSet::new(),
+            events: VecDeque::new(),
+        };
+        let keyring = Self {
+            parts,
+            vault,
+            state: Mutex::new(state),
+            calls: Semaphore::new(CALLS),
+            looks: Semaphore::new(CALLS),
+            work: Notify::new(),
+        };
+        if let Some(identity) = identity {
+            keyring.belongs_to(identity.user);
+        }
+        Ok(Arc::new(keyring))
+    }
+
+    fn belongs_to(&self, user: UserId) {
+        let mut state = self.state();
+        state.user = Some(user);
+        self.vault
+            .begin(|| Device::new(*user.as_bytes(), self.parts.device.0, state.rng.random()));
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The application has no client before the user is known.
+    fn user(&self) -> Result<UserId> {
+        self.state().user.ok_or(ClientError::Closed)
+    }
+
+    pub(crate) fn mode(&self) -> EncryptionMode {
+        self.state().mode
+    }
+
+    pub(crate) fn is_online(&self) -> bool {
+        self.state().is_online
+    }
+
+    pub(crate) fn events(&self) -> Vec<String> {
+        self.state().events.iter().cloned().collect()
+    }
+
+    /// Remembers an event, which must contain no key and no text of a user.
+    fn log(&self, event: &str) {
+        tracing::debug!(event, "keys");
+        let line = format!("{} {event}", self.parts.expiry.now_ms());
+        let mut state = self.state();
+        if state.events.len() == EVENTS {
+            state.events.pop_front();
+        }
+        state.events.push_back(line);
+    }
+
+    async fn lock(&self, group: GroupId) -> OwnedMutexGuard<()> {
+        let lock = {
+            let mut state = self.state();
+            state.locks.retain(|_, lock| Arc::strong_count(lock) > 1);
+            Arc::clone(state.locks.entry(group).or_default())
+        };
+        lock.lock_owned().await
+    }
+
+    fn random_up_to(&self, time: Duration) -> Duration {
+        time.mul_f64(self.state().rng.random())
+    }
+
+    fn doubt(&self, group: GroupId) {
+        let mut state = self.state();
+        state.news += 1;
+        let news = state.news;
+        state.doubted.insert(group, news);
+    }
+
+    fn doubt_of(&self, group: GroupId) -> Option<u64> {
+        self.state().doubted.get(&group).copied()
+    }
+
+    /// Ends a doubt, unless a later one has come.
+    fn end_doubt(&self, group: GroupId, doubt: Option<u64>) {
+        let mut state = self.state();
+        if state.doubted.get(&group).copied() == doubt {
+            state.doubted.remove(&group);
+        }
+    }
+
+    fn has_given_up(&self, wait: Wait) -> bool {
+        let (mut state, now) = (self.state(), Instant::now());
+        state.given_up_until.retain(|_, until| *until > now);
+        state.given_up_until.contains_key(&wait)
+    }
+
+    /// `None`: `work` took too long, now or a moment ago.
+    async fn briefly<T>(&self, wait: Wait, work: impl Future<Output = T>) -> Option<T> {
+        if self.has_given_up(wait) {
+            return None;
+        }
+        let done = timeout(BRIEF, work).await.ok();
+        if done.is_none() {
+            self.state()
+                .given_up_until
+                .insert(wait, Instant::now() + GIVEN_UP);
+        }
+        done
+    }
+
+    /// The key and the id of a message that has opened.
+    fn key_of(&self, message: &Entry) -> Option<(Key, Id)> {
+        message.signed_with()?;
+        let key = self.vault.key(message.group, message.header.key)?;
+        Some((key, *message.client_msg_id()?.as_bytes()))
+    }
+}
+
+/// Runs `work` to its end, also if the caller stops waiting.
+pub(crate) async fn to_the_end<T: Send + 'static>(
+    work: impl Future<Output = Result<T>> + Send + 'static,
+) -> Result<T> {
+    tokio::spawn(work).await.unwrap_or(Err(ClientError::Closed))
+}
+
+impl From<KeysError> for ClientError {
+    fn from(error: KeysError) -> Self {
+        let code = match error {
+            KeysError::NoKeys | KeysError::WrongRecoveryKey | KeysError::OtherUser => {
+                Code::Forbidden
+            }
+            KeysError::HasKeys => Code::AlreadyExists,
+            KeysError::RefreshFirst | KeysError::NotReady => Code::Busy,
+            KeysError::TooManyDevices | KeysError::TooLong => Code::TooLarge,
+            KeysError::UnknownDevice => Code::TargetNotFound,
+            KeysError::OtherNumber => Code::Conflict,
+            _ => Code::Invalid,
+        };
+        Fault::new(code, error.to_string()).into()
+    }
+}
+
+/// Whether the same work may succeed later without the user.
+fn may_pass(error: &ClientError) -> bool {
+    error.is_temporary()
+        || matches!(
+            error,
+            ClientError::TooManyCalls { .. } | ClientError::Store(_)
+        )
+}
+
+fn ids(users: &[Bytes]) -> Vec<Id> {
+    users
+        .iter()
+        .filter_map(|user| Id::try_from(&user[..]).ok())
+        .collect()
+}
+
+fn users(ids: &[impl AsRef<[u8]>]) -> Vec<UserId> {
+    ids.iter()
+        .filter_map(|id| UserId::from_slice(id.as_ref()).ok())
+        .collect()
+}
+
+impl ResponseKeys for Keyring {
+    fn open_reaction(&self, message: &Entry, encrypted: &str) -> Option<String> {
+        let (key, id) = self.key_of(message)?;
+        let emoji = folkmoot_keys::open_reaction(&key, id, encrypted).ok()?;
+        text::check_reaction(&emoji).is_ok().then_some(emoji)
+    }
+
+    fn poll_order(&self, message: &Entry) -> Vec<u32> {
+        let poll = message.content().and_then(|content| content.poll);
+        let (Some(poll), Some((key, id))) = (poll, self.key_of(message)) else {
+            return Vec::new();
+        };
+        let options = poll.options.len().min(*limits::POLL_OPTIONS.end());
+        let mut order: Vec<u32> = (0..).take(options).collect();
+        order.sort_by_cached_key(|option| {
+            folkmoot_keys::seal_reaction(&key, id, &format!("option {option}")).ok()
+        });
+        order
+    }
+}
+
+impl Keys for Keyring {
+    fn note(&self, news: KeyNews) {
+        match news {
+            KeyNews::Connected(user, mode) => {
+                self.belongs_to(user);
+                let mut state = self.state();
+                (state.mode, state.is_online) = (mode, true);
+                state.given_up_until.clear();
+                drop(state);
+                self.note(KeyNews::Changed(user.self_group()));
+            }
+            KeyNews::Disconnected => self.state().is_online = false,
+            KeyNews::Changed(group) if group.is_encrypted() => {
+                // The home answers again.
+                self.state().given_up_until.remove(&Wait::Writing(group));
+                self.schedule(group, self.random_up_to(SPREAD));
+                self.vault.announce();
+            }
+            KeyNews::Changed(group) => {
+                self.doubt(group);
+                self.schedule(group, Duration::ZERO);
+                self.vault.announce();
+            }
+            KeyNews::Ended(group) => {
+                self.doubt(group);
+                self.schedule(group, self.random_up_to(SPREAD));
+            }
+        }
+    }
+
+    fn changes(&self) -> watch::Receiver<()> {
+        self.vault.changes()
+    }
+
+    fn open_at_once(&self, entry: &mut Entry) {
+        self.try_to_open(entry, false);
+    }
+
+    fn open(self: Arc<Self>, entries: Vec<Entry>, patience: Patience) -> JoinHandle<Vec<Entry>> {
+        tokio::spawn(self.open_with(entries, patience))
+    }
+
+    fn encrypt(self: Arc<Self>, local: LocalId, group: GroupId, send: SendRequest) {
+        tokio::spawn(self.encrypt_for_outbox(local, group, send));
+    }
+
+    fn proof(&self, entry: &Entry) -> Option<Bytes> {
+        let device = self.vault.device().ok()?;
+        let proof = self.decrypt(&device, entry).ok()?.proof;
+        (proof.len() <= limits::keys::PROOF_MAX).then(|| proof.into())
+    }
+
+    fn encrypt_reaction(&self, message: &Entry, emoji: &str) -> Result<String> {
+        let (key, id) = self.key_of(message).ok_or(Unreadable::NoKeys)?;
+        Ok(folkmoot_keys::seal_reaction(&key, id, emoji)?)
+    }
+
+    fn encrypt_draft(&self, group: GroupId, text: &str) -> Result<String> {
+        // A device that was ended meanwhile has the history key that this one knows.
+        if self.doubt_of(self.user()?.self_group()).is_some() {
+            return Err(KeysError::RefreshFirst.into());
+        }
+        let encrypted = self
+            .vault
+            .device()?
+            .seal_draft(*group.as_bytes(), text.as_bytes())?;
+        Ok(STANDARD.encode(encrypted))
+    }
+
+    fn open_draft(&self, group: GroupId, encrypted: &str) -> Option<String> {
+        let (device, encrypted) = (self.vault.device().ok()?, STANDARD.decode(encrypted).ok()?);
+        String::from_utf8(device.open_draft(*group.as_bytes(), &encrypted).ok()?).ok()
+    }
+
+    fn encrypt_piece(&self, key: &Key, index: u64, is_last: bool, plain: &[u8]) -> Result<Vec<u8>> {
+        Ok(folkmoot_keys::seal_piece(key, index, is_last, plain)?)
+    }
+
+    fn open_piece(
+        &self,
+        key: &Key,
+        index: u64,
+        is_last: bool,
+        encrypted: &[u8],
+    ) -> Option<Vec<u8>> {
+        folkmoot_keys::open_piece(key, index, is_last, encrypted).ok()
+    }
+}

@@ -1,0 +1,298 @@
+//! The own keys of the user, their devices, and the keys of contacts.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_keys::{About, Device, Error as KeysError, Id, Rows, Standing, Write};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{self, DevicesValue, GetOwnKeys, OwnKeys, SetDevices};
+use folkmoot_wire::{Code, DeviceId, Fault, UserId};
+use tokio::time::sleep;
+
+use super::Keyring;
+use super::requests::no_devices_yet;
+use super::values::{KeyDevice, KeyState, SafetyNumber};
+use super::vault::Writes;
+use crate::error::{ClientError, Result, unexpected_answer};
+
+/// How often other devices may be first. All ten renew their packages after a new history key.
+const ATTEMPTS: usize = 12;
+const PAUSE: Duration = Duration::from_millis(200);
+/// Stored lists of devices: those that the user has not seen here, and those that this one has ended.
+const NEW: &str = "new devices";
+const ENDED: &str = "ended devices";
+/// Bytes of such a list.
+const LIST_BYTES: usize = 32 * 8;
+
+fn rows_of(own: &OwnKeys) -> Rows {
+    let signed = own.devices.as_ref().map(|devices| devices.signed.to_vec());
+    Rows {
+        signed: signed.unwrap_or_default(),
+        own_keys: own.own_keys.to_vec(),
+    }
+}
+
+fn overtaken() -> ClientError {
+    Fault::new(
+        Code::Busy,
+        "other devices keep changing the keys of this user",
+    )
+    .into()
+}
+
+impl Keyring {
+    fn about(&self) -> About {
+        About {
+            name: self.parts.name.clone(),
+            session: 0,
+            now_ms: self.parts.expiry.now_ms(),
+        }
+    }
+
+    /// As this device knows it, without asking.
+    pub(crate) fn key_state(&self) -> KeyState {
+        match self.vault.device().map(|device| device.status().standing) {
+            Ok(Standing::Ready) => KeyState::Ready,
+            Ok(Standing::Locked) => KeyState::Locked,
+            Ok(Standing::Ended) => KeyState::Ended,
+            Ok(Standing::NoKeys) | Err(_) => KeyState::NoKeys,
+        }
+    }
+
+    /// Changes when a device ends or the user has other keys.
+    pub(super) fn generation(&self) -> u64 {
+        self.vault
+            .device()
+            .map_or(0, |device| device.status().generation)
+    }
+
+    fn is_listed(&self, list: &str, device: u64) -> bool {
+        self.vault
+            .get(list)
+            .chunks(8)
+            .any(|id| id == device.to_be_bytes())
+    }
+
+    fn add_to_list(&self, list: &str, devices: &[u64], writes: &mut Writes) {
+        let mut ids = self.vault.get(list).to_vec();
+        ids.extend(devices.iter().flat_map(|device| device.to_be_bytes()));
+        writes.set(
+            list.to_owned(),
+            ids.split_off(ids.len().saturating_sub(LIST_BYTES)),
+        );
+    }
+
+    /// Reads the user's rows, and repairs them if need be.
+    pub(crate) async fn refresh(&self) -> Result<Rows> {
+        let _lock = self.lock(self.user()?.self_group()).await;
+        Ok(rows_of(&self.refresh_locked().await?))
+    }
+
+    async fn refresh_locked(&self) -> Result<OwnKeys> {
+        let group = self.user()?.self_group();
+        for _ in 0..ATTEMPTS {
+            let doubt = self.doubt_of(group);
+            let own = self.ask_for_own(Request::GetOwnKeys(GetOwnKeys {})).await?;
+            let Some(repair) = self.take_rows(&rows_of(&own)).await? else {
+                self.end_doubt(group, doubt);
+                return Ok(own);
+            };
+            self.write_rows(&own, &repair).await?;
+        }
+        Err(overtaken())
+    }
+
+    async fn ask_for_own(&self, request: Request) -> Result<OwnKeys> {
+        match self.call(request).await? {
+            Body::OwnKeys(own) => Ok(own),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// Returns the repair that the rows need.
+    async fn take_rows(&self, rows: &Rows) -> Result<Option<Write>> {
+        let before = (self.key_state(), self.generation());
+        let taking = self.vault.change(|device, writes| {
+            let refreshed = match device.refresh(rows, &self.about()) {
+                // Whoever has the account can write nonsense there. New keys must stay possible.
+                Err(KeysError::Invalid) => {
+                    self.log("the rows of the own keys are invalid");
+                    return Ok(None);
+                }
+                refreshed => refreshed?,
+            };
+            self.add_to_list(NEW, &refreshed.new_devices, writes);
+            if refreshed.standing == Standing::Ended {
+                for group in self.vault.groups() {
+                    self.vault.forget(group, writes);
+                }
+            }
+            Ok(refreshed.write)
+        });
+        let repair = taking.await?;
+        if before != (self.key_state(), self.generation()) {
+            self.log(&format!("other own keys: {:?}", self.key_state()));
+            self.schedule(self.user()?.self_group(), Duration::ZERO);
+        }
+        Ok(repair)
+    }
+
+    /// Replaces the rows `before`. False: another device was first.
+    async fn write_rows(&self, before: &OwnKeys, write: &Write) -> Result<bool> {
+        let listed = |&device: &u64| proto::KeyDevice {
+            device,
+            ..proto::KeyDevice::default()
+        };
+        let request = Request::SetDevices(SetDevices {
+            replaces: before.devices.as_ref().map_or(0, |devices| devices.change),
+            devices: Some(DevicesValue {
+                identity_key: Bytes::copy_from_slice(&write.identity_key),
+                history: write.history,
+                signed: write.rows.signed.clone().into(),
+                devices: write.devices.iter().map(listed).collect(),
+                ..DevicesValue::default()
+            }),
+            own_keys: write.rows.own_keys.clone().into(),
+        });
+        let written = self.ask_for_own(request).await.map(drop);
+        self.log(&format!(
+            "wrote {} devices, history key {}: {written:?}",
+            write.devices.len(),
+            write.history
+        ));
+        match written {
+            Ok(()) => self.take_rows(&write.rows).await.map(|_| true),
+            Err(error) if error.code() == Some(Code::Conflict) => {
+                sleep(self.random_up_to(PAUSE)).await;
+                Ok(false)
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Writes the rows that `change` makes of the current ones.
+    pub(crate) async fn change_own<T>(
+        &self,
+        change: impl Fn(&mut Device, &Rows, &About) -> Result<(Write, T)>,
+    ) -> Result<T> {
+        let _lock = self.lock(self.user()?.self_group()).await;
+        for _ in 0..ATTEMPTS {
+            let own = self.refresh_locked().await?;
+            let (rows, about) = (rows_of(&own), self.about());
+            let (write, result) = self
+                .vault
+                .change(|device, _| change(device, &rows, &about))
+                .await?;
+            if self.write_rows(&own, &write).await? {
+                return Ok(result);
+            }
+        }
+        Err(overtaken())
+    }
+
+    pub(crate) async fn request_link(&self) -> Result<String> {
+        self.refresh().await?;
+        self.vault
+            .change(|device, _| Ok(device.link_request(&self.about())?))
+            .await
+    }
+
+    pub(crate) fn devices(&self) -> Result<Vec<KeyDevice>> {
+        let devices = self.vault.device()?.status().devices.into_iter();
+        let devices = devices.map(|own| KeyDevice {
+            id: DeviceId(own.device),
+            is_this: own.device == self.parts.device.0,
+            is_new: own.device != self.parts.device.0 && self.is_listed(NEW, own.device),
+            name: own.name,
+            renewed_ms: own.renewed_ms,
+        });
+        Ok(devices.collect())
+    }
+
+    pub(crate) async fn mark_device_seen(&self, device: DeviceId) -> Result<()> {
+        let marking = self.vault.change(|_, writes| {
+            let new = self.vault.get(NEW);
+            let others = new.chunks(8).filter(|id| *id != device.0.to_be_bytes());
+            writes.set(NEW.to_owned(), others.flatten().copied().collect());
+            Ok(())
+        });
+        marking.await
+    }
+
+    /// Takes a device from the list. A second call for it succeeds too.
+    pub(crate) async fn unlist(&self, id: DeviceId) -> Result<()> {
+        self.refresh().await?;
+        if self.devices()?.iter().any(|device| device.id == id) {
+            let noting = self.vault.change(|_, writes| {
+                self.add_to_list(ENDED, &[id.0], writes);
+                Ok(())
+            });
+            noting.await?;
+        } else if id == self.parts.device && self.key_state() == KeyState::Ended {
+            return Ok(());
+        }
+        match self
+            .change_own(|device, _, about| Ok((device.end_device(id.0, about)?, ())))
+            .await
+        {
+            Err(error)
+                if error.code() == Some(Code::TargetNotFound) && self.is_listed(ENDED, id.0) =>
+            {
+                Ok(())
+            }
+            result => result,
+        }
+    }
+
+    /// Takes note of the keys of users. Returns those whose home has answered, and whether each can
+    /// be let in.
+    pub(super) async fn see(&self, users: &[Id]) -> Result<Vec<(Id, bool)>> {
+        let lists = self.lists(users).await?;
+        let seeing = self.vault.change(|device, _| {
+            let mut seen = Vec::new();
+            for list in &lists {
+                let found = device.see_devices(list.user, &list.signed);
+                seen.push((list.user, found.is_ok_and(|found| found.has_keys)));
+            }
+            Ok(seen)
+        });
+        seeing.await
+    }
+
+    pub(crate) async fn has_keys(&self, user: UserId) -> Result<bool> {
+        let seen = self.see(&[*user.as_bytes()]).await?;
+        seen.first()
+            .map(|(_, has_keys)| *has_keys)
+            .ok_or_else(no_devices_yet)
+    }
+
+    /// Without a connection, it is that of the keys which this device knows.
+    pub(crate) async fn safety_number(&self, user: UserId) -> Result<SafetyNumber> {
+        let known = || self.vault.device().ok()?.contact(*user.as_bytes());
+        if self.is_online() || known().is_none() {
+            self.has_keys(user).await?;
+        }
+        let detail = "a safety number needs keys on this device, and another user who has keys";
+        let contact = known().ok_or_else(|| Fault::new(Code::Forbidden, detail))?;
+        Ok(SafetyNumber {
+            digits: contact.safety_number,
+            compared: contact.compared,
+            changed: contact.changed,
+        })
+    }
+
+    pub(crate) async fn set_compared(
+        &self,
+        user: UserId,
+        digits: &str,
+        compared: bool,
+    ) -> Result<()> {
+        self.vault
+            .change(|device, _| Ok(device.confirm(*user.as_bytes(), digits, compared)?))
+            .await?;
+        // Rekeys may have waited for this.
+        self.schedule(self.user()?.self_group(), Duration::ZERO);
+        Ok(())
+    }
+}

@@ -1,0 +1,298 @@
+//! Opens entries, and fetches what that needs: copies of keys, and the keys of senders.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_keys::{Device, Error as KeysError, Header, Id, Opened, Sealed, Signer, key_check};
+use folkmoot_wire::GroupId;
+use folkmoot_wire::limits::keys::COPIES_PAGE;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::{
+    Content, EncryptedBody, OwnKeyCopy, ReportUnreadable, UnreadableReason,
+};
+use prost::Message;
+use tokio::time::sleep;
+
+use super::rekeys::Wish;
+use super::requests::no_devices_yet;
+use super::values::KeyState;
+use super::{Keyring, Wait, ids, may_pass, to_the_end};
+use crate::entry::Entry;
+use crate::error::Result;
+use crate::keys::Patience;
+use crate::unreadable::{SignedWith, Unreadable, cipher_of};
+
+/// The pause before a patient reader asks again.
+const RETRY: Duration = Duration::from_secs(2);
+/// Unreadable entries that one client reports.
+const REPORTED_MAX: usize = 10_000;
+
+/// What an entry needs to open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Lack {
+    Key,
+    /// The key with this number does not fit. A restored backup gives numbers out again.
+    OtherKey,
+    Sender(Id),
+}
+
+fn mark(entry: &mut Entry, reason: Unreadable) {
+    entry.header.cipher = cipher_of(Err(reason));
+}
+
+impl Keyring {
+    /// `NotReady`: this device lacks the key.
+    pub(super) fn decrypt(
+        &self,
+        device: &Device,
+        entry: &Entry,
+    ) -> std::result::Result<Opened, KeysError> {
+        let id = |bytes: &[u8]| Id::try_from(bytes).map_err(|_| KeysError::Invalid);
+        let told = &entry.header;
+        let header = Header {
+            group: *entry.group.as_bytes(),
+            sender: id(&told.sender)?,
+            device: told.device,
+            client_msg_id: id(&told.client_msg_id)?,
+            kind: told.kind.cast_unsigned(),
+            target: told.target,
+            thread: told.thread,
+            reply_to: told.reply_to,
+            mentions: ids(&told.mentions),
+            mentions_all: told.mentions_all,
+            files: told.files.iter().map(|file| file.to_vec()).collect(),
+        };
+        let body = EncryptedBody::decode(entry.body.clone()).map_err(|_| KeysError::Invalid)?;
+        let sealed = Sealed {
+            number: told.key,
+            check: 0,
+            salt: body.salt.to_vec(),
+            sealed: body.r#box.to_vec(),
+        };
+        let key = self
+            .vault
+            .key(entry.group, told.key)
+            .ok_or(KeysError::NotReady)?;
+        device.open(&key, &header, &sealed)
+    }
+
+    /// Opens an entry with what this device has. Returns what a node could add.
+    pub(super) fn try_to_open(
+        &self,
+        entry: &mut Entry,
+        has_asked_for_sender: bool,
+    ) -> Option<Lack> {
+        let before = entry
+            .unreadable()
+            .filter(|reason| *reason != Unreadable::NotEncrypted)?;
+        let device = self.vault.device().ok()?;
+        let sender = Id::try_from(&entry.header.sender[..]).unwrap_or_default();
+        // The sender may have had no keys when this device last asked.
+        let is_unknown = |opened: &Opened| {
+            opened.signer == Signer::Unconfirmed && device.contact(sender).is_none()
+        };
+        let result = match self.decrypt(&device, entry) {
+            Ok(opened) if !has_asked_for_sender && is_unknown(&opened) => Ok(Lack::Sender(sender)),
+            Ok(opened) if Content::decode(&opened.content[..]).is_ok() => {
+                show(entry, opened);
+                return None;
+            }
+            Err(KeysError::NotReady) => Ok(Lack::Key),
+            Err(KeysError::WrongKey) => Ok(Lack::OtherKey),
+            Err(KeysError::UnknownSigner) if !has_asked_for_sender => Ok(Lack::Sender(sender)),
+            Err(KeysError::UnknownSigner | KeysError::Forged) => Err(Unreadable::Forged),
+            _ => Err(Unreadable::Damaged),
+        };
+        match result {
+            Err(reason) => mark(entry, reason),
+            Ok(_) if self.key_state() != KeyState::Ready => mark(entry, Unreadable::NoKeys),
+            Ok(lack) => {
+                if before == Unreadable::NoKeys {
+                    mark(entry, Unreadable::KeyPending);
+                }
+                return Some(lack);
+            }
+        }
+        None
+    }
+
+    /// Returns the positions of the entries that lack something.
+    fn try_all(&self, entries: &mut [Entry]) -> Vec<(usize, Lack)> {
+        let entries = entries.iter_mut().enumerate();
+        entries
+            .filter_map(|(at, entry)| Some((at, self.try_to_open(entry, false)?)))
+            .collect()
+    }
+
+    pub(super) async fn open_with(
+        self: Arc<Self>,
+        mut entries: Vec<Entry>,
+        patience: Patience,
+    ) -> Vec<Entry> {
+        if self.try_all(&mut entries).is_empty() {
+            self.report(&entries);
+            return entries;
+        }
+        let group = entries[0].group;
+        if patience != Patience::Brief {
+            return self.open_with_nodes(group, entries, patience).await;
+        }
+        if self.is_online() {
+            let asking = Arc::clone(&self).open_with_nodes(group, entries.clone(), patience);
+            let asking = to_the_end(async move { Ok(asking.await) });
+            if let Some(Ok(opened)) = self.briefly(Wait::Reading(group), asking).await {
+                return opened;
+            }
+            self.try_all(&mut entries);
+        }
+        entries
+    }
+
+    async fn open_with_nodes(
+        self: Arc<Self>,
+        group: GroupId,
+        mut entries: Vec<Entry>,
+        patience: Patience,
+    ) -> Vec<Entry> {
+        while let Err(error) = Box::pin(self.fetch_and_open(group, &mut entries)).await {
+            self.log(&format!("{group}: cannot open yet: {error}"));
+            if patience != Patience::Endless
+                || !may_pass(&error)
+                || self.parts.commands.upgrade().is_none()
+            {
+                return entries;
+            }
+            sleep(RETRY).await;
+        }
+        self.state().given_up_until.remove(&Wait::Reading(group));
+        self.report(&entries);
+        entries
+    }
+
+    async fn fetch_and_open(&self, group: GroupId, entries: &mut [Entry]) -> Result<()> {
+        let mut numbers = BTreeSet::new();
+        for (at, lack) in self.try_all(entries) {
+            if !matches!(lack, Lack::Sender(_)) {
+                numbers.insert(entries[at].header.key);
+            }
+        }
+        let unopened = self.fetch_keys(group, &numbers).await?;
+        let mut senders: BTreeMap<Id, Vec<usize>> = BTreeMap::new();
+        for (at, lack) in self.try_all(entries) {
+            let (number, entry) = (entries[at].header.key, &mut entries[at]);
+            match lack {
+                Lack::Sender(sender) => senders.entry(sender).or_default().push(at),
+                _ if unopened.contains(&number) && self.vault.has_key_before(group, number) => {
+                    mark(entry, Unreadable::BadKey)
+                }
+                Lack::Key => mark(entry, Unreadable::BeforeKeys),
+                Lack::OtherKey => mark(entry, Unreadable::Damaged),
+            }
+        }
+        let wanted: Vec<Id> = senders.keys().copied().collect();
+        if wanted.contains(self.user()?.as_bytes()) {
+            self.refresh().await?;
+        }
+        for (sender, _) in self.see(&wanted).await? {
+            for at in senders.remove(&sender).unwrap_or_default() {
+                self.try_to_open(&mut entries[at], true);
+            }
+        }
+        if senders.is_empty() {
+            Ok(())
+        } else {
+            Err(no_devices_yet())
+        }
+    }
+
+    /// Gets keys from their copies. Returns the numbers of the copies that do not open.
+    async fn fetch_keys(&self, group: GroupId, numbers: &BTreeSet<u64>) -> Result<Vec<u64>> {
+        let (mut copies, mut asked_to) = (Vec::new(), 0);
+        for &from in numbers {
+            if from > asked_to {
+                let end = from.saturating_add(u64::from(COPIES_PAGE) - 1);
+                asked_to = numbers.range(..=end).next_back().copied().unwrap_or(from);
+                copies.extend(self.copies(group, from, asked_to).await?);
+            }
+        }
+        copies.retain(|copy| numbers.contains(&copy.number));
+        self.open_copies(group, &mut copies).await?;
+        if !copies.is_empty() {
+            // Another device may have made a new history key.
+            self.refresh().await?;
+            self.open_copies(group, &mut copies).await?;
+        }
+        let unopened: Vec<u64> = copies.iter().map(|copy| copy.number).collect();
+        if let Some(&last) = unopened.last()
+            && (1..last).contains(&self.vault.conversation(group).number())
+        {
+            // The rekeys have these keys too.
+            if let Err(error) = self.settle(group, Wish::default()).await
+                && may_pass(&error)
+            {
+                return Err(error);
+            }
+        }
+        Ok(unopened)
+    }
+
+    /// Stores the keys in these copies, and leaves those that do not open.
+    async fn open_copies(&self, group: GroupId, copies: &mut Vec<OwnKeyCopy>) -> Result<()> {
+        let opening = self.vault.change(|device, writes| {
+            copies.retain(|copy| {
+                match device.open_copy(*group.as_bytes(), copy.number, &copy.copy) {
+                    Ok(key) if key_check(&key) == copy.check => {
+                        writes.set_key(group, copy.number, &key);
+                        false
+                    }
+                    _ => true,
+                }
+            });
+            Ok(())
+        });
+        opening.await
+    }
+
+    /// Has the nodes count the messages that this device should read and cannot.
+    fn report(self: &Arc<Self>, entries: &[Entry]) {
+        let mut counts: BTreeMap<i32, u32> = BTreeMap::new();
+        for entry in entries {
+            let reason = match entry.unreadable() {
+                Some(Unreadable::BadKey) => UnreadableReason::NoKey,
+                Some(Unreadable::Damaged | Unreadable::NotEncrypted) => UnreadableReason::Damaged,
+                Some(Unreadable::Forged) => UnreadableReason::Signature,
+                _ => continue,
+            };
+            let (group, seq) = (entry.group, entry.seq());
+            let mut state = self.state();
+            if state.reported.len() < REPORTED_MAX && state.reported.insert((group, seq)) {
+                drop(state);
+                self.log(&format!(
+                    "{group} key {}: entry {seq} is unreadable: {reason:?}",
+                    entry.header.key
+                ));
+                *counts.entry(reason.into()).or_default() += 1;
+            }
+        }
+        for (reason, count) in counts {
+            let (keyring, request) = (
+                Arc::clone(self),
+                Request::ReportUnreadable(ReportUnreadable { reason, count }),
+            );
+            tokio::spawn(async move { keyring.call(request).await.is_ok() });
+        }
+    }
+}
+
+fn show(entry: &mut Entry, opened: Opened) {
+    entry.header.cipher = cipher_of(Ok(match opened.signer {
+        Signer::Current => SignedWith::Current,
+        Signer::Former => SignedWith::Former,
+        Signer::Unconfirmed => SignedWith::Unconfirmed,
+    }));
+    if opened.keep_ms > 0 {
+        entry.header.erase_at_ms = entry.hlc().millis().saturating_add(opened.keep_ms);
+    }
+    entry.body = opened.content.into();
+}

@@ -1,0 +1,403 @@
+//! Brings the keys of a conversation up to date: takes the steps that `Conversation::next` names.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_keys::{
+    Change, ChangeKind, Commit, Conversation, Id, Leaf, Listed, Next, Rekey, Step, View,
+};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::{self, GiveUpLeaves, GroupKeysValue, RekeyBody};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use tokio::time::sleep;
+
+use super::requests::no_devices_yet;
+use super::values::{KeyAccess, KeyChange, KeyChangeKind, KeyState, KeyStatus};
+use super::vault::{CHANGES, STATE, Writes, name};
+use super::{Keyring, ids, users};
+use crate::error::Result;
+
+/// Steps of one attempt, and the rekeys among them that the home may accept.
+const STEPS: usize = 100;
+const REKEYS: usize = 12;
+/// How often the list of members may lag behind the keys.
+const READS: u32 = 8;
+/// The pause after a lost race grows by up to this time.
+const PAUSE: Duration = Duration::from_millis(100);
+/// Changes of the readers that are kept for a conversation.
+const CHANGES_KEPT: usize = 500;
+
+/// What the user wants beyond current keys.
+#[derive(Debug, Default)]
+pub(crate) struct Wish {
+    pub(crate) let_in: Vec<UserId>,
+    pub(crate) restart: bool,
+}
+
+/// One attempt.
+struct Run<'a> {
+    keyring: &'a Keyring,
+    group: GroupId,
+    user: UserId,
+    view: View,
+    /// From which the view was made.
+    keys: GroupKeysValue,
+    /// The key after which the log was read for this view.
+    followed: Option<u64>,
+    accepted: usize,
+    lost_races: u32,
+}
+
+impl Keyring {
+    /// Makes this device able to write, if it can do that by itself.
+    pub(crate) async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
+        let _lock = self.lock(group).await;
+        self.settle_locked(group, wish).await
+    }
+
+    pub(super) async fn settle_locked(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
+        if !group.is_encrypted() {
+            return Err(Fault::new(Code::Invalid, "this conversation is not encrypted").into());
+        }
+        if self.key_state() != KeyState::Ready {
+            self.refresh().await?;
+        }
+        let doubt = self.doubt_of(group);
+        let view = View {
+            direct: group.is_direct(),
+            let_in: wish.let_in.iter().map(|user| *user.as_bytes()).collect(),
+            restart: wish.restart,
+            ..View::default()
+        };
+        let mut run = Run {
+            keyring: self,
+            group,
+            user: self.user()?,
+            view,
+            keys: GroupKeysValue::default(),
+            followed: None,
+            accepted: 0,
+            lost_races: 0,
+        };
+        let status = Box::pin(run.take_steps()).await;
+        match &status {
+            Ok(status) if status.access == KeyAccess::Ready => self.end_doubt(group, doubt),
+            Ok(status) => self.log(&format!(
+                "{group} key {}: {:?}",
+                run.keys.number, status.access
+            )),
+            Err(error) => self.log(&format!("{group} key {}: {error}", run.keys.number)),
+        }
+        status
+    }
+
+    fn key_changes(&self, group: GroupId) -> Vec<KeyChange> {
+        let stored = self.vault.get(&name(group, CHANGES));
+        stored
+            .chunks(KeyChange::BYTES)
+            .filter_map(KeyChange::from_bytes)
+            .collect()
+    }
+}
+
+impl Run<'_> {
+    async fn take_steps(&mut self) -> Result<KeyStatus> {
+        self.read(false).await?;
+        for _ in 0..STEPS {
+            if self.keyring.key_state() != KeyState::Ready {
+                return Ok(self.status(KeyAccess::NoKeys, &[]));
+            }
+            let next = self.next().await?;
+            match next.step {
+                Step::NeedRekeys(after) => self.follow(after).await?,
+                Step::NeedTree => self.read(true).await?,
+                Step::NeedDevices(wanted) => self.read_lists(wanted).await?,
+                Step::Send(_) if self.accepted == REKEYS => break,
+                Step::Send(rekey) => self.send(rekey).await?,
+                Step::Waiting if self.keys.has_leaf(self.user.as_bytes()) => {
+                    self.give_up_leaves().await?
+                }
+                Step::Waiting => return Ok(self.status(KeyAccess::Waiting, &[])),
+                Step::Confirm(changed) => return Ok(self.status(KeyAccess::Unconfirmed, &changed)),
+                Step::Stuck => return Ok(self.status(KeyAccess::Stuck, &[])),
+                Step::Alone => return Ok(self.status(KeyAccess::Alone, &[])),
+                Step::Ready => {
+                    self.check_let_in(&next.no_room)?;
+                    return Ok(self.status(KeyAccess::Ready, &[]));
+                }
+            }
+        }
+        Err(Fault::new(Code::Busy, "the keys of this conversation keep changing").into())
+    }
+
+    fn log(&self, what: &str) {
+        self.keyring
+            .log(&format!("{} key {}: {what}", self.group, self.keys.number));
+    }
+
+    fn status(&self, access: KeyAccess, unconfirmed: &[Id]) -> KeyStatus {
+        KeyStatus {
+            access,
+            waiting: users(&self.keys.waiting),
+            unconfirmed: users(unconfirmed),
+            changes: self.keyring.key_changes(self.group),
+        }
+    }
+
+    fn check_let_in(&self, no_room: &[Id]) -> Result<()> {
+        let mut wanted = users(&self.view.let_in).into_iter();
+        let Some(user) = wanted.find(|user| !self.keys.has_leaf(user.as_bytes())) else {
+            return Ok(());
+        };
+        let (code, why) = if no_room.contains(user.as_bytes()) {
+            (
+                Code::GroupFull,
+                "the conversation has no room for further devices",
+            )
+        } else if self.view.members.contains(user.as_bytes()) {
+            (Code::Forbidden, "they have no device with keys")
+        } else {
+            (Code::TargetNotFound, "they are no member")
+        };
+        Err(Fault::new(code, format!("{user} was not let in: {why}")).into())
+    }
+
+    /// Reads the conversation as its home describes it.
+    async fn read(&mut self, with_tree: bool) -> Result<()> {
+        for attempt in 1..=READS {
+            let answer = self.keyring.group_keys(self.group, with_tree).await?;
+            self.keys = answer.value.unwrap_or_default();
+            let Some(members) = self.members().await? else {
+                sleep(PAUSE * attempt).await;
+                continue;
+            };
+            let number = self.keys.number;
+            let copy = self.keyring.copies(self.group, number, number).await?.pop();
+            let (view, tree) = (&mut self.view, answer.tree.unwrap_or_default());
+            if view.number != number {
+                (view.skip_log, self.followed) = (false, None);
+                // The new rekey may be from a device that these lack.
+                view.lists.clear();
+            }
+            (view.number, view.members) = (number, members);
+            (view.leaves, view.leaving) = (leaves_of(&self.keys), ids(&self.keys.leaving));
+            (view.info, view.tree) = (tree.info.to_vec(), tree.tree.to_vec());
+            view.copy = copy.unwrap_or_default().copy.to_vec();
+            view.now_ms = self.keyring.parts.expiry.now_ms();
+            return Ok(());
+        }
+        Err(Fault::new(
+            Code::Unavailable,
+            "somebody has keys who is not in the list of members",
+        )
+        .into())
+    }
+
+    /// `None`: the list that applications show lacks a reader. It may only be late, so that reader
+    /// neither loses the leaves nor gets a message.
+    async fn members(&self) -> Result<Option<Vec<Id>>> {
+        let mut members: Vec<Id> = leaves_of(&self.keys).iter().map(|leaf| leaf.user).collect();
+        members.dedup();
+        members.retain(|user| !self.keys.is_leaving(user));
+        if !self.view.direct {
+            let shown = self.keyring.members(self.group).await?;
+            if !members.iter().all(|user| shown.contains(user)) {
+                return Ok(None);
+            }
+        }
+        members.extend(ids(&self.keys.waiting));
+        if self.view.direct {
+            let belongs =
+                |user: UserId| user == self.user || self.group.is_direct_of(&self.user, &user);
+            members.retain(|user| UserId::from_slice(user).is_ok_and(belongs));
+        }
+        Ok(Some(members))
+    }
+
+    async fn read_lists(&mut self, mut wanted: Vec<Id>) -> Result<()> {
+        self.log(&format!("reads the devices of {} users", wanted.len()));
+        let user = *self.user.as_bytes();
+        if wanted.contains(&user) {
+            let signed = self.keyring.refresh().await?.signed;
+            self.view.lists.push(Listed { user, signed });
+            wanted.retain(|other| *other != user);
+        }
+        let lists = self.keyring.lists(&wanted).await?;
+        if lists.len() < wanted.len() {
+            return Err(no_devices_yet());
+        }
+        self.view.lists.extend(lists);
+        Ok(())
+    }
+
+    /// The next step. What it depends on is stored.
+    async fn next(&self) -> Result<Next> {
+        let vault = &self.keyring.vault;
+        let deciding = vault.change(|device, writes| {
+            let mut conversation = vault.conversation(self.group);
+            let known = conversation.key();
+            let next = conversation.next(device, &self.view)?;
+            // An unchanged key may be from before a restored backup, and must not replace that of a copy.
+            if conversation.key() != known || matches!(next.step, Step::Ready) {
+                self.keep_key(&conversation, writes);
+            }
+            self.keep(&conversation, lines(&next.changes, self.keys.seq), writes);
+            Ok(next)
+        });
+        deciding.await
+    }
+
+    /// Applies the rekeys after the key `after`.
+    async fn follow(&mut self, after: u64) -> Result<()> {
+        if self.followed.replace(after) == Some(after) {
+            self.log(&format!("cannot follow the log after key {after}"));
+            self.view.skip_log = true;
+            return Ok(());
+        }
+        let copies = self
+            .keyring
+            .copies(self.group, after + 1, self.view.number)
+            .await?;
+        let seqs = copies.iter().map(|copy| copy.seq).collect();
+        let rekeys = self.keyring.rekeys(self.group, seqs).await?;
+        self.log(&format!(
+            "follows {} rekeys after key {after}",
+            rekeys.len()
+        ));
+        let vault = &self.keyring.vault;
+        let following = vault.change(|device, writes| {
+            let (mut conversation, mut changes) = (vault.conversation(self.group), Vec::new());
+            for (seq, rekey) in rekeys {
+                let commit = Commit {
+                    number: rekey.number,
+                    commit: rekey.commit.to_vec(),
+                    welcome: rekey.welcome.to_vec(),
+                    restart: rekey.restart,
+                };
+                changes.extend(lines(&conversation.follow(device, &commit), seq));
+                if conversation.number() == commit.number {
+                    self.keep_key(&conversation, writes);
+                }
+            }
+            self.keep(&conversation, changes, writes);
+            Ok(())
+        });
+        following.await
+    }
+
+    fn keep_key(&self, conversation: &Conversation, writes: &mut Writes) {
+        if let Some(key) = conversation.key() {
+            writes.set_key(self.group, key.number, &key.key);
+        }
+    }
+
+    fn keep(&self, conversation: &Conversation, mut changes: Vec<KeyChange>, writes: &mut Writes) {
+        writes.set(name(self.group, STATE), conversation.save());
+        let mut all = self.keyring.key_changes(self.group);
+        changes.retain(|change| !all.contains(change));
+        all.append(&mut changes);
+        let latest = all.iter().skip(all.len().saturating_sub(CHANGES_KEPT));
+        writes.set(
+            name(self.group, CHANGES),
+            latest.flat_map(|change| change.to_bytes()).collect(),
+        );
+    }
+
+    async fn send(&mut self, rekey: Rekey) -> Result<()> {
+        let what = format!(
+            "rekeys (adds {}, removes {}, restart: {})",
+            rekey.added.len(),
+            rekey.removed.len(),
+            rekey.restart
+        );
+        let request = Request::Rekey(request_of(self.group, rekey, self.keys.check));
+        if self.race(&what, request).await? {
+            self.accepted += 1;
+            self.view.restart = false;
+        }
+        self.read(false).await
+    }
+
+    /// The tree has only keys that the user has lost. Others must see that the user waits.
+    async fn give_up_leaves(&mut self) -> Result<()> {
+        let request = GiveUpLeaves {
+            group: self.group.to_bytes(),
+            number: self.keys.number,
+        };
+        self.race("gives up its leaves", Request::GiveUpLeaves(request))
+            .await?;
+        self.read(false).await
+    }
+
+    /// False: another device was first.
+    async fn race(&mut self, what: &str, request: Request) -> Result<bool> {
+        let answer = self.keyring.call(request).await.map(drop);
+        self.log(&format!("{what}: {answer:?}"));
+        match answer {
+            Err(error) if error.code() == Some(Code::Conflict) => {
+                self.lost_races += 1;
+                sleep(self.keyring.random_up_to(PAUSE * self.lost_races)).await;
+                Ok(false)
+            }
+            answer => answer.map(|()| true),
+        }
+    }
+}
+
+fn leaves_of(keys: &GroupKeysValue) -> Vec<Leaf> {
+    let mut leaves = Vec::new();
+    for holder in &keys.holders {
+        if let Ok(user) = Id::try_from(&holder.user[..]) {
+            leaves.extend(holder.devices.iter().map(|&device| Leaf { user, device }));
+        }
+    }
+    leaves
+}
+
+fn lines(changes: &[Change], behind: u64) -> Vec<KeyChange> {
+    let line = |change: &Change| {
+        let kind = match change.kind {
+            ChangeKind::Joined => KeyChangeKind::Joined,
+            ChangeKind::Left => KeyChangeKind::Left,
+            ChangeKind::NewDevice => KeyChangeKind::NewDevice,
+            ChangeKind::NewKeys => KeyChangeKind::NewKeys,
+            ChangeKind::Intruder => KeyChangeKind::Intruder,
+        };
+        Some(KeyChange {
+            kind,
+            user: UserId::from_slice(&change.user).ok()?,
+            behind,
+        })
+    };
+    changes.iter().filter_map(line).collect()
+}
+
+fn request_of(group: GroupId, rekey: Rekey, previous_check: u64) -> proto::Rekey {
+    let leaf = |leaf: &Leaf| proto::Leaf {
+        user: Bytes::copy_from_slice(&leaf.user),
+        device: leaf.device,
+    };
+    let copies = rekey.copies.into_iter().map(|copy| proto::KeyCopy {
+        user: Bytes::copy_from_slice(&copy.user),
+        history: copy.history,
+        copy: copy.copy.into(),
+    });
+    proto::Rekey {
+        group: group.to_bytes(),
+        client_msg_id: Bytes::new(),
+        body: Some(RekeyBody {
+            number: rekey.number,
+            commit: rekey.commit.into(),
+            welcome: rekey.welcome.into(),
+            added: rekey.added.iter().map(leaf).collect(),
+            removed: rekey.removed.iter().map(leaf).collect(),
+            new_history_key: rekey.new_history_key,
+            restart: rekey.restart,
+            check: rekey.check,
+            previous_check,
+        }),
+        info: rekey.info.into(),
+        tree: rekey.tree.into(),
+        copies: copies.collect(),
+    }
+}

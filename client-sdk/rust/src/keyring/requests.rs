@@ -1,0 +1,213 @@
+//! What the keys ask the nodes.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_keys::{Id, Listed};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    GetDevices, GetGroupKeys, GetKeyCopies, GetMembers, GetMessages, GroupKeys, Head, Kind,
+    ListGroups, OwnKeyCopy, RekeyBody,
+};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use prost::Message;
+use tokio::sync::oneshot;
+
+use super::{Keyring, ids};
+use crate::commands::Command;
+use crate::error::{ClientError, Result, unexpected_answer};
+
+/// A list with more pages is endless.
+const PAGES: u32 = limits::PAGE_ROWS;
+
+fn endless() -> ClientError {
+    ClientError::Protocol("a list does not end".into())
+}
+
+pub(super) fn no_devices_yet() -> ClientError {
+    Fault::new(
+        Code::Unavailable,
+        "the home of a user does not tell their devices",
+    )
+    .into()
+}
+
+impl Keyring {
+    pub(super) async fn command(&self, command: Command) -> Result<()> {
+        let commands = self.parts.commands.upgrade().ok_or(ClientError::Closed)?;
+        commands
+            .send(command)
+            .await
+            .map_err(|_| ClientError::Closed)
+    }
+
+    pub(super) async fn call(&self, request: Request) -> Result<Body> {
+        let _turn = self.calls.acquire().await;
+        self.call_now(request).await
+    }
+
+    pub(super) async fn call_now(&self, request: Request) -> Result<Body> {
+        let (reply, answer) = oneshot::channel();
+        let request = Box::new(request);
+        self.command(Command::Call { request, reply }).await?;
+        answer.await.unwrap_or(Err(ClientError::Closed))
+    }
+
+    pub(super) async fn group_keys(&self, group: GroupId, with_tree: bool) -> Result<GroupKeys> {
+        let group = group.to_bytes();
+        match self
+            .call(Request::GetGroupKeys(GetGroupKeys { group, with_tree }))
+            .await?
+        {
+            Body::GroupKeys(keys) => Ok(keys),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// This user's copies of the keys `from` to `to`.
+    pub(super) async fn copies(
+        &self,
+        group: GroupId,
+        mut from: u64,
+        to: u64,
+    ) -> Result<Vec<OwnKeyCopy>> {
+        let mut copies = Vec::new();
+        for _ in 0..PAGES {
+            if from == 0 || from > to {
+                return Ok(copies);
+            }
+            let group = group.to_bytes();
+            match self
+                .call(Request::GetKeyCopies(GetKeyCopies { group, from, to }))
+                .await?
+            {
+                Body::KeyCopies(page) => {
+                    copies.extend(page.copies);
+                    from = page.next;
+                }
+                other => return Err(unexpected_answer(&other)),
+            }
+        }
+        Err(endless())
+    }
+
+    /// Those of the rekeys with these seqs that the log still has.
+    pub(super) async fn rekeys(
+        &self,
+        group: GroupId,
+        mut seqs: Vec<u64>,
+    ) -> Result<BTreeMap<u64, RekeyBody>> {
+        let mut rekeys = BTreeMap::new();
+        // An answer has only as many as fit.
+        while !seqs.is_empty() {
+            let wanted = GetMessages {
+                group: group.to_bytes(),
+                seqs: seqs.clone(),
+                ..GetMessages::default()
+            };
+            let found = match self.call(Request::GetMessages(wanted)).await? {
+                Body::Messages(found) => found,
+                other => return Err(unexpected_answer(&other)),
+            };
+            for entry in found.entries {
+                if let (Ok(header), Ok(body)) =
+                    (entry.decode_header(), RekeyBody::decode(entry.body))
+                    && header.kind() == Kind::Rekey
+                {
+                    rekeys.insert(header.seq, body);
+                }
+            }
+            let missing = seqs.len();
+            seqs.retain(|seq| !rekeys.contains_key(seq));
+            if seqs.len() == missing {
+                break;
+            }
+        }
+        Ok(rekeys)
+    }
+
+    /// The signed lists of devices. A user whose home does not answer is missing.
+    pub(super) async fn lists(&self, users: &[Id]) -> Result<Vec<Listed>> {
+        let mut lists = Vec::new();
+        for users in users.chunks(limits::keys::DEVICES_USERS) {
+            let mut wanted = users.to_vec();
+            while !wanted.is_empty() {
+                let users = wanted
+                    .iter()
+                    .map(|user| Bytes::copy_from_slice(user))
+                    .collect();
+                let answer = match self.call(Request::GetDevices(GetDevices { users })).await? {
+                    Body::Devices(answer) => answer,
+                    other => return Err(unexpected_answer(&other)),
+                };
+                for &user in &wanted {
+                    if let Some(found) = answer.users.iter().find(|found| found.user == user[..]) {
+                        let signed = found.value.as_ref().map(|value| value.signed.to_vec());
+                        lists.push(Listed {
+                            user,
+                            signed: signed.unwrap_or_default(),
+                        });
+                    }
+                }
+                let (asked, omitted) = (wanted.len(), ids(&answer.omitted));
+                wanted.retain(|user| omitted.contains(user));
+                if wanted.len() == asked {
+                    break;
+                }
+            }
+        }
+        Ok(lists)
+    }
+
+    /// The members as applications show them.
+    pub(super) async fn members(&self, group: GroupId) -> Result<Vec<Id>> {
+        let (mut members, mut page) = (Vec::new(), Bytes::new());
+        for _ in 0..PAGES {
+            let wanted = GetMembers {
+                group: group.to_bytes(),
+                page,
+                limit: limits::PAGE_ROWS,
+                ..GetMembers::default()
+            };
+            let answer = match self.call(Request::GetMembers(wanted)).await? {
+                Body::Members(answer) => answer,
+                other => return Err(unexpected_answer(&other)),
+            };
+            members.extend(answer.members.into_iter().map(|member| member.user));
+            page = answer.next;
+            if page.is_empty() {
+                return Ok(ids(&members));
+            }
+        }
+        Err(endless())
+    }
+
+    /// The encrypted conversations in the user's list, the latest first.
+    pub(super) async fn listed(&self) -> Result<Vec<(GroupId, Head)>> {
+        let (mut groups, mut page) = (Vec::<(GroupId, Head)>::new(), Bytes::new());
+        for _ in 0..PAGES {
+            let wanted = ListGroups {
+                page,
+                limit: limits::PAGE_ROWS,
+                ..ListGroups::default()
+            };
+            let answer = match self.call(Request::ListGroups(wanted)).await? {
+                Body::Groups(answer) => answer,
+                other => return Err(unexpected_answer(&other)),
+            };
+            for summary in answer.groups {
+                let group = GroupId::from_slice(&summary.group)
+                    .ok()
+                    .filter(GroupId::is_encrypted);
+                groups.extend(group.map(|group| (group, summary.head.unwrap_or_default())));
+            }
+            page = answer.next;
+            if page.is_empty() {
+                groups.sort_by_key(|(_, head)| std::cmp::Reverse(head.hlc));
+                return Ok(groups);
+            }
+        }
+        Err(endless())
+    }
+}

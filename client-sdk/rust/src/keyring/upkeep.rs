@@ -1,0 +1,235 @@
+//! What a device does for its keys without being asked: it enters the trees of its conversations, and
+//! removes the leaves of ended devices and former members. This goes on after a restart.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use futures_util::future::join_all;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until};
+
+use super::rekeys::Wish;
+use super::values::{KeyAccess, KeyState};
+use super::vault::{CHECKED, name};
+use super::{Keyring, SPREAD, may_pass};
+use crate::error::Result;
+use crate::event::{Event, Events};
+use crate::own_state::Own;
+
+/// Conversations on which a device works at once.
+const AT_ONCE: usize = 4;
+/// The pause after a failure grows by [`SPREAD`] this many times.
+const SLOWEST: u32 = 12;
+
+/// Conversations that need a look, each with the chain of its head, if that is known.
+type Unchecked = Vec<(GroupId, Bytes)>;
+
+struct Upkeep {
+    keyring: Arc<Keyring>,
+    own: Arc<Own>,
+    /// The own keys with which the drafts were opened.
+    generation: u64,
+    jobs: JoinSet<(GroupId, Result<Unchecked>)>,
+    running: BTreeSet<GroupId>,
+    heads: BTreeMap<GroupId, Bytes>,
+    failures: BTreeMap<GroupId, u32>,
+}
+
+impl Keyring {
+    pub(crate) fn start_upkeep(self: &Arc<Self>, events: Events, own: Arc<Own>) {
+        let upkeep = Upkeep {
+            keyring: Arc::clone(self),
+            own,
+            generation: self.generation(),
+            jobs: JoinSet::new(),
+            running: BTreeSet::new(),
+            heads: BTreeMap::new(),
+            failures: BTreeMap::new(),
+        };
+        tokio::spawn(upkeep.run(events));
+    }
+
+    pub(super) fn schedule(&self, group: GroupId, after: Duration) {
+        let (mut state, at) = (self.state(), Instant::now() + after);
+        // The next session finds the others.
+        if state.due.len() < limits::PASSIVE_GROUPS_MAX || !group.is_encrypted() {
+            let due = state.due.entry(group).or_insert(at);
+            *due = at.min(*due);
+        }
+        self.work.notify_one();
+    }
+
+    fn mark_of(&self, head: &[u8]) -> Vec<u8> {
+        [&self.generation().to_be_bytes()[..], head].concat()
+    }
+
+    /// The conversations whose log or own keys have changed since their last check, and those that
+    /// the user's list lacks.
+    async fn unchecked(&self) -> Result<Unchecked> {
+        self.refresh().await?;
+        if self.key_state() != KeyState::Ready {
+            return Ok(Vec::new());
+        }
+        let (mut unchecked, mut unlisted) = (Vec::new(), self.vault.groups());
+        for (group, head) in self.listed().await? {
+            unlisted.remove(&group);
+            if head.chain.is_empty()
+                || self.vault.get(&name(group, CHECKED)) != self.mark_of(&head.chain)
+            {
+                unchecked.push((group, head.chain));
+            }
+        }
+        unchecked.extend(unlisted.into_iter().map(|group| (group, Bytes::new())));
+        Ok(unchecked)
+    }
+
+    /// Succeeds once only the present devices of this user can read what comes next.
+    async fn check(&self, group: GroupId, head: &[u8]) -> Result<()> {
+        let _lock = self.lock(group).await;
+        let (mark, doubt) = (self.mark_of(head), self.doubt_of(group));
+        let mark = match self.settle_locked(group, Wish::default()).await {
+            Ok(status) if status.access == KeyAccess::Waiting => return Ok(()),
+            Ok(status) if status.access == KeyAccess::Alone => Some(mark),
+            Ok(status) => status.access.require_ready().map(|()| Some(mark))?,
+            Err(error) => match error.code() {
+                Some(Code::Dissolved) => Some(mark),
+                Some(Code::NotFound | Code::Banned) => None,
+                _ => return Err(error),
+            },
+        };
+        let noting = self.vault.change(|_, writes| {
+            if let Some(mark) = mark {
+                writes.set(name(group, CHECKED), mark);
+            } else {
+                self.vault.forget(group, writes);
+                self.end_doubt(group, doubt);
+            }
+            Ok(())
+        });
+        noting.await
+    }
+
+    /// Checks all conversations now, and names the first one that fails.
+    pub(crate) async fn check_all(&self) -> Result<()> {
+        let unchecked = self.unchecked().await?;
+        if self.key_state() != KeyState::Ready {
+            KeyAccess::NoKeys.require_ready()?;
+        }
+        for groups in unchecked.chunks(AT_ONCE) {
+            let mut checks = Vec::new();
+            for (group, head) in groups {
+                checks.push(self.check(*group, head));
+            }
+            for (result, (group, _)) in join_all(checks).await.into_iter().zip(groups) {
+                result.map_err(|error| {
+                    let detail = format!(
+                        "the device can still read in {group}, and perhaps elsewhere: {error}"
+                    );
+                    Fault::new(error.code().unwrap_or(Code::Unavailable), detail)
+                })?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Upkeep {
+    async fn run(mut self, mut events: Events) {
+        let keyring = Arc::clone(&self.keyring);
+        loop {
+            if std::mem::replace(&mut self.generation, keyring.generation()) != self.generation {
+                self.own.read_again();
+            }
+            let next = self.next_due();
+            tokio::select! {
+                biased;
+                event = events.next() => match event {
+                    Some(event) => self.note(&event),
+                    None => return,
+                },
+                Some(job) = self.jobs.join_next() => match job {
+                    Ok((group, result)) => self.finished(group, result),
+                    Err(error) => keyring.log(&format!("a check has broken off: {error}")),
+                },
+                () = keyring.work.notified() => {}
+                () = sleep_until(next.map_or_else(Instant::now, |(at, _)| at)), if next.is_some() => {
+                    if let Some((_, group)) = next {
+                        self.start(group);
+                    }
+                }
+            }
+        }
+    }
+
+    fn note(&self, event: &Event) {
+        let keyring = &self.keyring;
+        let group = match event {
+            Event::Bump { group, .. }
+                if group.is_encrypted() && keyring.vault.get(&name(*group, CHECKED)).is_empty() =>
+            {
+                *group
+            }
+            // The user's list has changed.
+            Event::Bump { group, .. } if group.self_user().is_some() => *group,
+            Event::HistoryReset { group } if group.is_encrypted() => *group,
+            _ => return,
+        };
+        if keyring.key_state() == KeyState::Ready {
+            keyring.schedule(group, keyring.random_up_to(SPREAD));
+        }
+    }
+
+    fn next_due(&self) -> Option<(Instant, GroupId)> {
+        let state = self.keyring.state();
+        // Conversations with an unreachable home must not hold up the own keys.
+        let can_start = |group: &GroupId| {
+            state.is_online
+                && !self.running.contains(group)
+                && (self.jobs.len() < AT_ONCE || !group.is_encrypted())
+        };
+        let due = state.due.iter().filter(|(group, _)| can_start(group));
+        due.map(|(group, at)| (*at, *group)).min()
+    }
+
+    fn start(&mut self, group: GroupId) {
+        self.keyring.state().due.remove(&group);
+        self.running.insert(group);
+        let (keyring, head) = (
+            Arc::clone(&self.keyring),
+            self.heads.remove(&group).unwrap_or_default(),
+        );
+        self.jobs.spawn(async move {
+            let result = match group.is_encrypted() {
+                true => keyring.check(group, &head).await.map(|()| Vec::new()),
+                false => keyring.unchecked().await,
+            };
+            (group, result)
+        });
+    }
+
+    fn finished(&mut self, group: GroupId, result: Result<Unchecked>) {
+        self.running.remove(&group);
+        let failures = self.failures.remove(&group).unwrap_or(0);
+        match result {
+            Ok(unchecked) => {
+                for (turn, (group, head)) in (0..).zip(unchecked) {
+                    self.heads.insert(group, head);
+                    self.keyring.schedule(group, Duration::from_millis(turn));
+                    // Its last line may open now. An error means that nobody has a list.
+                    let _ = self.keyring.parts.changed.send(group);
+                }
+            }
+            Err(error) if may_pass(&error) => {
+                self.failures.insert(group, SLOWEST.min(failures + 1));
+                self.keyring
+                    .schedule(group, SPREAD * failures + self.keyring.random_up_to(SPREAD));
+            }
+            Err(error) => self
+                .keyring
+                .log(&format!("{group} waits for a change: {error}")),
+        }
+    }
+}

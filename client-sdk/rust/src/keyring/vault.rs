@@ -1,0 +1,180 @@
+//! The values of the key store, and their copy in memory, which changes last.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::Bytes;
+use folkmoot_keys::{Conversation, Device, Key};
+use folkmoot_wire::GroupId;
+use tokio::sync::watch;
+
+use crate::error::{ClientError, Result};
+use crate::store::KeyStore;
+
+const DEVICE: &str = "device";
+/// The parts of a conversation: its tree, the changes of its readers, and for which own keys and which
+/// head the upkeep has looked at it.
+pub(super) const STATE: &str = "state";
+pub(super) const CHANGES: &str = "changes";
+pub(super) const CHECKED: &str = "checked";
+
+pub(super) fn name(group: GroupId, part: &str) -> String {
+    format!("{group}/{part}")
+}
+
+fn key_name(group: GroupId, number: u64) -> String {
+    format!("{group}/key/{number}")
+}
+
+/// The values of one write.
+#[derive(Default)]
+pub(super) struct Writes(BTreeMap<String, Option<Bytes>>);
+
+impl Writes {
+    pub(super) fn set(&mut self, name: String, value: Vec<u8>) {
+        self.0.insert(name, Some(value.into()));
+    }
+
+    pub(super) fn set_key(&mut self, group: GroupId, number: u64, key: &Key) {
+        self.set(key_name(group, number), key.to_vec());
+    }
+}
+
+struct Memory {
+    values: BTreeMap<String, Bytes>,
+    device: Option<Arc<Device>>,
+}
+
+pub(super) struct Vault {
+    store: Arc<dyn KeyStore>,
+    memory: Mutex<Memory>,
+    writing: tokio::sync::Mutex<()>,
+    changes: watch::Sender<()>,
+}
+
+impl Vault {
+    /// A damaged device begins again, and needs a link or the recovery key.
+    pub(super) async fn load(store: Arc<dyn KeyStore>, seed: Key) -> Result<Self> {
+        let values = store.load().await?;
+        let device = values
+            .get(DEVICE)
+            .and_then(|saved| Device::load(saved, seed).ok())
+            .map(Arc::new);
+        Ok(Self {
+            store,
+            memory: Mutex::new(Memory { values, device }),
+            writing: tokio::sync::Mutex::default(),
+            changes: watch::Sender::default(),
+        })
+    }
+
+    fn memory(&self) -> MutexGuard<'_, Memory> {
+        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes the device, unless there is one.
+    pub(super) fn begin(&self, new: impl FnOnce() -> Device) {
+        self.memory().device.get_or_insert_with(|| Arc::new(new()));
+    }
+
+    pub(super) fn device(&self) -> Result<Arc<Device>> {
+        self.memory().device.clone().ok_or(ClientError::Closed)
+    }
+
+    /// Empty if there is no such value.
+    pub(super) fn get(&self, name: &str) -> Bytes {
+        self.memory().values.get(name).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn key(&self, group: GroupId, number: u64) -> Option<Key> {
+        Key::try_from(&self.get(&key_name(group, number))[..]).ok()
+    }
+
+    pub(super) fn has_key_before(&self, group: GroupId, number: u64) -> bool {
+        let start = name(group, "key/");
+        let names = self.names(&start);
+        names.iter().any(|name| {
+            name[start.len()..]
+                .parse()
+                .is_ok_and(|known: u64| known < number)
+        })
+    }
+
+    /// A damaged conversation begins again, and enters its tree anew.
+    pub(super) fn conversation(&self, group: GroupId) -> Conversation {
+        Conversation::load(&self.get(&name(group, STATE)))
+            .unwrap_or_else(|_| Conversation::new(*group.as_bytes()))
+    }
+
+    fn names(&self, start: &str) -> Vec<String> {
+        let memory = self.memory();
+        let names = memory
+            .values
+            .range(start.to_owned()..)
+            .map(|(name, _)| name);
+        names
+            .take_while(|name| name.starts_with(start))
+            .cloned()
+            .collect()
+    }
+
+    /// The conversations of which something is stored.
+    pub(super) fn groups(&self) -> BTreeSet<GroupId> {
+        let memory = self.memory();
+        let names = memory.values.keys();
+        names
+            .filter_map(|name| name.split_once('/')?.0.parse().ok())
+            .collect()
+    }
+
+    pub(super) fn forget(&self, group: GroupId, writes: &mut Writes) {
+        let names = self.names(&name(group, "")).into_iter();
+        writes.0.extend(names.map(|name| (name, None)));
+    }
+
+    /// Stores the device and the other values that `work` has changed, in one write. After an error,
+    /// nothing has changed.
+    pub(super) async fn change<T>(
+        &self,
+        work: impl FnOnce(&mut Device, &mut Writes) -> Result<T>,
+    ) -> Result<T> {
+        let _writing = self.writing.lock().await;
+        let (mut device, mut writes) = (Device::clone(&*self.device()?), Writes::default());
+        let result = work(&mut device, &mut writes)?;
+        writes.set(DEVICE.to_owned(), device.save());
+        let mut writes = Vec::from_iter(writes.0);
+        writes.retain(|(name, value)| self.memory().values.get(name) != value.as_ref());
+        if !writes.is_empty() {
+            self.store.write(writes.clone()).await?;
+            self.remember(device, writes);
+        }
+        Ok(result)
+    }
+
+    fn remember(&self, device: Device, writes: Vec<(String, Option<Bytes>)>) {
+        // A mere look at a conversation can write these, and would wake the one who looked.
+        let is_news = writes
+            .iter()
+            .any(|(name, _)| !name.ends_with(STATE) && !name.ends_with(CHECKED));
+        let mut memory = self.memory();
+        memory.device = Some(Arc::new(device));
+        for (name, value) in writes {
+            match value {
+                Some(value) => memory.values.insert(name, value),
+                None => memory.values.remove(&name),
+            };
+        }
+        drop(memory);
+        if is_news {
+            self.announce();
+        }
+    }
+
+    pub(super) fn announce(&self) {
+        self.changes.send_replace(());
+    }
+
+    pub(super) fn changes(&self) -> watch::Receiver<()> {
+        self.changes.subscribe()
+    }
+}

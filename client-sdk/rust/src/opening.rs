@@ -1,0 +1,163 @@
+//! How the calls of a group use the keys of an encrypted conversation.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{GroupSummary, LastMessage, Reactors};
+use folkmoot_wire::{Code, Fault, GroupId, text};
+use futures_util::future::join_all;
+use tokio::time::timeout;
+
+use crate::client::Client;
+use crate::core::messages::Message;
+use crate::core::polls::options_at;
+use crate::entry::Entry;
+use crate::error::{ClientError, Result};
+use crate::group::Group;
+use crate::keys::{Keys, Patience, turned_off};
+use crate::responses::{Found, only};
+use crate::unreadable::Unreadable;
+
+/// Characters of a last line.
+const LINE: usize = 100;
+/// Last lines that are opened at once.
+const LINES_AT_ONCE: usize = 16;
+/// How long a list waits for a message that was too long to come with it.
+const LINE_WAIT: Duration = Duration::from_secs(3);
+
+impl Group {
+    /// The keys, if this conversation is encrypted.
+    pub(crate) fn keys(&self) -> Result<Option<Arc<dyn Keys>>> {
+        match self.id.is_encrypted() {
+            true => Ok(Some(self.client.keys().ok_or_else(turned_off)?)),
+            false => Ok(None),
+        }
+    }
+
+    /// Opens entries of this group. Those of a normal conversation stay as they are.
+    pub(crate) async fn open(&self, entries: Vec<Entry>, patience: Patience) -> Result<Vec<Entry>> {
+        match self.keys()?.filter(|_| !entries.is_empty()) {
+            Some(keys) => keys
+                .open(entries, patience)
+                .await
+                .map_err(|_| ClientError::Closed),
+            None => Ok(entries),
+        }
+    }
+
+    pub(crate) async fn open_found(&self, found: Found, patience: Patience) -> Result<Found> {
+        Ok(Found {
+            entries: self.open(found.entries, patience).await?,
+            changes: self.open(found.changes, patience).await?,
+            more: found.more,
+        })
+    }
+
+    /// The first version of a message, whose key also encrypts its reactions and votes.
+    pub(crate) async fn readable(&self, seq: u64) -> Result<Entry> {
+        let entry = self.look_up(only(seq)).await?.entries.pop();
+        let entry = entry.filter(|entry| entry.seq() == seq && !entry.erased);
+        let entry = entry.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
+        match entry.unreadable() {
+            Some(reason) => Err(reason.into()),
+            None => Ok(entry),
+        }
+    }
+
+    pub(crate) async fn open_reactors(&self, seq: u64, mut page: Reactors) -> Result<Reactors> {
+        let Some(keys) = self.keys()?.filter(|_| !page.reactors.is_empty()) else {
+            return Ok(page);
+        };
+        let message = self.readable(seq).await?;
+        let order = keys.poll_order(&message);
+        for reactor in &mut page.reactors {
+            let emoji = reactor.emoji.iter();
+            reactor.emoji = emoji
+                .filter_map(|emoji| keys.open_reaction(&message, emoji))
+                .collect();
+            reactor.choices = options_at(&order, &reactor.choices);
+        }
+        Ok(page)
+    }
+
+    /// The current text of an encrypted message, and the proof of its author. `None` if this device
+    /// cannot read it.
+    pub(crate) async fn evidence(&self, seq: u64) -> Result<Option<(String, Bytes)>> {
+        let Some(keys) = self.keys()? else {
+            return Ok(None);
+        };
+        let mut found = self.look_up_unopened(only(seq)).await?;
+        let Some(newest) = found.changes.pop().or(found.entries.pop()) else {
+            return Ok(None);
+        };
+        let opened = self
+            .open(vec![newest.clone()], Patience::OneAttempt)
+            .await?;
+        Ok(opened
+            .first()
+            .and_then(Entry::text)
+            .zip(keys.proof(&newest)))
+    }
+
+    async fn last_message(&self, last: &mut LastMessage) -> Option<Message> {
+        let entry = |sealed| Entry::unproven(self.id, &sealed).ok();
+        let change = last.change.take().and_then(entry);
+        let found = match last.entry.take().and_then(entry) {
+            Some(entry) => Found {
+                entries: vec![entry],
+                changes: Vec::from_iter(change),
+                more: false,
+            },
+            None => timeout(LINE_WAIT, self.look_up_unopened(only(last.seq)))
+                .await
+                .ok()?
+                .ok()?,
+        };
+        let mut found = self.open_found(found, Patience::Brief).await.ok()?;
+        let mut message = Message::new(found.entries.pop()?);
+        let seq = message.seq();
+        for change in found.changes.iter().filter(|by| by.header.target == seq) {
+            message.change(change);
+        }
+        Some(message)
+    }
+}
+
+impl Client {
+    /// Gives encrypted conversations their last lines. Returns those whose keys are still on their way.
+    pub(crate) async fn open_last_lines(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
+        let mut pending = Vec::new();
+        for groups in groups.chunks_mut(LINES_AT_ONCE) {
+            let mut lines = Vec::new();
+            for summary in groups {
+                if let (Ok(group), Some(last)) =
+                    (GroupId::from_slice(&summary.group), &mut summary.last)
+                    && group.is_encrypted()
+                {
+                    lines.push(self.open_last_line(group, last));
+                }
+            }
+            pending.extend(join_all(lines).await.into_iter().flatten());
+        }
+        pending
+    }
+
+    async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
+        // Only a node can have written this.
+        last.text.clear();
+        if last.recalled || last.seq == 0 {
+            return None;
+        }
+        let message = self.group(group).last_message(last).await?;
+        last.sender.clone_from(&message.entry.header.sender);
+        last.text = match message.unreadable {
+            Some(reason) => reason.to_string(),
+            None => {
+                let line = message.text.or_else(|| message.entry.text());
+                text::cut(&line.unwrap_or_default(), LINE).to_owned()
+            }
+        };
+        (message.unreadable == Some(Unreadable::KeyPending)).then_some(group)
+    }
+}
