@@ -16,6 +16,7 @@ const CORES: &[&str] = &[
     "storage/src/keys/slots.rs",
     "gossip/src/membership",
     "gossip/src/seal",
+    "client-sdk/keys/src/",
     "client-sdk/rust/src/core",
 ];
 

@@ -14,6 +14,7 @@ const PLACES: &[&str] = &[
     "wire/transport/src/",
     "gossip/src/",
     "cluster/consensus/src/",
+    "client-sdk/keys/src/",
     "client-sdk/rust/src/",
     "cluster/ports/src/",
     "services/edge/src/",

@@ -1,0 +1,5 @@
+mod conversations;
+mod hostile;
+mod own_keys;
+mod sealing;
+mod world;
