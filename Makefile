@@ -11,6 +11,7 @@
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
+# make wasm         compiles client-sdk/keys for the TypeScript SDK, with a second Rust
 # make package      the optimised program in artifacts/, as a Debian package and as an archive
 # make sdks         the SDKs in artifacts/, for npm, pip, Maven and SwiftPM
 # make artifacts    both of these
@@ -20,7 +21,7 @@
 
 SHELL := /bin/bash
 
-.PHONY: help demo release package sdks artifacts install-test check test test-all api-fuzz bench phones monitoring
+.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench phones monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-build
@@ -36,6 +37,9 @@ demo: deps
 
 release: deps
 	cargo build --locked --release --package folkmoot-node --bin folkmoot
+
+wasm:
+	@scripts/wasm.sh
 
 package: deps
 	@scripts/package.sh
@@ -115,7 +119,7 @@ deps-build:
 	@scripts/ensure-deps.sh build
 
 deps-npm: deps-node
-	@scripts/ensure-npm.sh client-sdk/web client-sdk/react web
+	@scripts/ensure-npm.sh client-sdk/web client-sdk/web/wasm/test client-sdk/react web
 
 deps: deps-build
 	@scripts/ensure-rocksdb.sh
@@ -188,12 +192,14 @@ web-checks: deps-npm
 # The part of the next two targets that needs neither a node nor a browser.
 web-unit-tests: deps-npm
 	cd client-sdk/web && node scripts/test.mjs --unit
+	cd client-sdk/web/wasm/test && npm test
 	cd web && npm run test:logic
 
 sdk-tests browser-tests: export FOLKMOOT = $(shell CARGO_TARGET_DIR='$(CARGO_TARGET_DIR)' scripts/target-dir.sh)/debug/folkmoot
 
 sdk-tests: program deps-npm
 	cd client-sdk/web && node scripts/test.mjs
+	cd client-sdk/web/wasm/test && npm test
 	cd client-sdk/react && node scripts/test.mjs
 
 # CI keeps the screenshots as artifacts.

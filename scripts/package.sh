@@ -13,6 +13,7 @@ scripts/ensure-deps.sh package
 if [ -n "$program" ]; then
     echo "==> FOLKMOOT is set: packing $program instead of an optimised build"
 else
+    [ "$(uname -m)" != x86_64 ] || scripts/wasm.sh --check
     cargo build --locked --profile dist --package folkmoot-node --bin folkmoot
     program="$(scripts/target-dir.sh)/dist/folkmoot"
 fi

@@ -9,7 +9,7 @@ mod repo;
 mod tidy;
 
 use std::path::Path;
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
 use anyhow::{Context, Result, bail};
 
@@ -34,7 +34,7 @@ fn run() -> Result<bool> {
         .context("xtask lies in the repository")?;
     let repo = repo::Repo::read(root)?;
     match &args[..] {
-        [task] if task == "tidy" => run_tidy(&repo),
+        [task] if task == "tidy" => Ok(check_keys(root)? & run_tidy(&repo)?),
         [task, base] if task == "plan-check" => print_plan(root, &repo, base).map(|()| true),
         _ => bail!("usage: cargo xtask tidy | plan-check COMMIT"),
     }
@@ -59,6 +59,13 @@ fn print_plan(root: &Path, repo: &repo::Repo, base: &str) -> Result<()> {
         println!("#   {part}");
     }
     Ok(())
+}
+
+/// The script prints its own findings.
+fn check_keys(root: &Path) -> Result<bool> {
+    let script = "scripts/check-keys.sh";
+    let status = Command::new(root.join(script)).status().context(script)?;
+    Ok(status.success())
 }
 
 fn run_tidy(repo: &repo::Repo) -> Result<bool> {
