@@ -21,6 +21,7 @@ mod datum;
 mod failure;
 mod feed;
 mod feeds;
+mod file_ids;
 mod incoming;
 mod lines;
 mod mailbox;

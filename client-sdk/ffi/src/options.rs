@@ -28,6 +28,10 @@ pub struct Settings {
     pub is_in_front: bool,
     /// The language of the layer, for the log of the edge.
     pub layer: String,
+    /// The name of this device, if it has encrypted conversations.
+    pub encryption: Option<String>,
+    /// 32 bytes that encrypt the local store.
+    pub store_key: Option<Vec<u8>>,
 }
 
 impl Settings {
@@ -52,6 +56,9 @@ impl Settings {
                 "trust either a fingerprint or certificate authorities, not both",
             ));
         }
+        if self.store_key.as_ref().is_some_and(|key| key.len() != 32) {
+            return Err(Failure::invalid("the key of the store must have 32 bytes"));
+        }
         create_private_folder(&self.user_folder())
     }
 
@@ -70,14 +77,21 @@ impl Settings {
     /// A builder with everything but a provider of tokens.
     pub(crate) fn builder(&self) -> ClientBuilder {
         let version = env!("CARGO_PKG_VERSION");
+        let mut store = SqliteStore::new(self.user_folder().join("chat.db"));
+        if let Some(Ok(key)) = self.store_key.as_deref().map(<[u8; 32]>::try_from) {
+            store = store.key(key);
+        }
         let mut builder = Client::builder()
             .cluster(self.cluster.as_str())
             .name(format!("folkmoot-{}/{version}", self.layer))
-            .store(SqliteStore::new(self.user_folder().join("chat.db")))
+            .store(store)
             // The status says why there is no session yet.
             .connect_deadline(Duration::MAX);
         if let Some(fingerprint) = &self.trust_fingerprint {
             builder = builder.trust_fingerprint(fingerprint);
+        }
+        if let Some(name) = &self.encryption {
+            builder = builder.encryption(name);
         }
         if let Some(pem) = &self.trust_ca {
             builder = builder.trust_ca_pem(pem);

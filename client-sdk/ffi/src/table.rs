@@ -15,6 +15,7 @@
 //!
 //! After a change, run `make phones PHONES=generate`.
 
+mod encryption;
 mod extras;
 mod files;
 mod groups;
@@ -43,6 +44,7 @@ fn all() -> impl Iterator<Item = &'static Line> {
         people::LINES,
         reports::LINES,
         notes::LINES,
+        encryption::LINES,
     ];
     parts.into_iter().flatten()
 }

@@ -26,6 +26,10 @@ data class Options(
     val trustCa: String? = null,
     /** The time between two signs of life of an idle session, from 1 to 30 s. Default: 25 s on Android, else 5 s. */
     val keepAlive: Duration? = null,
+    /** Turns encrypted conversations on, and names this device for the user's other ones. */
+    val encryption: String? = null,
+    /** Returns 32 random bytes that encrypt the local store with its keys. Pass the same from its first day on. */
+    val storeKey: (() -> ByteArray)? = null,
 )
 
 /** The client of one user. It connects in the background, and shows what is on the device until then. */
@@ -48,6 +52,8 @@ class Folkmoot internal constructor(
             keepAliveMs = options.keepAlive?.inWholeMilliseconds?.toULong(),
             isInFront = startsInFront,
             layer = "kotlin",
+            encryption = options.encryption,
+            storeKey = options.storeKey?.invoke(),
         ),
         token,
     ),

@@ -39,6 +39,8 @@ class Folkmoot(FolkmootCalls):
     folder: has the local stores. The default is `~/.local/state/folkmoot`.
     trust_fingerprint, trust_ca: the only certificate, or the authorities (PEM), to trust.
     keep_alive: the seconds between two signs of life of an idle session, from 1 to 30.
+    encryption: turns encrypted conversations on, and names this device for the user's other ones.
+    store_key: 32 random bytes that encrypt the local store with its keys. Pass the same from its first day on.
     """
 
     def __init__(
@@ -51,6 +53,8 @@ class Folkmoot(FolkmootCalls):
         trust_fingerprint: str | None = None,
         trust_ca: str | None = None,
         keep_alive: float | None = None,
+        encryption: str | None = None,
+        store_key: bytes | None = None,
     ):
         is_fixed = isinstance(token, str)
         if not is_fixed and not callable(token):
@@ -68,6 +72,8 @@ class Folkmoot(FolkmootCalls):
             keep_alive_ms=None if keep_alive is None else round(keep_alive * 1000),
             is_in_front=True,
             layer="python",
+            encryption=encryption,
+            store_key=store_key,
         )
         self._open_calls = None
 

@@ -223,18 +223,26 @@ impl ResponseFeed {
         let from = first
             .max((last + 1).saturating_sub(limits::RESPONSES))
             .max(1);
-        let request = Request::GetResponses(GetResponses {
-            group: self.group.to_bytes(),
-            from,
-            to: last,
-        });
-        let seqs = from..=last;
-        let (client, asked) = (self.client.clone(), self.asked.clone());
+        let (client, asked, group) = (self.client.clone(), self.asked.clone(), self.group);
         tokio::spawn(async move {
-            match client.call(request).await {
-                Ok(Body::Responses(answer)) => drop(asked.send((Asked { seqs, since }, answer))),
-                Err(ClientError::Fault(fault)) if fault.code == Code::UnknownRequest => {}
-                other => tracing::debug!(?other, "no reactions for a view"),
+            let mut ranges = vec![(from, last)];
+            while let Some((from, to)) = ranges.pop() {
+                let (group, seqs) = (group.to_bytes(), from..=to);
+                match client
+                    .call(Request::GetResponses(GetResponses { group, from, to }))
+                    .await
+                {
+                    Ok(Body::Responses(answer)) => {
+                        drop(asked.send((Asked { seqs, since }, answer)))
+                    }
+                    // Encrypted reactions are long.
+                    Err(ClientError::Fault(fault)) if fault.code == Code::TooLarge && from < to => {
+                        let middle = from.midpoint(to);
+                        ranges.extend([(from, middle), (middle + 1, to)]);
+                    }
+                    Err(ClientError::Fault(fault)) if fault.code == Code::UnknownRequest => {}
+                    other => tracing::debug!(?other, "no reactions for a view"),
+                }
             }
         });
     }

@@ -14,6 +14,7 @@ mod console;
 mod directory;
 mod disks;
 mod dns;
+mod encryption;
 mod environment;
 mod erasure_purge;
 mod everyday_faults;

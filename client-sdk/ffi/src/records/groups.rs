@@ -44,6 +44,9 @@ records! {
         #[default(0)] thread_mentions: u32,
         /// How many users wait for an answer of the admins.
         #[default(0)] applicants: u32,
+        #[default(false)] is_encrypted: bool = it.group.is_encrypted(),
+        /// Whether this user waits for a member to let them in.
+        #[default(false)] is_waiting: bool = it.waits,
     }
     Unread(it: Unread) {
         /// The groups with unread messages.

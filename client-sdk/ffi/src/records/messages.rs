@@ -6,15 +6,20 @@ use folkmoot_client::proto::{
 };
 use folkmoot_client::{
     AppData, GroupId, Hit, Inbox, Message, MessagePage, Notice, Poll, PollOption, Reaction,
-    RedPacket, Replies, Scheduled, SearchPage, Unsent, UserId,
+    RedPacket, Replies, Scheduled, SearchPage, SignedWith, Unreadable, Unsent, UserId,
 };
-use folkmoot_wire::ObjectId;
 
-use super::{file_id, group_id, plain_name, required, unless_empty, user_id};
+use super::{group_id, plain_name, required, unless_empty, user_id};
 use crate::datum::{Count, Time};
+use crate::file_ids;
 
 words! {
     PacketState { Waiting = "waiting", Open = "open", Ended = "ended", Unpaid = "unpaid" }
+    Unreadable {
+        NoKeys = "no_keys", KeyPending = "key_pending", BeforeKeys = "before_keys", BadKey = "bad_key",
+        Forged = "forged", Damaged = "damaged", NotEncrypted = "not_encrypted",
+    }
+    SignedWith { Current = "current", Former = "former", Unconfirmed = "unconfirmed" }
 }
 
 records! {
@@ -54,16 +59,23 @@ records! {
         #[default(None)] forwarded_from: Option<String>,
         /// When its own timer ends. The group may delete it earlier.
         #[default(None)] disappears_at: Option<Time> = it.entry.disappears_at_ms().map(Time),
+        /// In an encrypted conversation: why this device cannot read the message.
+        #[default(None)] unreadable: Option<Unreadable>,
+        /// The same in English, with what happens next.
+        #[default(None)] unreadable_text: Option<String> = it.unreadable.map(|reason| reason.to_string()),
+        /// The keys of its sender that have signed it. Mark the message unless they are the current ones.
+        #[default(None)] signed_with: Option<SignedWith>,
     }
     /// A file of a group.
     Attachment(it: Attachment) {
-        id: String = required(file_id(&it.object)),
+        /// That of an encrypted file contains its key: do not log it.
+        id: String = required(file_ids::to_text(&it.object, &it.key, &it.hash)),
         name: String,
         media_type: String = it.r#type,
         size: u64,
         width: u32,
         height: u32,
-        thumbnail: Option<ObjectId> = file_id(&it.thumbnail),
+        thumbnail: Option<String> = file_ids::to_text(&it.thumbnail, &it.thumbnail_key, &it.thumbnail_hash),
         /// Of a video or a sound. 0: unknown.
         #[default(0)] duration_ms: u32,
     }

@@ -13,6 +13,7 @@ use super::Optionally;
 use crate::datum::Kept;
 use crate::failure::{Failure, Result};
 use crate::feed::Stream;
+use crate::file_ids;
 use crate::lines::lines;
 use crate::records::records;
 use crate::source::{Scratch, Source};
@@ -25,11 +26,20 @@ lines! { shared;
             with_progress(group, upload.with(media_type, Upload::kind), scratch)
         };
         /// Internal: for `download`.
-        save_file(file: ObjectId, path: PathBuf) =
-            save(group.download(&file.to_bytes()).await?, &path).await?;
+        save_file(file: String, path: PathBuf) = {
+            let file = file_ids::parse(&file)?;
+            let download = match file.key.is_empty() {
+                true => group.download(&file.object).await?,
+                false => group.download_file(&file).await?,
+            };
+            save(download, &path).await?
+        };
         /// Sets the picture of the group.
-        set_picture(path: Source) =
-            group.set(Settings::new().picture(Some(path.upload(&shared, &group).await?))).await?;
+        set_picture(path: Source) = {
+            let (upload, _scratch) = path.open(&shared).await?;
+            let picture = group.upload(&mut upload.group_picture()).await?;
+            group.set(Settings::new().picture(Some(picture))).await?
+        };
         /// Removes the picture of the group.
         remove_picture() = group.set(Settings::new().picture(None)).await?;
     }

@@ -216,6 +216,17 @@ impl Keyring {
                 copies.extend(self.copies(group, from, asked_to).await?);
             }
         }
+        let (history, known) = (
+            self.vault.device()?.status().history,
+            self.vault.conversation(group).number(),
+        );
+        if copies
+            .last()
+            .is_some_and(|copy| copy.number > known && copy.history < history)
+        {
+            // Somebody may have used a list with a device that has ended since.
+            self.schedule(group, Duration::ZERO);
+        }
         copies.retain(|copy| numbers.contains(&copy.number));
         self.open_copies(group, &mut copies).await?;
         if !copies.is_empty() {

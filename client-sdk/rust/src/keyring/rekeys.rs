@@ -136,8 +136,13 @@ impl Run<'_> {
     }
 
     fn status(&self, access: KeyAccess, unconfirmed: &[Id]) -> KeyStatus {
+        let leaves = self.keyring.vault.conversation(self.group).readers();
+        let mut readers: Vec<Id> = leaves.iter().map(|leaf| leaf.user).collect();
+        readers.sort_unstable();
+        readers.dedup();
         KeyStatus {
             access,
+            readers: users(&readers),
             waiting: users(&self.keys.waiting),
             unconfirmed: users(unconfirmed),
             changes: self.keyring.key_changes(self.group),
@@ -182,6 +187,7 @@ impl Run<'_> {
             (view.number, view.members) = (number, members);
             (view.leaves, view.leaving) = (leaves_of(&self.keys), ids(&self.keys.leaving));
             (view.info, view.tree) = (tree.info.to_vec(), tree.tree.to_vec());
+            view.check = self.keys.check;
             view.copy = copy.unwrap_or_default().copy.to_vec();
             view.now_ms = self.keyring.parts.expiry.now_ms();
             return Ok(());
@@ -336,6 +342,7 @@ impl Run<'_> {
         match answer {
             Err(error) if error.code() == Some(Code::Conflict) => {
                 self.lost_races += 1;
+                self.view.lists.clear();
                 sleep(self.keyring.random_up_to(PAUSE * self.lost_races)).await;
                 Ok(false)
             }

@@ -89,6 +89,8 @@ impl KeyAccess {
 pub struct KeyStatus {
     /// Whether this device can write.
     pub access: KeyAccess,
+    /// The users for whom this device encrypts. Show them: the list of members comes from a node.
+    pub readers: Vec<UserId>,
     /// The members who read nothing until somebody lets them in.
     pub waiting: Vec<UserId>,
     /// The contacts whose new keys this user must confirm.

@@ -15,12 +15,21 @@ public final class Folkmoot: Sendable {
         public var keepAlive: TimeInterval?
         /// Has the local stores. It must not be shared with an extension. Default: in Application Support.
         public var folder: URL?
+        /// Turns encrypted conversations on, and names this device for the user's other ones.
+        public var encryption: String?
+        /// 32 random bytes that encrypt the local store with its keys. Pass the same from its first day on.
+        public var storeKey: Data?
 
-        public init(trustFingerprint: String? = nil, trustCa: String? = nil, keepAlive: TimeInterval? = nil, folder: URL? = nil) {
+        public init(
+            trustFingerprint: String? = nil, trustCa: String? = nil, keepAlive: TimeInterval? = nil, folder: URL? = nil,
+            encryption: String? = nil, storeKey: Data? = nil
+        ) {
             self.trustFingerprint = trustFingerprint
             self.trustCa = trustCa
             self.keepAlive = keepAlive
             self.folder = folder
+            self.encryption = encryption
+            self.storeKey = storeKey
         }
     }
 
@@ -42,7 +51,9 @@ public final class Folkmoot: Sendable {
             trustCa: options.trustCa,
             keepAliveMs: keepAlive.map(milliseconds),
             isInFront: Lifecycle.startsInFront,
-            layer: "swift"
+            layer: "swift",
+            encryption: options.encryption,
+            storeKey: options.storeKey
         )
         let calls = try Calls(settings: settings, getToken: token)
         self.calls = calls
