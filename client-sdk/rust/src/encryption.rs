@@ -120,6 +120,7 @@ impl Encryption {
     /// Replaces the keys of this user, after a theft or when all is lost. Returns the new recovery
     /// key. All other devices need a new link, and contacts see another safety number. Unless this
     /// device has the old keys, earlier messages stay unreadable, and members must let the user in.
+    /// Show the key, and then wait for [`Encryption::finish_rekeys`].
     ///
     /// # Errors
     /// When no edge answered in time.
@@ -254,6 +255,16 @@ impl Encryption {
             }
         })
         .await
+    }
+
+    /// Returns once no former device or key of this user opens later messages in any conversation. The
+    /// client works towards that by itself, while it runs.
+    ///
+    /// # Errors
+    /// Names a conversation that is not done, with the reason.
+    pub async fn finish_rekeys(&self) -> Result<()> {
+        let keyring = self.keyring.clone();
+        to_the_end(async move { keyring.check_all().await }).await
     }
 
     /// Whether a user has a device with keys, and so can take part.

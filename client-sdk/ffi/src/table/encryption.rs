@@ -35,6 +35,8 @@ lines! { shared;
         /// Replaces the keys of this user, and returns the new recovery key. Other devices need a new
         /// link. Unless this device has the old keys, earlier messages stay unreadable.
         new_keys() -> String = encryption.new_keys().await?;
+        /// After new keys: returns once the old ones open no later message in any conversation.
+        finish_rekeys() = encryption.finish_rekeys().await?;
         /// On a new device: the text for a QR code, which a device with keys approves.
         request_device_link() -> String = encryption.request_link().await?;
         /// The name that the device of a link has given itself.

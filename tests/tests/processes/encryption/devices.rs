@@ -151,6 +151,7 @@ pub async fn somebody_loses_everything(node: &Node) {
 
     let ida = Phone::new(node, "ida").await;
     ida.keys.new_keys().await.expect("new keys");
+    ida.keys.finish_rekeys().await.expect("finished");
     // She was the only one with keys there.
     ida.keys.let_in(alone, &[jon.user()]).await.expect("let in");
     ida.says(alone, "new").await;
