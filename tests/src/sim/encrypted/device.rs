@@ -18,7 +18,7 @@ use super::store::{Store, StoredKeys};
 use crate::sim::book::PersonId;
 use crate::sim::draw::{self, Draw};
 use crate::sim::invariants::secrets::{GROUP_NAME, MARK};
-use crate::sim::net::{REGIONS, client_ip, edges_from};
+use crate::sim::net::{REGIONS, client_ip, edges_from, node_ip};
 use crate::sim::person::token_of;
 
 /// What a view shows, by seq: the number of a message, or what it has in place of the text.
@@ -100,6 +100,21 @@ impl Device {
             store: store.crash(draw.below(store.local.loose() + 1)),
             ..self.hardware.clone()
         }
+    }
+
+    /// During `work`, all that nodes send to this device is held back.
+    pub async fn deaf<T>(&self, work: impl Future<Output = T>) -> T {
+        let ip = client_ip(self.hardware.region, self.hardware.person);
+        let regions = self.stage.shape.nodes.into_iter().enumerate();
+        let nodes = regions.flat_map(|(region, count)| (0..count).map(move |n| node_ip(region, n)));
+        for node in nodes.clone() {
+            self.stage.net.partition_one_way(node, ip);
+        }
+        let result = Box::pin(work).await;
+        for node in nodes {
+            self.stage.net.heal_one_way(node, ip);
+        }
+        result
     }
 
     /// As [`Stage::call`].

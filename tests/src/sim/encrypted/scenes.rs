@@ -1,6 +1,7 @@
 //! One situation for each rule of the home, which chance would seldom bring about. There are no
-//! faults yet, so each call must succeed. Nobody has these groups open: a writer learns of a change
-//! only from the refusal of a message.
+//! faults yet, so each call must succeed.
+
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_ports::ClusterPort;
@@ -9,10 +10,14 @@ use folkmoot_wire::{ClientMsgId, GroupId, MessageId};
 use prost::Message;
 use tokio::time::sleep;
 
-use super::stage::{AGAIN, Stage};
+use super::device::Device;
+use super::stage::Stage;
 use super::user::User;
 use crate::sim::expiring::propose;
 use crate::sim::world::World;
+
+/// An SDK asks for the current key before it writes. By this time, it has written without an answer.
+const UNANSWERED: Duration = Duration::from_millis(3_800);
 
 /// Plays all scenes. The checks at the end of the history judge their logs.
 pub async fn play(stage: &Stage, world: &World, users: &mut [User]) {
@@ -48,15 +53,33 @@ pub async fn play(stage: &Stage, world: &World, users: &mut [User]) {
     }
 }
 
+/// The writer hears nothing of a change, so only the home can stop a message with the old key.
+async fn write_unaware(
+    writer: &Device,
+    group: GroupId,
+    change: impl Future<Output = anyhow::Result<()>>,
+) -> anyhow::Result<()> {
+    writer.say(group).await?;
+    let unaware = writer.deaf(async {
+        change.await?;
+        let outcome = writer.submit(group).await?;
+        sleep(UNANSWERED).await;
+        anyhow::Ok(outcome)
+    });
+    let outcome = unaware.await?;
+    writer
+        .append(format!("hears of {group} again"), outcome)
+        .await
+        .map(drop)
+}
+
 async fn comes_and_goes(world: &World, users: &[User], home: usize) -> anyhow::Result<()> {
     let (owner, writer, guest) = (users[0].first(), users[1].first(), &users[2]);
     let group = owner.create(home, &[users[1].person]).await?;
     owner.add_waiting(group, guest.person).await?;
-    writer.say(group).await?;
-    owner.let_in(group).await?;
-    writer.say(group).await?;
+    write_unaware(writer, group, owner.let_in(group)).await?;
     guest.first().say(group).await?;
-    // The application bans, so no device knows of it.
+    // The application bans, and no device rekeys.
     let (_, node) = world.nodes().next().context("a node")?;
     let port = &*node.cluster.cluster_port;
     let ban = Append {
@@ -64,8 +87,8 @@ async fn comes_and_goes(world: &World, users: &[User], home: usize) -> anyhow::R
         subject: guest.id.to_bytes(),
         ..Append::default()
     };
-    propose(port, group, ban).await?;
-    writer.say(group).await?;
+    let ban = async { anyhow::Ok(propose(port, group, ban).await?) };
+    owner.deaf(write_unaware(writer, group, ban)).await?;
     owner.say(group).await?;
     write_in_clear(port, group, &users[0]).await
 }
@@ -99,11 +122,9 @@ async fn stolen_at_once(users: &mut [User], home: usize) -> anyhow::Result<()> {
         bail!("too few people");
     };
     let group = victim.first().create(home, &[writer.person]).await?;
-    writer.first().say(group).await?;
     victim.recover().await?;
     victim.lose(1);
-    victim.end_lost().await?;
-    writer.first().say(group).await.map(drop)
+    write_unaware(writer.first(), group, victim.end_lost()).await
 }
 
 async fn nobody_has_keys(users: &[User], home: usize) -> anyhow::Result<()> {
@@ -116,9 +137,12 @@ async fn nobody_has_keys(users: &[User], home: usize) -> anyhow::Result<()> {
     owner
         .append(format!("hands {group} over"), hand_over)
         .await?;
-    owner.leave(group).await?;
-    sleep(AGAIN).await;
-    member.first().restart_tree(group).await?;
+    // The heir's device would restart too, and always may.
+    let restart = heir.first().deaf(async {
+        owner.leave(group).await?;
+        member.first().restart_tree(group).await
+    });
+    restart.await?;
     member.first().let_in(group).await?;
     member.first().say(group).await.map(drop)
 }
@@ -130,7 +154,7 @@ async fn all_keys_lost(users: &mut [User], home: usize) -> anyhow::Result<()> {
     let group = owner.first().create(home, &[victim.person]).await?;
     victim.first().say(group).await?;
     owner.first().say(group).await?;
-    victim.begin_anew().await?;
+    victim.begin_anew(group).await?;
     owner.first().say(group).await?;
     owner.first().let_in(group).await?;
     owner.first().say(group).await?;

@@ -145,6 +145,7 @@ fn opens(device: &Device, key: &Key, group: GroupId, text: &Text) -> anyhow::Res
     };
     let sealed = Sealed {
         number: header.key,
+        check: 0,
         salt: body.salt.to_vec(),
         sealed: body.r#box.to_vec(),
     };

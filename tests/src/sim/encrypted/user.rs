@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use folkmoot_wire::{DeviceId, UserId};
+use folkmoot_wire::{Code, DeviceId, GroupId, UserId};
 use tokio::time::sleep;
 
 use super::device::{Device, Hardware};
@@ -115,11 +115,17 @@ impl User {
     pub async fn end_lost(&mut self) -> anyhow::Result<()> {
         while let Some(&id) = self.lost.last() {
             let what = format!("ends {}", self.stage.notes.lock().devices[&id.0]);
-            self.first()
-                .call(what, self.first().keys.end_device(id))
-                .await?;
+            let end = async {
+                match self.first().keys.end_device(id).await {
+                    // Another device began this, or one that has an old copy of its store now.
+                    Err(error) if error.code() == Some(Code::TargetNotFound) => Ok(false),
+                    result => result.map(|()| true),
+                }
+            };
+            if self.first().call(what, end).await? {
+                self.has_ended(id);
+            }
             self.lost.pop();
-            self.has_ended(id);
         }
         Ok(())
     }
@@ -132,7 +138,8 @@ impl User {
     }
 
     /// The person loses their only device and the recovery key, and makes new keys on another one.
-    pub async fn begin_anew(&mut self) -> anyhow::Result<()> {
+    /// `group` is their only conversation.
+    pub async fn begin_anew(&mut self, group: GroupId) -> anyhow::Result<()> {
         let new = self.device_without_keys().await?;
         let old = self.first().client.device();
         self.devices.push(new);
@@ -141,6 +148,8 @@ impl User {
         self.stage.notes.lock().of_lost_keys.insert(old.0);
         let new = self.first();
         let recovery_key = new.call("makes new keys", new.keys.new_keys()).await?;
+        new.call("gives up the leaves", new.keys.status(group))
+            .await?;
         self.recovery_key = recovery_key;
         self.has_ended(old);
         Ok(())
