@@ -111,8 +111,7 @@ impl Encryption {
     /// device keeps it.
     ///
     /// # Errors
-    /// `already_exists` if the user has keys. If this device has them after a lost answer, call
-    /// [`Encryption::new_recovery_key`].
+    /// `already_exists` if the user has keys.
     pub async fn set_up(&self) -> Result<String> {
         self.create_keys(false).await
     }
@@ -131,11 +130,11 @@ impl Encryption {
     async fn create_keys(&self, replace: bool) -> Result<String> {
         let keyring = self.keyring.clone();
         to_the_end(async move {
-            let creating = keyring.change_own(|device, rows, about| {
-                let created = device.create_keys(rows, about, replace)?;
-                Ok((created.write, created.recovery_key))
-            });
-            creating.await
+            keyring
+                .create(replace, |device, rows, about| {
+                    Ok(device.create_keys(rows, about, replace)?)
+                })
+                .await
         })
         .await
     }
@@ -147,13 +146,30 @@ impl Encryption {
     pub async fn new_recovery_key(&self) -> Result<String> {
         let keyring = self.keyring.clone();
         to_the_end(async move {
-            let creating = keyring.change_own(|device, _, about| {
-                let created = device.new_recovery_key(about)?;
-                Ok((created.write, created.recovery_key))
-            });
-            creating.await
+            keyring
+                .create(
+                    false,
+                    |device, _, about| Ok(device.new_recovery_key(about)?),
+                )
+                .await
         })
         .await
+    }
+
+    /// Whether this device has made a recovery key that the user may not have, as after a lost answer.
+    /// Look at each start, and offer a [new one](Encryption::new_recovery_key).
+    #[must_use]
+    pub fn is_recovery_key_unsaved(&self) -> bool {
+        self.keyring.is_recovery_key_unsaved()
+    }
+
+    /// Notes that the user has saved the recovery key.
+    ///
+    /// # Errors
+    /// When the store cannot write.
+    pub async fn mark_recovery_key_saved(&self) -> Result<()> {
+        let keyring = self.keyring.clone();
+        to_the_end(async move { keyring.mark_recovery_key_saved().await }).await
     }
 
     /// Gives this device the keys. Case, spaces, and O for 0 do not matter. If ten devices have keys,
@@ -165,7 +181,7 @@ impl Encryption {
         let (keyring, typed) = (self.keyring.clone(), recovery_key.to_owned());
         to_the_end(async move {
             keyring
-                .change_own(|device, rows, about| Ok((device.recover(rows, &typed, about)?, ())))
+                .change_own(|device, rows, about| Ok(device.recover(rows, &typed, about)?))
                 .await
         })
         .await
@@ -201,7 +217,7 @@ impl Encryption {
         let (keyring, link) = (self.keyring.clone(), link.to_owned());
         to_the_end(async move {
             keyring
-                .change_own(|device, _, about| Ok((device.approve_link(&link, about)?, ())))
+                .change_own(|device, _, about| Ok(device.approve_link(&link, about)?))
                 .await
         })
         .await

@@ -88,6 +88,8 @@ struct State {
     user: Option<UserId>,
     mode: EncryptionMode,
     is_online: bool,
+    /// Whether the user has keys at the nodes, even if they are invalid.
+    has_rows: bool,
     /// The groups whose keys must be read before the next message, with the number of that news. The
     /// self group stands for the own keys, here and below.
     doubted: BTreeMap<GroupId, u64>,
@@ -133,6 +135,7 @@ impl Keyring {
             user: None,
             mode: EncryptionMode::Unspecified,
             is_online: false,
+            has_rows: false,
             doubted: BTreeMap::new(),
             news: 0,
             due: BTreeMap::new(),

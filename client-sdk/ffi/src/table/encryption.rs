@@ -68,6 +68,10 @@ lines! { shared;
     }
 
     on encryption: Encryption, needs Client {
+        /// Whether this device has made a recovery key that the user may not have. Offer a new one.
+        is_recovery_key_unsaved() -> bool = encryption.is_recovery_key_unsaved();
+        /// Notes that the user has saved the recovery key.
+        mark_recovery_key_saved() = encryption.mark_recovery_key_saved().await?;
         /// What has happened to keys lately, without keys or texts, for a report of a problem.
         key_events() -> Vec<String> = encryption.key_events();
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_keys::{About, Device, Error as KeysError, Id, Rows, Standing, Write};
+use folkmoot_keys::{About, Created, Device, Error as KeysError, Id, Rows, Standing, Write};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, DevicesValue, GetOwnKeys, OwnKeys, SetDevices};
@@ -13,7 +13,7 @@ use tokio::time::sleep;
 use super::Keyring;
 use super::requests::no_devices_yet;
 use super::values::{KeyDevice, KeyState, SafetyNumber};
-use super::vault::Writes;
+use super::vault::{DAMAGED, Writes};
 use crate::error::{ClientError, Result, unexpected_answer};
 
 /// How often other devices may be first. All ten renew their packages after a new history key.
@@ -24,6 +24,9 @@ const NEW: &str = "new devices";
 const ENDED: &str = "ended devices";
 /// Bytes of such a list.
 const LIST_BYTES: usize = 32 * 8;
+
+/// Not empty while the user may lack the recovery key that this device has made.
+const UNSAVED: &str = "unsaved recovery key";
 
 fn rows_of(own: &OwnKeys) -> Rows {
     let signed = own.devices.as_ref().map(|devices| devices.signed.to_vec());
@@ -56,6 +59,7 @@ impl Keyring {
             Ok(Standing::Ready) => KeyState::Ready,
             Ok(Standing::Locked) => KeyState::Locked,
             Ok(Standing::Ended) => KeyState::Ended,
+            Ok(Standing::NoKeys) if self.state().has_rows => KeyState::Locked,
             Ok(Standing::NoKeys) | Err(_) => KeyState::NoKeys,
         }
     }
@@ -113,17 +117,28 @@ impl Keyring {
     /// Returns the repair that the rows need.
     async fn take_rows(&self, rows: &Rows) -> Result<Option<Write>> {
         let before = (self.key_state(), self.generation());
+        self.state().has_rows = !rows.signed.is_empty();
         let taking = self.vault.change(|device, writes| {
             let refreshed = match device.refresh(rows, &self.about()) {
-                // Whoever has the account can write nonsense there. New keys must stay possible.
-                Err(KeysError::Invalid) => {
-                    self.log("the rows of the own keys are invalid");
-                    return Ok(None);
-                }
+// Whoever has the account can write nonsense there. A device with keys repairs it, and
+// for the others new keys must stay possible.
+Err(KeysError::Invalid) => {
+self.log("the rows of the own keys are invalid");
+if before.0 != KeyState::Ready {
+return Ok(None);
+}
+// The first byte names the format.
+if rows.signed.first() != device.save().first() {
+let detail = "the keys of this user are damaged, or from a newer version: update this app, or make new keys";
+return Err(Fault::new(Code::Invalid, detail).into());
+}
+device.refresh(&Rows::default(), &self.about())?
+}
                 refreshed => refreshed?,
             };
             self.add_to_list(NEW, &refreshed.new_devices, writes);
             if refreshed.standing == Standing::Ended {
+writes.set(DAMAGED.to_owned(), Vec::new());
                 for group in self.vault.groups() {
                     self.vault.forget(group, writes);
                 }
@@ -172,17 +187,60 @@ impl Keyring {
     }
 
     /// Writes the rows that `change` makes of the current ones.
-    pub(crate) async fn change_own<T>(
+    pub(crate) async fn change_own(
         &self,
-        change: impl Fn(&mut Device, &Rows, &About) -> Result<(Write, T)>,
+        change: impl Fn(&mut Device, &Rows, &About) -> Result<Write>,
+    ) -> Result<()> {
+        self.write_own(false, |device, rows, about, _| {
+            Ok((change(device, rows, about)?, ()))
+        })
+        .await
+    }
+
+    /// The same for a change that makes a recovery key.
+    pub(crate) async fn create(
+        &self,
+        replaces_all: bool,
+        create: impl Fn(&mut Device, &Rows, &About) -> Result<Created>,
+    ) -> Result<String> {
+        let creating = self.write_own(replaces_all, |device, rows, about, writes| {
+            let created = create(device, rows, about)?;
+            // Before the request: its answer may be lost, or the app may end.
+            writes.set(UNSAVED.to_owned(), vec![1]);
+            Ok((created.write, created.recovery_key))
+        });
+        creating.await
+    }
+
+    pub(crate) fn is_recovery_key_unsaved(&self) -> bool {
+        self.key_state() == KeyState::Ready && !self.vault.get(UNSAVED).is_empty()
+    }
+
+    pub(crate) async fn mark_recovery_key_saved(&self) -> Result<()> {
+        let marking = self.vault.change(|_, writes| {
+            writes.set(UNSAVED.to_owned(), Vec::new());
+            Ok(())
+        });
+        marking.await
+    }
+
+    async fn write_own<T>(
+        &self,
+        replaces_all: bool,
+        change: impl Fn(&mut Device, &Rows, &About, &mut Writes) -> Result<(Write, T)>,
     ) -> Result<T> {
         let _lock = self.lock(self.user()?.self_group()).await;
         for _ in 0..ATTEMPTS {
-            let own = self.refresh_locked().await?;
+            let own = match self.refresh_locked().await {
+                Err(error) if replaces_all && error.code() == Some(Code::Invalid) => {
+                    self.ask_for_own(Request::GetOwnKeys(GetOwnKeys {})).await?
+                }
+                own => own?,
+            };
             let (rows, about) = (rows_of(&own), self.about());
             let (write, result) = self
                 .vault
-                .change(|device, _| change(device, &rows, &about))
+                .change(|device, writes| change(device, &rows, &about, writes))
                 .await?;
             if self.write_rows(&own, &write).await? {
                 return Ok(result);
@@ -233,7 +291,7 @@ impl Keyring {
             return Ok(());
         }
         match self
-            .change_own(|device, _, about| Ok((device.end_device(id.0, about)?, ())))
+            .change_own(|device, _, about| Ok(device.end_device(id.0, about)?))
             .await
         {
             Err(error)

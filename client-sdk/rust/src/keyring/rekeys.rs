@@ -302,10 +302,21 @@ impl Run<'_> {
         let mut all = self.keyring.key_changes(self.group);
         changes.retain(|change| !all.contains(change));
         all.append(&mut changes);
-        let latest = all.iter().skip(all.len().saturating_sub(CHANGES_KEPT));
+        while all.len() > CHANGES_KEPT {
+            // Many new devices must not push a new reader out.
+            let is_minor = |change: &KeyChange| {
+                matches!(change.kind, KeyChangeKind::NewDevice | KeyChangeKind::Left)
+            };
+            all.remove(
+                all[..CHANGES_KEPT / 2]
+                    .iter()
+                    .position(is_minor)
+                    .unwrap_or(0),
+            );
+        }
         writes.set(
             name(self.group, CHANGES),
-            latest.flat_map(|change| change.to_bytes()).collect(),
+            all.into_iter().flat_map(KeyChange::to_bytes).collect(),
         );
     }
 

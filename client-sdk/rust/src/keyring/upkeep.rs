@@ -91,12 +91,19 @@ impl Keyring {
         let _lock = self.lock(group).await;
         let (mark, doubt) = (self.mark_of(head), self.doubt_of(group));
         let mark = match self.settle_locked(group, Wish::default()).await {
-            Ok(status) if status.access == KeyAccess::Waiting => return Ok(()),
+            Ok(status) if status.access == KeyAccess::Waiting => Some(Vec::new()),
             Ok(status) if status.access == KeyAccess::Alone => Some(mark),
             Ok(status) => status.access.require_ready().map(|()| Some(mark))?,
             Err(error) => match error.code() {
                 Some(Code::Dissolved) => Some(mark),
-                Some(Code::NotFound | Code::Banned) => None,
+                Some(Code::NotFound | Code::Banned) => {
+                    // Without its tree, this device could not tell who is new in the next one.
+                    let listed = self.listed().await?;
+                    listed
+                        .iter()
+                        .any(|(listed, _)| *listed == group)
+                        .then(Vec::new)
+                }
                 _ => return Err(error),
             },
         };

@@ -12,6 +12,7 @@ use crate::error::{ClientError, Result};
 use crate::store::KeyStore;
 
 const DEVICE: &str = "device";
+pub(super) const DAMAGED: &str = "damaged device";
 /// The parts of a conversation: its tree, the changes of its readers, and for which own keys and which
 /// head the upkeep has looked at it.
 pub(super) const STATE: &str = "state";
@@ -60,6 +61,12 @@ impl Vault {
             .get(DEVICE)
             .and_then(|saved| Device::load(saved, seed).ok())
             .map(Arc::new);
+        if let (None, Some(saved)) = (&device, values.get(DEVICE)) {
+            // A newer version may have written it.
+            store
+                .write(vec![(DAMAGED.to_owned(), Some(saved.clone()))])
+                .await?;
+        }
         Ok(Self {
             store,
             memory: Mutex::new(Memory { values, device }),
