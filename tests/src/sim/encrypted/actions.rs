@@ -66,6 +66,7 @@ impl Room {
 
 /// Takes the steps of one person. Each may fail: the diary has the reason.
 pub async fn live(user: &mut User, rooms: &[Room], steps: usize) {
+    user.stage.notes.lock().kept.push(user.first().copy());
     let is_open = |room: &&Room| room.id.is_group() || room.hosts.contains(&user.person);
     let rooms: Vec<&Room> = rooms.iter().filter(is_open).collect();
     let end = Instant::now() + BUSY;

@@ -13,7 +13,7 @@ use prost::Message;
 use tokio::time::sleep;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::stage::{AGAIN, Said, Stage, message_in, text_of};
+use super::stage::{AGAIN, Said, Stage, Stolen, message_in, text_of};
 use super::store::{Store, StoredKeys};
 use crate::sim::book::PersonId;
 use crate::sim::draw::{self, Draw};
@@ -99,6 +99,16 @@ impl Device {
         Hardware {
             store: store.crash(draw.below(store.local.loose() + 1)),
             ..self.hardware.clone()
+        }
+    }
+
+    /// What a thief would get now.
+    pub fn copy(&self) -> Stolen {
+        Stolen {
+            name: self.hardware.name.clone(),
+            user: self.client.user(),
+            keys: self.hardware.store.copy_of_keys(),
+            ended_before: None,
         }
     }
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
+use folkmoot_client::{Message, Unreadable};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::Kind;
 use futures_util::future::join_all;
@@ -65,9 +66,15 @@ async fn read(
     let load = Box::pin(async {
         let mut view = handle.view().await?;
         while view.load_older(0).await? {}
+        let is_pending = |message: &Message| message.unreadable == Some(Unreadable::KeyPending);
+        while view.messages().any(is_pending) {
+            view.next().await.context("the view has ended")?;
+        }
         anyhow::Ok(shown_in(&view))
     });
-    let shown = timeout(WITHIN, load).await.context("a new view hangs")??;
+    let shown = timeout(WITHIN, load)
+        .await
+        .context("a new view waits for pages or keys")??;
     compare(stage, group, &shown, due).context("a new view")
 }
 

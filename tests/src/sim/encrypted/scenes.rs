@@ -79,6 +79,7 @@ async fn comes_and_goes(world: &World, users: &[User], home: usize) -> anyhow::R
     owner.add_waiting(group, guest.person).await?;
     write_unaware(writer, group, owner.let_in(group)).await?;
     guest.first().say(group).await?;
+    guest.stage.notes.lock().kept.push(guest.first().copy());
     // The application bans, and no device rekeys.
     let (_, node) = world.nodes().next().context("a node")?;
     let port = &*node.cluster.cluster_port;
@@ -154,7 +155,7 @@ async fn all_keys_lost(users: &mut [User], home: usize) -> anyhow::Result<()> {
     let group = owner.first().create(home, &[victim.person]).await?;
     victim.first().say(group).await?;
     owner.first().say(group).await?;
-    victim.begin_anew(group).await?;
+    victim.begin_anew().await?;
     owner.first().say(group).await?;
     owner.first().let_in(group).await?;
     owner.first().say(group).await?;

@@ -54,6 +54,8 @@ pub struct Notes {
     /// The number of the message in each entry that a device has opened.
     pub opened: BTreeMap<(GroupId, u64), usize>,
     pub stolen: BTreeMap<u64, Stolen>,
+    /// What members have put aside, because an SDK deletes the keys of a group that its user has lost.
+    pub kept: Vec<Stolen>,
     /// Devices whose own keys are lost, and with them all that they could read.
     pub of_lost_keys: BTreeSet<u64>,
     /// Members whom nobody can remove, so that none of their messages may be refused.

@@ -32,19 +32,13 @@ struct Thief<'a> {
 
 pub fn check(stage: &Stage, logs: &BTreeMap<GroupId, KeyLog>, users: &[User]) {
     let (notes, findings) = (stage.notes.lock(), stage.oracle.findings.under("shut out"));
-    let in_use = users.iter().map(|user| Stolen {
-        name: user.first().hardware.name.clone(),
-        user: user.id,
-        keys: user.first().hardware.store.copy_of_keys(),
-        ended_before: None,
-    });
-    let in_use: Vec<Stolen> = in_use.collect();
+    let in_use: Vec<Stolen> = users.iter().map(|user| user.first().copy()).collect();
     let mut thief = Thief {
         stage,
         notes: &notes,
         working: BTreeSet::new(),
     };
-    for stolen in notes.stolen.values().chain(&in_use) {
+    for stolen in notes.stolen.values().chain(&notes.kept).chain(&in_use) {
         let tried = logs
             .iter()
             .try_for_each(|(group, log)| thief.try_all(stolen, *group, log));

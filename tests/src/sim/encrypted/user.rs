@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use folkmoot_wire::{Code, DeviceId, GroupId, UserId};
+use folkmoot_wire::{Code, DeviceId, UserId};
 use tokio::time::sleep;
 
 use super::device::{Device, Hardware};
-use super::stage::{Stage, Stolen, insist};
+use super::stage::{Stage, insist};
 use super::store::Store;
 use crate::sim::book::PersonId;
 use crate::sim::draw::Draw;
@@ -100,13 +100,8 @@ impl User {
     pub fn lose(&mut self, at: usize) {
         let device = self.devices.remove(at);
         let id = device.client.device();
-        let hardware = device.crash(&mut self.draw);
-        let stolen = Stolen {
-            name: hardware.name,
-            user: self.id,
-            keys: hardware.store.copy_of_keys(),
-            ended_before: None,
-        };
+        let stolen = device.copy();
+        device.crash(&mut self.draw);
         self.stage.notes.lock().stolen.insert(id.0, stolen);
         self.lost.push(id);
     }
@@ -138,8 +133,7 @@ impl User {
     }
 
     /// The person loses their only device and the recovery key, and makes new keys on another one.
-    /// `group` is their only conversation.
-    pub async fn begin_anew(&mut self, group: GroupId) -> anyhow::Result<()> {
+    pub async fn begin_anew(&mut self) -> anyhow::Result<()> {
         let new = self.device_without_keys().await?;
         let old = self.first().client.device();
         self.devices.push(new);
@@ -148,7 +142,7 @@ impl User {
         self.stage.notes.lock().of_lost_keys.insert(old.0);
         let new = self.first();
         let recovery_key = new.call("makes new keys", new.keys.new_keys()).await?;
-        new.call("gives up the leaves", new.keys.status(group))
+        new.call("gives up the leaves", new.keys.finish_rekeys())
             .await?;
         self.recovery_key = recovery_key;
         self.has_ended(old);
