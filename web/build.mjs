@@ -9,6 +9,7 @@ import { gzipSync } from "node:zlib";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
 import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
+import { plainDescriptors } from "./plain_descriptors.mjs";
 import { startInOneFile } from "./start_in_one_file.mjs";
 import { buildConsole } from "./build_console.mjs";
 
@@ -22,7 +23,8 @@ const app = join(out, "app");
 const options = {
   jsx: "automatic", define: { "process.env.NODE_ENV": '"production"' },
   bundle: true, format: "esm", target: ["es2022", "chrome111", "firefox113", "safari16.4"],
-  external: ["ws", "./incoming.ts"], // only a Node without WebSocket loads the first, and only bots the second
+  // Only a Node without WebSocket loads the first, only bots the second, and only a client with `encryption` the others.
+  external: ["ws", "./incoming.ts", "./encryption/engine.ts", "./encryption/files.ts"],
   minify: true, legalComments: "none", charset: "utf8", logLevel: "warning", metafile: true,
 };
 
@@ -38,7 +40,7 @@ await buildConsole(build, options, join(out, "console"));
 rmSync(app, { recursive: true, force: true });
 const made = await build({
   ...options, entryPoints: { app: "src/app/main.tsx", style: "src/app/styles/all.css", later: "src/app/styles/later.css" }, outdir: app,
-  splitting: true, chunkNames: "part-[hash]", plugins: [startInOneFile("src/app/app.tsx")], alias: { entities: "./src/app/character_references.ts" },
+  splitting: true, chunkNames: "part-[hash]", plugins: [startInOneFile("src/app/app.tsx"), plainDescriptors], alias: { entities: "./src/app/character_references.ts" },
 });
 const compressed = (file) => gzipSync(readFileSync(file)).length;
 /** The script and what it imports at once. */

@@ -14,12 +14,12 @@ const read = (folder) =>
     readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
-      .map((path) => [relative(folder, path), readFileSync(path, "utf8")]),
+      .map((path) => [relative(folder, path), readFileSync(path)]),
   );
 const stale = (folder, made) => {
   const committed = read(folder);
   const names = new Set([...committed.keys(), ...made.keys()]);
-  return [...names].filter((name) => committed.get(name) !== made.get(name)).map((name) => `${folder}/${name}`);
+  return [...names].filter((name) => !(made.has(name) && committed.get(name)?.equals(Buffer.from(made.get(name))))).map((name) => `${folder}/${name}`);
 };
 
 const scratch = mkdtempSync(join(root, "node_modules/.fresh-"));

@@ -1,4 +1,4 @@
-// Builds the files of dist/ in memory: the client as one module, the same for React Native, and their types.
+// Builds the files of dist/ in memory: the client as one module, the same for React Native, the encryption, and their types.
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -20,9 +20,13 @@ export async function distFiles() {
     ...(await javascript("folkmoot.js", { external: ["ws"], sourcemap: "linked" })),
     // Metro follows every import, also one that never runs, and `ws` needs the modules of Node.
     ...(await javascript("react-native.js", { alias: { ws: "./scripts/without-ws.mjs" }, plugins: [nativeInflate] })),
+    ...(await javascript("encryption.js", { entryPoints: ["src/encryption/module.ts"] })),
+    ...(await javascript("keys-worker.js", { entryPoints: ["src/encryption/worker.ts"] })),
+    ["keys.wasm", readFileSync(join(root, "wasm/keys.wasm"))],
   ]);
+  files.set("encryption.d.ts", 'export * from "./types/encryption/module.js";\n');
   files.set("folkmoot.d.ts", 'export * from "./types/index.js";\n');
-  for (const [name, text] of declarations("index.ts")) files.set(`types/${name}`, text);
+  for (const [name, text] of declarations("encryption/module.ts", declarations("index.ts"))) files.set(`types/${name}`, text);
   return files;
 }
 

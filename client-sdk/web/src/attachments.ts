@@ -1,6 +1,7 @@
 /** The files and the poll of a message, and the words that older clients show instead. */
 import { create } from "@bufbuild/protobuf";
 import { dataToWire, type AppData } from "./app_data.ts";
+import { splitSecret, withSecret } from "./file_secret.ts";
 import { AttachmentSchema, ContentSchema, type Attachment as WireAttachment, type Content } from "./gen/folkmoot/v1/entry_pb.ts";
 import { objectIdBytes, objectIdText } from "./ids.ts";
 import type { LinkPreview } from "./link_preview.ts";
@@ -8,7 +9,7 @@ import { pollInWords, pollToWire, type NewPoll } from "./polls.ts";
 
 /** A file of a message. `group.media` reads it. */
 export interface Attachment {
-  /** Id of the file. */
+  /** Id of the file. In an encrypted conversation it also has the key, like `thumbnail`: keep it as secret as the file. */
   readonly object: string;
   /** Media type according to the content, such as `image/jpeg`. */
   readonly type: string;
@@ -61,7 +62,20 @@ export function attachmentOf(wire: WireAttachment): Attachment {
   };
 }
 
+/** The same for an attachment in an encrypted message. */
+export function encryptedAttachmentOf(wire: WireAttachment): Attachment {
+  const plain = attachmentOf(wire);
+  const thumbnail = plain.thumbnail && withSecret(plain.thumbnail, { key: wire.thumbnailKey, hash: wire.thumbnailHash, type: "image/jpeg" });
+  return { ...plain, object: withSecret(plain.object, wire), thumbnail };
+}
+
+function encryptedToWire(attachment: Attachment): WireAttachment {
+  const [{ id, key, hash }, small] = [splitSecret(attachment.object), splitSecret(attachment.thumbnail ?? "")];
+  return { ...toWire({ ...attachment, object: id, thumbnail: small.id || undefined }), key, hash, thumbnailKey: small.key, thumbnailHash: small.hash };
+}
+
 export function toWire(attachment: Attachment): WireAttachment {
+  if (attachment.object.includes("#")) throw new TypeError("an encrypted file can only be sent in a message of its own conversation");
   const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
   return create(AttachmentSchema, {
     object: objectIdBytes(object), type, name, size: BigInt(size), width: width ?? 0, height: height ?? 0,
@@ -82,11 +96,11 @@ export function inWords(attachments: readonly Attachment[]): string {
   return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
 }
 
-export function contentOf(text: string, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }: Extras): Content {
+export function contentOf(text: string, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }: Extras, isEncrypted = false): Content {
   const fallback = text === "" && (attachments.length > 0 || poll !== undefined);
   const words = poll === undefined ? inWords(attachments) : pollInWords(poll);
   return create(ContentSchema, {
-    text: fallback ? words : text, fallback, attachments: attachments.map(toWire), forwarded, forwardedFrom, kind: contentKind, data: dataToWire(data),
+    text: fallback ? words : text, fallback, attachments: attachments.map(isEncrypted ? encryptedToWire : toWire), forwarded, forwardedFrom, kind: contentKind, data: dataToWire(data),
     ...(poll && { poll: pollToWire(poll) }), ...(preview && { preview }),
   });
 }

@@ -10,7 +10,9 @@ import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
 import { Deferred } from "./deferred.ts";
 import { Emitter } from "./emitter.ts";
-import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, deadlineError, disconnected } from "./errors.ts";
+import type { Encryption } from "./encryption/types.ts";
+import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
+import { Gate } from "./gate.ts";
 import {
   CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema,
   type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
@@ -23,9 +25,7 @@ import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { canInflate } from "./inflate.ts";
-import {
-  BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
-} from "./limits.ts";
+import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS, VERSION_MAX, VERSION_MIN } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
@@ -45,6 +45,7 @@ import { Session, type PushBody, type Reply, type ReplyCase, type Request, type 
 import type { Owner, Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
 import { ThreadMarks } from "./thread_marks.ts";
+import { newToken } from "./token.ts";
 
 /** Milliseconds that a session must last before the client reconnects without a longer wait. */
 const SETTLED_MS = 5_000;
@@ -75,6 +76,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #kept: Own;
   readonly #threadMarks: ThreadMarks;
   readonly #deferred: Deferred;
+  readonly #gate: Gate | undefined;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   readonly #storeOpened: Promise<void>;
   #device: bigint;
@@ -108,6 +110,12 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", (this.edges = edges)));
     this.#device = options.device ?? (options.positions === undefined ? newDevice() : BOT_DEVICE);
+    this.#gate = options.encryption && new Gate({
+      options, platform: this.#platform, session: () => this.#session, device: () => this.#device, leads: () => this.#tabs?.leads !== false,
+      report: (error) => this.emit("error", error), readLists: () => (this.#kept.readAgain(), this.people.contacts.readAgain()),
+      hides: (group, seq) => this.hides(group, seq),
+      gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), readsAgain && this.#conversations?.touch(id)),
+    });
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
     this.push = new Push(() => this.#need());
     this.#kept = new Own(options.store, (group, hidden) => {
@@ -230,6 +238,12 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return readInbox({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
   }
 
+  /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
+  async encryption(): Promise<Encryption> {
+    if (this.#gate === undefined) throw noEncryption();
+    return (await this.#gate.engine()).encryption;
+  }
+
   /** @internal Whether the user has deleted this message for themselves. */
   hides(group: string, seq: number): boolean {
     return isHidden(this.#kept.get(group), seq);
@@ -272,7 +286,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
-        deferred: this.#deferred,
+        deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
@@ -304,6 +318,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const group = this.#groups.get(id);
     if (group === undefined) return;
     this.#groups.delete(id);
+    this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
     if (this.#tabs?.uses(id) === true) return;
@@ -328,10 +343,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return this.group(groupIdText(made.group));
   }
 
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
-  async openDirect(user: string, { threadsApart = false }: Pick<NewGroup, "threadsApart"> = {}): Promise<Group> {
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+  async openDirect(user: string, { threadsApart = false, encrypted = false }: Pick<NewGroup, "threadsApart" | "encrypted"> = {}): Promise<Group> {
     const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, clientMsgId: newClientMsgId(session.stamp) });
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, encrypted, clientMsgId: newClientMsgId(session.stamp) });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
@@ -498,24 +513,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   async #token(): Promise<string> {
-    return (this.#lastToken = await this.#newToken());
-  }
-
-  async #newToken(): Promise<string> {
-    const { token } = this.#options;
-    if (typeof token === "string") return token;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
-    });
-    try {
-      return await Promise.race([token(), late]);
-    } catch (thrown) {
-      // The usual reason is the network, so the client tries again.
-      throw new FolkmootError(LocalCode.Disconnected, "no_token", `cannot get a token: ${asError(thrown).message}`, true);
-    } finally {
-      clearTimeout(timer);
-    }
+    return (this.#lastToken = await newToken(this.#options.token));
   }
 
   #hello(token: string): Hello {
@@ -524,7 +522,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       versionMax: VERSION_MAX,
       features: [
         "rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks",
-        ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []),
+        ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []), ...(this.#gate ? ["encrypted"] : []),
       ],
       token,
       device: this.#device,
@@ -546,7 +544,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return undefined;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
+      const hooks = { gate: this.#gate, push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
@@ -666,6 +664,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Opens the store, and takes over the messages that were not sent before. */
   async #openStore(): Promise<void> {
     const { store, device, visit } = this.#options;
+    if (device === undefined && store === undefined && this.#gate) this.#device = (await this.#gate.storedDevice()) ?? this.#device;
     if (store === undefined) return;
     store.beginClient();
     await store.open();
@@ -674,7 +673,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (device === undefined && known !== undefined) this.#device = known;
     else await store.rememberDevice(this.#device);
     if (store.channel !== undefined && visit !== true && "BroadcastChannel" in globalThis) {
-      this.#tabs = await Tabs.join(store.channel, {
+      // Tabs share a session only if they ask for the same conversations.
+      this.#tabs = await Tabs.join(this.#gate ? `${store.channel} encrypted` : store.channel, {
         session: () => this.#session,
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow(),
@@ -711,6 +711,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#error = undefined;
     this.#reportAway(); // it may have changed since Hello
     if (welcome.changed !== undefined) this.#changedSince = welcome.changed.changedSince;
+    this.#gate?.tell((engine) => engine.attach());
     this.#set("online");
     this.emit("welcome", welcome);
     const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
@@ -734,6 +735,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (body.case === "bumps") return body.value.bumps.forEach((value) => this.#push({ case: "bump", value }));
     this.#background.checkTime();
     this.#tabs?.push(body);
+    if (this.#gate === undefined) this.#takePush(body);
+    else this.#gate.push(body, () => this.#takePush(body));
+  }
+
+  #takePush(body: PushBody): void {
     if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
@@ -773,6 +779,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   #set(state: ClientState): void {
     if (this.#state === state) return;
     this.#state = state;
+    if (state === "closed" || state === "refused") this.#gate?.tell((engine) => engine.close());
     this.emit("state", state);
   }
 

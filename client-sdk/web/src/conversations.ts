@@ -4,9 +4,10 @@ import { dataFromWire, type AppData } from "./app_data.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
 import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
-import { groupIdBytes, groupIdText, hlcMillis, hlcText, objectIdText, userIdText } from "./ids.ts";
+import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
+import { openings, type Unreadable } from "./opened.ts";
 import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
@@ -41,6 +42,8 @@ export interface Conversation extends OwnSettings {
   readonly unsent?: Unsent;
   /** Number of users who have asked to join, if this user is an admin. */
   readonly applicants: number;
+  /** It is encrypted, and no member has let this user in yet. */
+  readonly waits?: boolean | undefined;
   /** The newest message. */
   readonly last: LastLine | undefined;
   /** Seq of the newest entry of any kind; undefined if the server has not named it. */
@@ -74,6 +77,7 @@ export interface LastLine {
   /** The beginning of the current text; empty if the message was recalled. */
   readonly text: string;
   readonly recalled: boolean;
+  readonly unreadable?: Unreadable | undefined;
 }
 
 export type ConversationsEvents = {
@@ -101,15 +105,16 @@ interface Known {
 
 function knownOf(summary: GroupSummary): Known {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
+  const unreadable = last?.entry && openings.get(last.change ?? last.entry)?.unreadable;
   return {
     shown: {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
       data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
-      headSeq: head && Number(head.seq),
+      headSeq: head && Number(head.seq), ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
-        recalled: last.recalled,
+        recalled: last.recalled, ...(unreadable && { unreadable }),
       },
     },
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
@@ -160,6 +165,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #allStale = true;
   #running = false;
   #loaded = false;
+  #withheld = 0;
   #answered: Promise<void> | undefined;
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
@@ -180,6 +186,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
   get loaded(): boolean {
     return this.#loaded;
+  }
+
+  /** Number of encrypted conversations that the list lacks, because this client has no `encryption`. 0 until a server has answered. */
+  get withheld(): number {
+    return this.#withheld;
   }
 
   /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
@@ -319,12 +330,14 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#allStale = false;
     this.#stale.clear();
     const gone = new Set(this.#groups.keys());
+    let withheld = 0;
     try {
       let page: Uint8Array = new Uint8Array();
       for (let pages = 0; pages < LIST_PAGES; pages++) {
         const answer = await this.#ask(session, page, []);
         this.#update(answer.groups, this.#groups); // the user need not wait for the other pages
         for (const { group } of answer.groups) gone.delete(groupIdText(group));
+        withheld += answer.withheld;
         page = answer.next;
         if (page.length === 0) break;
       }
@@ -332,7 +345,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
       this.#allStale = true;
       throw error;
     }
-    if (gone.size === 0 && this.#loaded) return;
+    if (gone.size === 0 && this.#loaded && withheld === this.#withheld) return;
+    this.#withheld = withheld;
     this.#loaded = true;
     for (const group of gone) this.#groups.delete(group);
     this.#show();

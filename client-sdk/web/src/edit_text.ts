@@ -3,11 +3,12 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
 import { inWords } from "./attachments.ts";
 import { readEntry } from "./entry.ts";
-import { asError, Code, FolkmootError } from "./errors.ts";
+import { asError, Code, encryptionError, FolkmootError } from "./errors.ts";
 import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { TextEdit } from "./group_types.ts";
 import { messagesOf } from "./messages.ts";
+import { openings } from "./opened.ts";
 import type { Session } from "./session.ts";
 
 /** The time before the message is read again, after each `conflict`: the node's copy may be behind the home. */
@@ -41,7 +42,8 @@ async function editOnce(
   if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {
     throw FolkmootError.of(Code.TargetNotFound);
   }
-  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, latest.body);
+  if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
+  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === undefined && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
   const words = fallback ? inWords(message.attachments) : text;

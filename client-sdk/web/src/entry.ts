@@ -9,11 +9,12 @@ import {
   SlowBodySchema, type EntryHeader, type SealedEntry,
 } from "./gen/folkmoot/v1/entry_pb.ts";
 import { dataFromWire, type AppData } from "./app_data.ts";
-import { NO_EXTRAS, attachmentOf, type Attachment } from "./attachments.ts";
+import { NO_EXTRAS, attachmentOf, encryptedAttachmentOf, type Attachment } from "./attachments.ts";
 import { changeFromWire, type SettingsChange } from "./group_settings.ts";
 import { hlcMillis, messageIdText, sameBytes, userIdText } from "./ids.ts";
 import { HOLDS_PACKET, HOLDS_POLL } from "./limits.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
+import { openings, unreadable, type Signer, type Unreadable } from "./opened.ts";
 import { packetFromWire, type Packet } from "./packets.ts";
 import { pollFromWire, type NewPoll } from "./polls.ts";
 
@@ -74,14 +75,14 @@ export function follows(sealed: SealedEntry, previous: Uint8Array): boolean {
 /** The kind of an entry, named as in `folkmoot log --json`. */
 export type EntryKind =
   | "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban"
-  | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";
+  | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "rekey" | "unknown";
 
 const KINDS: Record<number, EntryKind> = {
   [Kind.MESSAGE]: "message", [Kind.ACTION]: "action", [Kind.JOIN]: "join", [Kind.LEAVE]: "leave",
   [Kind.RENAME]: "rename", [Kind.NOTICE]: "notice", [Kind.CREATE]: "create", [Kind.ROLE]: "role",
   [Kind.MUTE]: "mute", [Kind.BAN]: "ban", [Kind.UNBAN]: "unban", [Kind.PROFILE]: "profile",
   [Kind.EDIT]: "edit", [Kind.RECALL]: "recall", [Kind.DISSOLVE]: "dissolve", [Kind.LISTED]: "listed",
-  [Kind.SLOW]: "slow",
+  [Kind.SLOW]: "slow", [Kind.REKEY]: "rekey",
 };
 
 /** One decoded entry of a group's log. */
@@ -123,6 +124,10 @@ export interface Entry {
   readonly bannedUntil?: number | undefined;
   /** In an entry of the kind "slow": the time between two messages of a member, in milliseconds; 0 ends slow mode. */
   readonly slowMode?: number | undefined;
+  /** It is encrypted, and this device cannot open it. */
+  readonly unreadable?: Unreadable | undefined;
+  /** Of an encrypted entry that this device has opened. */
+  readonly signer?: Signer | undefined;
   /** The content was erased; only its hash remains. */
   readonly erased: boolean;
   /** Ids of the mentioned users. */
@@ -142,10 +147,10 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
-function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
+function readBody(kind: EntryKind, body: Uint8Array, holds: number, fileOf = attachmentOf): Body {
   switch (kind) {
     case "message":
     case "action":
@@ -156,7 +161,7 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
       const uncounted = poll !== undefined && (holds & HOLDS_POLL) === 0;
       const unpaid = packet !== undefined && (holds & HOLDS_PACKET) === 0;
       return {
-        text, fallback: fallback && !uncounted && !unpaid, attachments: attachments.map(attachmentOf), forwarded,
+        text, fallback: fallback && !uncounted && !unpaid, attachments: attachments.map(fileOf), forwarded,
         forwardedFrom: forwardedFrom || undefined, contentKind: contentKind || undefined, data: dataFromWire(data), preview: previewOf(preview),
         poll: poll === undefined || uncounted ? undefined : pollFromWire(poll),
         packet: packet === undefined || unpaid ? undefined : packetFromWire(packet),
@@ -190,13 +195,21 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
 /** Decodes a sealed entry. Throws when its header or an id is malformed. */
 export function readEntry(sealed: SealedEntry): Entry {
   const header = fromBinary(EntryHeaderSchema, sealed.header);
-  const kind = KINDS[header.kind] ?? "unknown";
+  const opening = openings.get(sealed);
+  const kind = opening?.isHidden ? "unknown" : KINDS[header.kind] ?? "unknown";
   const erased = sealed.bodyHash.length > 0;
   let body = EMPTY;
   try {
-    if (!erased && header.cipher === Cipher.NONE) body = readBody(kind, sealed.body, header.holds);
+    if (opening?.content) body = { ...readBody(kind, opening.content, header.holds & HOLDS_POLL, encryptedAttachmentOf), signer: opening.signer };
+    else if (opening?.unreadable) body = { ...EMPTY, unreadable: opening.unreadable };
+    else if (!erased && header.cipher === Cipher.NONE) body = readBody(kind, sealed.body, header.holds);
   } catch {
     // Keep an entry whose body cannot be read: it may be encrypted or of a newer kind.
+    if (opening !== undefined) body = { ...EMPTY, unreadable: unreadable("damaged") };
+  }
+  if (opening?.keepMs) {
+    const signedEnd = BigInt(hlcMillis(header.hlc) + opening.keepMs);
+    if (header.eraseAtMs === 0n || signedEnd < header.eraseAtMs) header.eraseAtMs = signedEnd;
   }
   return {
     seq: Number(header.seq),

@@ -5,7 +5,7 @@ import type { Error as WireError } from "./gen/folkmoot/v1/client_pb.ts";
 export { Code } from "./gen/codes.ts";
 
 /** Codes of errors that this client makes itself. They are below 100; no server sends them. */
-export const LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5 } as const;
+export const LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 } as const;
 
 /** An error of the protocol or of this client. */
 export class FolkmootError extends Error {
@@ -44,6 +44,10 @@ export const closedError = (what = "this client was closed"): FolkmootError =>
   new FolkmootError(LocalCode.Closed, "closed", what, false);
 export const protocolError = (what: string): FolkmootError =>
   new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
+export const encryptionError = (name: string, message: string, temporary = false): FolkmootError =>
+  new FolkmootError(LocalCode.Encryption, name, message, temporary);
+export const noEncryption = (): FolkmootError =>
+  encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
 export const deadlineError = (): FolkmootError => FolkmootError.of(Code.Deadline);
 
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */

@@ -10,6 +10,9 @@ export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.ts";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.ts";
+export type {
+  ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety,
+} from "./encryption/types.ts";
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";
 export { Group } from "./group.ts";
@@ -35,6 +38,7 @@ export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.ts";
 export type { ThreadPage, ThreadQuery } from "./messages.ts";
 export type { BanPage, Moderation } from "./moderation.ts";
 export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.ts";
+export type { Signer, Unreadable } from "./opened.ts";
 export type { Outgoing, SendState } from "./outbox.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";

@@ -5,7 +5,7 @@ import { Bots, type SlashCommand } from "./bots.ts";
 import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
-import { readEntry, type Entry } from "./entry.ts";
+import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, disconnected, ignorable } from "./errors.ts";
 import {
   GetCursorsSchema, GetGroupSchema,
@@ -126,6 +126,7 @@ export class Group extends Emitter<GroupEvents> {
         this.#forgetHistory();
         options.replaced();
       },
+      activated: options.activated,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
@@ -570,16 +571,8 @@ export class Group extends Emitter<GroupEvents> {
   async #restore(): Promise<void> {
     if (this.#store === undefined) return;
     await this.#store.open();
-    const entries = await this.#store.page(this.id, undefined, FIRST_PAGE);
-    const [first] = entries;
-    if (first === undefined || this.#timeline.started) return;
-    try {
-      const from = readEntry(first).seq;
-      this.#appended(this.#timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
-      void this.#sync.fill();
-    } catch {
-      void this.#store.forget(this.id); // it is damaged, and the server has all of it
-    }
+    // If they are damaged, the server has all of them.
+    if (!this.#sync.restore(await this.#store.page(this.id, undefined, FIRST_PAGE))) void this.#store.forget(this.id);
   }
 
   /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
@@ -606,6 +599,12 @@ export class Group extends Emitter<GroupEvents> {
     this.#outside = false;
     void this.attach(this.#session);
     return true;
+  }
+
+  /** @internal The user has been let in, or messages of the timeline can be opened now. */
+  gotKeys(readsAgain: boolean): void {
+    if (this.#sync.waitsForKeys && this.#session !== undefined) void this.attach(this.#session);
+    if (readsAgain) this.#sync.readAgain();
   }
 
   /** @internal */

@@ -1,4 +1,6 @@
 /** The files of a group: uploads, and what others have sent. */
+import type { Attachment } from "./attachments.ts";
+import { isEncrypted } from "./ids.ts";
 import { MEDIA_KEY_MS } from "./limits.ts";
 import { mediaRequest, type MediaAccess } from "./media_http.ts";
 import { transferRequest } from "./transfers.ts";
@@ -43,25 +45,36 @@ export class Media {
 
   /**
    * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-   * for at least half an hour, and only while this user is a member.
+   * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
    */
   async url(object: string): Promise<string> {
+    if (object.includes("#")) return (await import("./encryption/files.ts")).addressOf(object, () => this.read(object));
     const { base, key } = await this.#keys.get();
     return `${base}/${this.#group}/${object}?key=${key}`;
   }
 
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object: string, signal?: Signal): Promise<FileData> {
-    const { file } = await transferRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
-    return file as FileData;
+    const [id] = object.split("#");
+    const file = (await transferRequest(this.#keys.access, `/${this.#group}/${id}`, { method: "GET", signal })).file as FileData;
+    return id === object ? file : (await import("./encryption/files.ts")).openFile(file, object);
   }
 
-  /** @internal Copies files for messages in another group. Returns the new ids by the old ones. */
-  async copyTo(group: string, objects: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  /** @internal Copies files for a message in another group. */
+  async copyTo(group: string, files: readonly Attachment[]): Promise<Attachment[]> {
+    if (files.length === 0) return [];
+    if (isEncrypted(group) || isEncrypted(this.#group)) return Promise.all(files.map((file) => this.#uploadAgain(group, file)));
+    const objects = files.flatMap(({ object, thumbnail }) => (thumbnail ? [object, thumbnail] : [object]));
     const body = JSON.stringify({ from: this.#group, objects });
     const headers = { "content-type": "application/json" };
     const answer = await mediaRequest(this.#keys.access, `/${group}/copies`, { method: "POST", headers, body });
     const copies = JSON.parse(answer.text) as string[];
-    return new Map(objects.map((object, at) => [object, copies[at] ?? ""]));
+    const copied = (id: string): string => copies[objects.indexOf(id)] ?? "";
+    return files.map((file) => ({ ...file, object: copied(file.object), thumbnail: file.thumbnail && copied(file.thumbnail) }));
+  }
+
+  async #uploadAgain(group: string, file: Attachment): Promise<Attachment> {
+    const preview = file.thumbnail === undefined ? undefined : await this.read(file.thumbnail);
+    return new Upload(this.#keys.access, group, await this.read(file.object), { ...file, preview }).done;
   }
 }

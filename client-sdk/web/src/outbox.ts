@@ -255,7 +255,12 @@ export class Outbox {
 
   #settle(item: Item, result: number | FolkmootError): void {
     if (typeof result === "number") this.#commit(item, result);
-    else this.#fail(item, result);
+    else if (result.code !== Code.RekeyFirst && result.code !== Code.OldKey) this.#fail(item, result);
+    else {
+      // The members have changed while the region was cut off. Each attempt is encrypted anew.
+      item.became = undefined;
+      this.again();
+    }
   }
 
   #commit(item: Item, seq: number): void {
@@ -301,6 +306,7 @@ export class Outbox {
           if (item.state !== "sending") continue; // its entry arrived in the meantime, or the user cancelled it
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
+          if (error.name === "earlier_first") this.again();
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {
             item.delayedBy = error;
             this.#hooks.changed();

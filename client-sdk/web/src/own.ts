@@ -210,6 +210,9 @@ export class Own {
         if (error.code === Code.NotFound) {
           this.#values.forget(group); // the user has left the group
           void this.#keepDraft(group);
+        } else if (error.code === LocalCode.Encryption) {
+          this.#saveAfter(6 * LIST_RETRY_MS); // the drafts of other groups need no keys
+          continue;
         } else {
           // A new server supports drafts after some seconds, and an older one never.
           return this.#saveAfter(Math.max(error.retryAfterMs, error.temporary ? LIST_RETRY_MS : 6 * LIST_RETRY_MS));

@@ -6,7 +6,7 @@ import { asError, Code, FolkmootError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { Post } from "./group_types.ts";
-import { userIdBytes } from "./ids.ts";
+import { isEncrypted, userIdBytes } from "./ids.ts";
 import { ATTACHMENTS_MAX, FORWARDED_OFTEN, FORWARDS, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN } from "./limits.ts";
 import type { Media } from "./media.ts";
 import type { KeptMessage, Outgoing } from "./outbox.ts";
@@ -45,7 +45,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   to: readonly Target[],
   author: string | undefined,
 ): Promise<{ group: Target; post: Post }[]> {
-  if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+  if (message === undefined || message.recalled || message.unreadable) throw FolkmootError.of(Code.TargetNotFound);
   if (message.packet ?? message.disappears) {
     throw new TypeError("a red packet or a disappearing message cannot be forwarded");
   }
@@ -55,16 +55,9 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   // Keep the original author. If a forwarded copy names none, do not name its sender instead.
   const name = forwarded > 0 ? message.forwardedFrom : author;
   const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
-  const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail ? [object, thumbnail] : [object]));
   return Promise.all(
     to.map(async (group) => {
-      const copies = files.length === 0 ? undefined : await media.copyTo(group.id, files);
-      const copied = (id: string): string => copies?.get(id) ?? id;
-      const attachments = message.attachments.map((one) => ({
-        ...one,
-        object: copied(one.object),
-        thumbnail: one.thumbnail && copied(one.thumbnail),
-      }));
+      const attachments = await media.copyTo(group.id, message.attachments);
       const post = {
         text,
         attach: attachments,
@@ -105,7 +98,7 @@ function encode(group: Uint8Array, item: Sendable): Send {
     group,
     clientMsgId: item.clientMsgId ?? new Uint8Array(),
     kind: item.action ? Kind.ACTION : Kind.MESSAGE,
-    body: toBinary(ContentSchema, contentOf(item.text, item)),
+    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
     mentions: item.mentions.map(userIdBytes),
     mentionsAll: item.mentionsAll ?? false,
     keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),

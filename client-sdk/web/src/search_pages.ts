@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { Code, asError } from "./errors.ts";
 import { SearchSchema, type SearchHit as WireHit, type SearchResults } from "./gen/folkmoot/v1/search_pb.ts";
-import { groupIdBytes, groupIdText, hex, userIdBytes } from "./ids.ts";
+import { groupIdBytes, groupIdText, hex, isEncrypted, userIdBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import { searchForm } from "./search.ts";
 import type { Reply, Request } from "./session.ts";
@@ -22,6 +22,8 @@ export interface SearchOptions {
   readonly after?: number | undefined;
   /** Only messages that mention this user by name. */
   readonly mentionsMe?: boolean | undefined;
+  /** Asks no server, and searches only the store. A search in one encrypted `group` never sends its words anyway. */
+  readonly onDevice?: boolean | undefined;
   /** Number of hits in a page, at most 100. Default: 50. */
   readonly limit?: number | undefined;
   /** `next` of the previous page. */
@@ -58,25 +60,35 @@ interface Searcher {
   request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
 }
 
-const HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
+export const HOLDS = { media: 1, file: 2, link: 4, poll: 8 } as const;
 /** The request itself is wrong, so the hits of the store would hide a mistake. */
 const REFUSALS: readonly number[] = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
 
 const holdsOf = ({ has = [] }: SearchOptions): number => has.reduce((bits, what) => bits | HOLDS[what], 0);
+
+/** What a message contains. The header of an encrypted one cannot say it. */
+export function holdsIn({ signer, entry, attachments, text, poll }: Message): number {
+  if (signer === undefined) return entry.header.holds;
+  const others = (/https?:\/\//i.test(text) ? HOLDS.link : 0) | (poll ? HOLDS.poll : 0);
+  return attachments.reduce((bits, { type }) => bits | (/^(image|video|audio)\//.test(type) ? HOLDS.media : HOLDS.file), others);
+}
 
 function hitsOf({ group, entry, change, similar, words }: WireHit): SearchHit[] {
   const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
   return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
 }
 
-async function searchStore(store: Store | undefined, query: string, options: SearchOptions, isEnough: () => boolean): Promise<SearchHit[]> {
+async function searchStore(store: Store | undefined, query: string, options: SearchOptions, isAnswered: () => boolean): Promise<SearchHit[]> {
   const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
   if (store === undefined || page !== undefined || mentionsMe === true) return [];
   const holds = holdsOf(options);
-  const found = await store.search(query, { group, limit, isEnough });
+  // No server finds the messages of encrypted conversations.
+  const needsAll = group === undefined && store.openEntries !== undefined;
+  const isEnough = (): boolean => options.signal?.aborted === true || (isAnswered() && !needsAll);
+  const found = await store.search(query, { group, limit, isEnough, isAnswered });
   return found
     .filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after)
-    .filter((message) => holds === 0 || (message.entry.header.holds & holds) !== 0)
+    .filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0)
     .map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
 }
 
@@ -96,11 +108,11 @@ export async function search(client: Searcher, query: string, options: SearchOpt
   // A rare word would take the whole store. Its older part matters only if the server cannot search everywhere.
   let isAnswered = false;
   const [local, answer] = await Promise.all([
-    searchStore(client.store, query, options, () => isAnswered || options.signal?.aborted === true).then((hits) => {
+    searchStore(client.store, query, options, () => isAnswered).then((hits) => {
       if (hits.length > 0) options.onLocal?.(hits);
       return hits;
     }),
-    searchServer(client, query, options).then((results) => {
+    options.onDevice === true ? undefined : searchServer(client, query, options).then((results) => {
       isAnswered = results.incompleteRegions.length === 0;
       return results;
     }, (thrown: unknown) => {
@@ -115,7 +127,8 @@ export async function search(client: Searcher, query: string, options: SearchOpt
   // An older hit of the store would stand before those of the next page.
   const last = found.at(-1);
   const oldest = next === undefined || last === undefined || last.similar ? 0 : last.time;
-  const isNew = ({ group, seq, time }: SearchHit): boolean => time > oldest && !found.some((hit) => hit.group === group && hit.seq === seq);
+  const isNew = ({ group, seq, time }: SearchHit): boolean =>
+    (time > oldest || (options.group === undefined && isEncrypted(group))) && !found.some((hit) => hit.group === group && hit.seq === seq);
   const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
   return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
 }

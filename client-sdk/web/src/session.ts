@@ -1,10 +1,10 @@
 /** One connection to a server: handshake, requests with deadlines, and heartbeats. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { Code, FolkmootError, asError, deadlineError, disconnected, protocolError } from "./errors.ts";
+import { Code, FolkmootError, asError, deadlineError, disconnected, noEncryption, protocolError } from "./errors.ts";
 import {
   ClientFrameSchema, DeactivateSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
-import { hlcMillis } from "./ids.ts";
+import { hlcMillis, isEncrypted } from "./ids.ts";
 import { inflate } from "./inflate.ts";
 import {
   ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
@@ -52,11 +52,30 @@ export function closeError(close: number, text: string): FolkmootError {
   return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
 }
 
+/** Throws if the server has answered with something else. */
+export function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K> {
+  if (body.case !== expect) throw protocolError(`it answered with ${body.case} instead of ${expect}`);
+  return body.value as Reply<K>;
+}
+
 /** Also recognizes buffers of another realm, such as those of the WebSocket of jsdom in Vitest. */
 const isArrayBuffer = (data: unknown): data is ArrayBuffer =>
   Object.prototype.toString.call(data) === "[object ArrayBuffer]";
 
+/** Whether a request names an encrypted conversation, or makes one. */
+export function isForEncrypted({ value }: Request): boolean {
+  const { group, encrypted } = value as { group?: Uint8Array; encrypted?: boolean };
+  return Boolean(encrypted) || (group !== undefined && isEncrypted(group));
+}
+
+export interface SessionGate {
+  /** Encrypts a request, sends it with `forward`, and opens its reply. Undefined: it needs none of this. */
+  request(session: Session, request: Request): Promise<PushBody> | undefined;
+}
+
 export interface SessionHooks {
+  /** Without it, no request for an encrypted conversation leaves. */
+  readonly gate?: SessionGate | undefined;
   /** Called for each message that the server sends without a request. */
   push(body: Body): void;
   /** Called before the handshake, so that the caller can end it. */
@@ -154,10 +173,13 @@ export class Session {
 
   /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
   request<K extends ReplyCase>(request: Request, expect: K, deadlineMs?: number): Promise<Reply<K>> {
+    const gated = this.#hooks.gate?.request(this, request);
+    if (gated !== undefined) return gated.then((body): unknown => replyOf(body, expect)) as Promise<Reply<K>>;
+    if (isForEncrypted(request)) return Promise.reject(noEncryption());
     return this.#request(request, expect, deadlineMs) as Promise<Reply<K>>;
   }
 
-  /** Sends a request for somebody else. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
+  /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
   forward(request: Request): Promise<PushBody> {
     return this.#request(request, undefined) as Promise<PushBody>;
   }

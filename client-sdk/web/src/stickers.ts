@@ -24,8 +24,8 @@ export const stickerPost = ({ name, file }: Pick<Sticker, "name" | "file">): Pos
 
 /** A sticker of one group, with a copy of its file in another one: to post it there, or to add it. The user must be a member of both. */
 export async function copySticker({ name, isEmoji, file }: Omit<Sticker, "by">, from: Group, to: Group): Promise<Omit<Sticker, "by">> {
-  const copies = await from.media.copyTo(to.id, [file.object]);
-  return { name, isEmoji, file: { ...file, object: copies.get(file.object) ?? "", thumbnail: undefined } };
+  const [copy = file] = await from.media.copyTo(to.id, [{ ...file, thumbnail: undefined }]);
+  return { name, isEmoji, file: copy };
 }
 
 export class Stickers {

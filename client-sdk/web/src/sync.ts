@@ -1,7 +1,7 @@
 /** Keeps a timeline complete: it resumes after a disconnect, takes new entries, and fetches the missing ones. */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
-import type { Entry } from "./entry.ts";
+import { readEntry, type Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
 import type { ExpiringGroup } from "./expiry.ts";
 import {
@@ -14,7 +14,11 @@ import type { Session } from "./session.ts";
 import { Timeline, batchOf, verifyOlder, type Batch } from "./timeline.ts";
 import { fillsPage } from "./view.ts";
 
+/** `visibleFrom` of a member who has not been let into an encrypted conversation. */
+const WAITING = 2 ** 52;
+
 export interface SyncHooks {
+  activated(isResumed: boolean): void;
   /** The timeline has new entries at its end. */
   appended(entries: readonly Entry[]): void;
   /** The timeline has older entries at its start. */
@@ -78,6 +82,31 @@ export class Sync {
     return this.timeline.started && this.timeline.first <= Math.max(1, this.#visibleFrom, this.#floor + 1);
   }
 
+  get waitsForKeys(): boolean {
+    return this.#visibleFrom >= WAITING;
+  }
+
+  /** Begins the timeline with the newest entries of the store. Returns false if they are damaged. */
+  restore(entries: readonly SealedEntry[]): boolean {
+    const [first] = entries;
+    if (first === undefined || this.timeline.started) return true;
+    try {
+      const from = readEntry(first).seq;
+      this.#hooks.appended(this.timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
+      void this.fill();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Begins the timeline again with the newest page. */
+  readAgain(): void {
+    const { tip } = this.timeline;
+    this.#reset();
+    this.#want(tip);
+  }
+
   /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
   async attach(session: Session, activated?: Activated): Promise<Activated | undefined> {
     this.#session = session;
@@ -117,6 +146,7 @@ export class Sync {
     this.#visibleFrom = Number(activated.visibleFrom);
     this.#keepFor = Number(activated.keepMs);
     this.#see(activated.head);
+    this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
   }
 
@@ -127,6 +157,7 @@ export class Sync {
 
   /** Takes pushed entries. */
   deliver(push: Deliver): void {
+    if (this.waitsForKeys) return; // the next activation names the position
     const batch: Batch = {
       from: Number(push.covers?.from ?? 0n), to: Number(push.covers?.to ?? 0n), entries: push.entries,
     };
@@ -231,6 +262,7 @@ export class Sync {
   }
 
   #want(seq: number): void {
+    if (this.waitsForKeys) return;
     this.#target = Math.max(this.#target, seq);
     if (!this.#fetching) void this.#catchUp();
   }

@@ -2,7 +2,9 @@
 import type { Attachment } from "./attachments.ts";
 import { fullJitter } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
+import type { SealedFile } from "./encryption/files.ts";
 import { FolkmootError, LocalCode, asError, closedError } from "./errors.ts";
+import { isEncrypted } from "./ids.ts";
 import { UPLOAD_PIECE, UPLOAD_PIECE_MIN, UPLOAD_TRIES, UPLOAD_WAIT_MS } from "./limits.ts";
 import type { MediaAccess, MediaRequest, MediaResponse } from "./media_http.ts";
 import type { FileData } from "./platform/platform.ts";
@@ -23,8 +25,10 @@ export interface UploadOptions {
   readonly duration?: number;
   /** Loudness of a sound over time, from 0 to 255. At most 64 values. */
   readonly waveform?: Uint8Array;
-  /** The `address` of an upload of the same file that an earlier visit began: it continues there. */
+  /** The `address` of an upload of the same file that an earlier visit began: it continues there. An encrypted one begins again. */
   readonly begun?: string;
+  /** It is for `group.set({ picture })`. The server sees the picture of an encrypted group too. */
+  readonly isGroupPicture?: boolean;
 }
 
 /** `waiting`: the connection is lost, and the upload continues by itself. */
@@ -51,7 +55,10 @@ export class Upload extends Emitter<UploadEvents> {
   readonly done: Promise<Attachment>;
   readonly #access: MediaAccess;
   readonly #group: string;
-  readonly #file: Blob;
+  /** What the server gets. */
+  #file: Blob;
+  readonly #isEncrypted: boolean;
+  #sealed: SealedFile | undefined;
   readonly #options: UploadOptions;
   #resolve!: (attachment: Attachment) => void;
   #reject!: (error: FolkmootError) => void;
@@ -74,7 +81,8 @@ export class Upload extends Emitter<UploadEvents> {
     this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
     this.type = options.type ?? file.type;
     this.size = file.size;
-    this.#path = options.begun;
+    this.#isEncrypted = isEncrypted(group) && options.isGroupPicture !== true;
+    this.#path = this.#isEncrypted ? undefined : options.begun;
     this.done = new Promise((resolve, reject) => ([this.#resolve, this.#reject] = [resolve, reject]));
     this.done.catch(() => {}); // applications can read `state` instead
     if (options.preview !== undefined) this.#preview = new Upload(access, group, options.preview, { name: "preview" });
@@ -172,14 +180,16 @@ export class Upload extends Emitter<UploadEvents> {
 
   /** Sends what the server does not have yet. Rejects when the connection breaks. */
   async #attempt(signal: AbortSignal): Promise<Attachment> {
+    if (this.#isEncrypted && this.#sealed === undefined) await this.#encrypt();
+    const { size } = this.#file;
     const path = this.#path ?? (await this.#create(signal));
     const state = await this.#request(path, { method: "HEAD", signal, mayMiss: true });
     // Without an upload, the server may have finished it, and its answer was lost.
-    let offset = state.status === 404 ? this.size : Number(state.header("upload-offset"));
+    let offset = state.status === 404 ? size : Number(state.header("upload-offset"));
     this.#progress(offset);
-    while (offset < this.size) {
+    while (offset < size) {
       const from: number = offset;
-      const length = Math.min(this.#piece, this.size - from);
+      const length = Math.min(this.#piece, size - from);
       const response = await this.#request(path, {
         method: "PATCH", signal, body: this.#file.slice(from, from + length), mayBeTooLarge: length > UPLOAD_PIECE_MIN,
         headers: { "upload-offset": String(from), "content-type": "application/offset+octet-stream" },
@@ -198,12 +208,20 @@ export class Upload extends Emitter<UploadEvents> {
       this.#path = undefined;
       return this.#attempt(signal);
     }
-    return this.#described(attachmentOfJson(finished.text));
+    const stored = attachmentOfJson(finished.text);
+    return this.#described(this.#sealed?.attachment(stored.object) ?? stored);
+  }
+
+  async #encrypt(): Promise<void> {
+    this.#sealed = await (await import("./encryption/files.ts")).sealFile(this.#file, this.name, this.type);
+    this.#file = this.#sealed.file;
+    const { preview } = this.#sealed;
+    if (preview !== undefined && this.#state !== "cancelled") this.#preview ??= new Upload(this.#access, this.#group, preview, { name: "preview" });
   }
 
   async #create(signal: AbortSignal): Promise<string> {
-    const metadata = `filename ${base64(this.name)},filetype ${base64(this.type)}`;
-    const headers = { "upload-length": String(this.size), "upload-metadata": metadata };
+    const metadata = this.#isEncrypted ? `filetype ${base64("application/octet-stream")}` : `filename ${base64(this.name)},filetype ${base64(this.type)}`;
+    const headers = { "upload-length": String(this.#file.size), "upload-metadata": metadata };
     const created = await this.#request(`/${this.#group}`, { method: "POST", headers, signal });
     const id = created.header("location")?.split("/").at(-1) ?? "";
     this.#path = `/uploads/${id}`;

@@ -6,6 +6,7 @@ import type { Entry, EntryKind } from "./entry.ts";
 import { userIdText } from "./ids.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
+import type { Signer, Unreadable } from "./opened.ts";
 import type { Outgoing } from "./outbox.ts";
 import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
@@ -45,6 +46,10 @@ export interface Message {
   /** Seq of the latest edit. */
   readonly edited: number | undefined;
   readonly recalled: boolean;
+  /** It is encrypted, and this device cannot open it or its latest edit. Show a line that says why. */
+  readonly unreadable?: Unreadable | undefined;
+  /** Of an encrypted message. Mark it unless this is `current`. */
+  readonly signer?: Signer | undefined;
   /** When the timer of the message ends, in milliseconds since 1970. The period of the group may end earlier. */
   readonly disappears?: number | undefined;
   /** Seq of the message that this one answers. Read that message with `get`: it may have changed. */
@@ -92,9 +97,12 @@ export type ViewEvents = {
 
 const set = (seq: bigint): number | undefined => (seq === 0n ? undefined : Number(seq));
 const withdrawn = (message: Message): Message => ({
-  ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS,
+  ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS, ...(message.unreadable && { unreadable: undefined }),
   entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: undefined, erased: true },
 });
+
+/** The fields that only encrypted messages have. */
+const opened = ({ unreadable, signer }: Entry): Pick<Message, "unreadable" | "signer"> | undefined => (unreadable ?? signer) && { unreadable, signer };
 
 const shown = ({ text, fallback }: Entry): string => (fallback ? "" : text);
 
@@ -106,7 +114,7 @@ export function messageOf(entry: Entry): Message {
     contentKind: entry.contentKind, data: entry.data, preview: entry.preview, edited: undefined, recalled: entry.erased,
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread), disappears: set(entry.header.eraseAtMs),
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, repliers: NO_REPLIES.repliers, entry,
-    forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, mentionsAll: entry.mentionsAll, alsoInGroup: entry.header.alsoInGroup,
+    forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, mentionsAll: entry.mentionsAll, alsoInGroup: entry.header.alsoInGroup, ...opened(entry),
   };
 }
 
@@ -122,18 +130,19 @@ function changed(message: Message, by: Entry): Message {
   if (message.recalled) return message;
   if (by.kind === "recall") return withdrawn(message);
   if (by.erased) return message; // the user may no longer read the message, so its new text is unknown
+  if (opened(by) && by.sender !== message.sender) return message; // a node could let one member edit the words of another
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [...new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by) };
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
 const isReply = (message: Message): message is Message & { readonly thread: number } =>
   message.thread !== undefined && (message.kind === "message" || message.kind === "action");
 /** Entries of newer kinds, those for programs, and messages whose timer has ended. */
-const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
+const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || entry.kind === "rekey" || (entry.erased && entry.header.eraseAtMs > 0n);
 
 /** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
 export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);

@@ -1,22 +1,12 @@
 /** The places in which a stream keeps its positions. */
 import type { ConnectOptions } from "../client_types.ts";
+import { nodeFiles } from "../platform/node_files.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../store/tables.ts";
 import type { Position, Positions } from "./types.ts";
 
 const FILE_ENDING = ".json";
 const STORE_PREFIX = "position ";
-
-/** The part of `node:fs/promises` that this module uses. */
-interface Files {
-  mkdir(path: string, options: { recursive: true; mode: number }): Promise<unknown>;
-  access(path: string, mode: number): Promise<void>;
-  readdir(path: string): Promise<string[]>;
-  readFile(path: string, encoding: "utf8"): Promise<string>;
-  writeFile(path: string, text: string, options: { flush: true }): Promise<void>;
-  rename(from: string, to: string): Promise<void>;
-  readonly constants: { readonly W_OK: number };
-}
 
 function parse(text: string, place: string): Position {
   try {
@@ -27,9 +17,7 @@ function parse(text: string, place: string): Position {
 }
 
 function inFolder(folder: string): Positions {
-  // Bundlers for browsers and phones would follow an import.
-  const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
-  const files = process?.getBuiltinModule?.("node:fs/promises") as Files | undefined;
+  const files = nodeFiles();
   if (files === undefined) throw new TypeError("a folder as `positions` needs Node: pass { load, save } or a `store`");
   return {
     async load() {

@@ -3,7 +3,7 @@
  * the list: meanwhile, the user may have joined or left any group, and the server may have been restored.
  */
 import { create } from "@bufbuild/protobuf";
-import { asError, Code, canSucceedLater, FolkmootError, protocolError } from "../errors.ts";
+import { asError, Code, canSucceedLater, encryptionError, FolkmootError, protocolError } from "../errors.ts";
 import { GetGroupSchema, type GroupSummary, HistorySchema, ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdBytes, groupIdText, hex, selfGroupBytes, userIdText } from "../ids.ts";
@@ -352,6 +352,8 @@ export class Reader implements NewsListener {
     if (head === undefined) throw protocolError("it sent a page without a head");
     const entries = await verifyOlder(batchOf(slice), async () => {});
     const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
+    const delay = step.messages.find(({ unreadable }) => unreadable && unreadable.next !== "ask_sender")?.unreadable;
+    if (delay !== undefined) throw encryptionError(delay.reason, "this device does not have their key yet", true);
     group.newest = Math.max(group.newest, Number(head.seq));
     const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
     return { ...step, group, from, ownIds };

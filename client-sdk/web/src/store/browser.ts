@@ -3,7 +3,7 @@ import { hex, randomBytes } from "../ids.ts";
 import { STORE_SCAN } from "../limits.ts";
 import { livingTabs, liveAs } from "../platform/browser.ts";
 import { Store, type StoreLimits } from "./store.ts";
-import { Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
+import { SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
 
 export interface StoreOptions extends StoreLimits {
   /** Name of the database. Use another one for each user who signs in on this device. Default: `folkmoot`. */
@@ -86,8 +86,8 @@ async function openDatabase(name: string, events: ConnectionEvents): Promise<IDB
 function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
   const read = (name: string): IDBObjectStore => db.transaction(name).objectStore(name);
   /** Runs `work` in one transaction. */
-  const write = async <T>(name: string, work: (table: IDBObjectStore) => T | Promise<T>): Promise<T> => {
-    const transaction = db.transaction(name, "readwrite");
+  const write = async <T>(name: string, work: (table: IDBObjectStore) => T | Promise<T>, durability: IDBTransactionDurability = "default"): Promise<T> => {
+    const transaction = db.transaction(name, "readwrite", { durability });
     const [outcome] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
     return outcome;
   };
@@ -99,7 +99,7 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
       return instance;
     }),
     value: (key) => result(read("state").get(key)),
-    setValue: (key, value) => write("state", (table) => void (value === undefined ? table.delete(key) : table.put(value, key))),
+    setValue: (key, value) => write("state", (table) => void (value === undefined ? table.delete(key) : table.put(value, key)), key.startsWith(SECRET) ? "strict" : "default"),
     async values(prefix) {
       const [table, range] = [read("state"), IDBKeyRange.bound(prefix, `${prefix}\uffff`)];
       const [keys, values] = await Promise.all([result(table.getAllKeys(range)), result<Uint8Array[]>(table.getAll(range))]);

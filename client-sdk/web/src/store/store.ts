@@ -4,17 +4,17 @@
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS } from "../attachments.ts";
-import { blanked, bodyHash, follows, readEntry, type Entry } from "../entry.ts";
+import { blanked, bodyHash, follows, readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
-import { hex, randomBytes, sameBytes } from "../ids.ts";
+import { hex, isEncrypted, randomBytes, sameBytes } from "../ids.ts";
 import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "../limits.ts";
 import { HANDED_OVER, type KeptMessage } from "../outbox.ts";
 import { isHidden, type Kept } from "../own_values.ts";
 import { contains, searchForm } from "../search.ts";
 import { View, type Message } from "../view.ts";
 import { Database, type Write } from "./database.ts";
-import { Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";
+import { SECRET, Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";
 
 export interface StoreLimits {
   /** Size above which the store deletes the oldest messages. Default: 500 MB. */
@@ -73,6 +73,8 @@ async function rememberHandover(db: Tables, id: string): Promise<void> {
 
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
 export abstract class Store {
+  /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
+  openEntries: ((group: string, entries: readonly SealedEntry[]) => Promise<void>) | undefined;
   readonly #limits: StoreLimits;
   readonly #database: Database;
   readonly #rawKey: Uint8Array | undefined;
@@ -215,7 +217,7 @@ export abstract class Store {
       const end = before ?? (await db.lastSeq(group)) + 1;
       const rows = await db.entries(group, end - limit, end - 1);
       const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
-      return Promise.all(rows.slice(gap + 1).map((row) => this.#sealedEntry(row)));
+      return this.#openedEntries(group, rows.slice(gap + 1));
     }, []);
   }
 
@@ -231,6 +233,40 @@ export abstract class Store {
   /** @internal Runs a write of `expiry.ts`. */
   change(run: (db: Tables, erase: (row: EntryRow) => Promise<EntryRow>) => Promise<void>): Promise<void> {
     return this.#database.write({ run: (db) => run(db, (row) => this.#withoutText(row)) });
+  }
+
+  /** @internal Reads keys. It rejects, because a store that fails must not count as empty. */
+  async secret(name: string): Promise<Uint8Array | undefined> {
+    const found = await this.#database.read<Uint8Array | undefined | null>(async (db) => {
+      const kept = await db.value<Uint8Array>(SECRET + name);
+      return kept && this.#unseal(kept);
+    }, null);
+    if (found === null) throw new Error(this.problem);
+    return found;
+  }
+  /** @internal */
+  async secretNames(): Promise<string[]> {
+    const rows = await this.#database.read<[string, Uint8Array][] | null>((db) => db.values(SECRET), null);
+    if (rows === null) throw new Error(this.problem);
+    return rows.map(([key]) => key.slice(SECRET.length));
+  }
+  /** @internal Writes keys, or rejects. The write is not repeated: another tab may have newer ones by then. */
+  async keepSecret(name: string, bytes: Uint8Array | undefined): Promise<void> {
+    let isKept = false;
+    const run = async (db: Tables): Promise<void> => {
+      await db.setValue(SECRET + name, bytes && (await this.#seal(bytes)));
+      isKept = true;
+    };
+    await this.#database.write({ isOnlyCopy: true, run });
+    if (!isKept) throw new Error(this.problem);
+  }
+  /** @internal Writes the latest value of these keys again if the system deletes the database. */
+  holdSecret(name: string, latest: () => Uint8Array | undefined): void {
+    const run = async (db: Tables): Promise<void> => {
+      const bytes = latest();
+      if (bytes !== undefined && (await db.value(SECRET + name)) === undefined) await db.setValue(SECRET + name, await this.#seal(bytes));
+    };
+    this.#database.holds({ name: SECRET + name, isOnlyCopy: true, run });
   }
 
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
@@ -389,10 +425,11 @@ export abstract class Store {
 
   /**
    * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
-   * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far.
+   * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
+   * does, it looks only into encrypted conversations.
    */
   async search(
-    text: string, { group, limit = 50, isEnough }: { group?: string | undefined; limit?: number; isEnough?: () => boolean } = {},
+    text: string, { group, limit = 50, isEnough, isAnswered }: { group?: string | undefined; limit?: number; isEnough?: () => boolean; isAnswered?: () => boolean } = {},
   ): Promise<(Message & { readonly group: string })[]> {
     const wanted = searchForm(text).trim();
     const found = new Map<string, Message & { readonly group: string }>();
@@ -404,9 +441,9 @@ export abstract class Store {
       let before: number | undefined;
       for (;;) {
         const rows = await db.newest(before, STORE_SCAN);
-        for (const row of rows) {
-          if ((group !== undefined && row.group !== group) || isDeleted(row.group, row.target ?? row.seq)) continue;
-          if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
+        const isWanted = (row: EntryRow): boolean =>
+          (group ?? row.group) === row.group && !isDeleted(row.group, row.target ?? row.seq) && (isEncrypted(row.group) || before === undefined || isAnswered?.() !== true);
+        for (const row of await this.#containing(rows.filter(isWanted), wanted)) {
           const message = await this.#message(db, row.group, row.target ?? row.seq);
           // The text may be that of an earlier version.
           if (message !== undefined && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
@@ -422,6 +459,16 @@ export abstract class Store {
     this.#database.end("the application closed the store");
   }
 
+  /** The rows with this text. Those of one group are opened together. */
+  async #containing(rows: readonly EntryRow[], wanted: string): Promise<EntryRow[]> {
+    const found = new Set<EntryRow | undefined>();
+    for (const group of new Set(rows.map((row) => row.group))) {
+      const some = rows.filter((row) => row.group === group);
+      for (const [at, sealed] of (await this.#openedEntries(group, some)).entries()) if (contains(readEntry(sealed), wanted)) found.add(some[at]);
+    }
+    return rows.filter((row) => found.has(row));
+  }
+
   /** Reads a message, and its edits and recalls. */
   async #versions(db: Tables, group: string, seq: number): Promise<EntryRow[]> {
     return (await Promise.all([db.entries(group, seq, seq), db.changes(group, seq, seq)])).flat();
@@ -429,8 +476,7 @@ export abstract class Store {
 
   /** A message with its edits. */
   async #message(db: Tables, group: string, seq: number): Promise<Message | undefined> {
-    const entries: Entry[] = [];
-    for (const row of await this.#versions(db, group, seq)) entries.push(readEntry(await this.#sealedEntry(row)));
+    const entries = (await this.#openedEntries(group, await this.#versions(db, group, seq))).map(readEntry);
     const view = new View();
     view.append(entries, 0);
     return view.get(seq);
@@ -471,6 +517,13 @@ export abstract class Store {
     const row = { group, seq, time, bytes };
     if (kind !== "edit" && kind !== "recall") return row;
     return { ...row, target: Number(header.target), recalls: kind === "recall" };
+  }
+
+  /** Returns none of an encrypted conversation if nothing can check them. */
+  async #openedEntries(group: string, rows: readonly EntryRow[]): Promise<SealedEntry[]> {
+    const entries = await Promise.all(rows.map((row) => this.#sealedEntry(row)));
+    if (!isEncrypted(group)) return entries;
+    return this.openEntries?.(group, entries).then(() => entries, () => []) ?? [];
   }
 
   async #sealedEntry(row: EntryRow): Promise<SealedEntry> {

@@ -1,5 +1,8 @@
 /** What a store needs of a database. IndexedDB and SQLite implement it; the rules of the store are in `store.ts`. */
 
+/** Start of the keys of values that encrypted conversations need. */
+export const SECRET = "secret ";
+
 export interface EntryRow {
   group: string;
   seq: number;

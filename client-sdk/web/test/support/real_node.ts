@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { createHmac } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -143,6 +143,17 @@ export class RealNode {
       assert.ok(Date.now() < end, `the node did not print ${pattern}:\n${this.#log}`);
     }
     return pattern.exec(this.#log)?.[1] ?? "";
+  }
+
+  /** Whether a file of the node contains this text. */
+  hasOnDisk(text: string): boolean {
+    return readdirSync(this.#folder, { recursive: true, withFileTypes: true }).some((entry) => {
+      try {
+        return entry.isFile() && readFileSync(path.join(entry.parentPath, entry.name)).includes(text);
+      } catch {
+        return false; // the node has just deleted it
+      }
+    });
   }
 
   /** Calls the admin API. */

@@ -1,0 +1,206 @@
+/** The calls of `client.encryption()`. `types.ts` describes them. */
+import { create } from "@bufbuild/protobuf";
+import { base64Decode } from "@bufbuild/protobuf/wire";
+import { Emitter } from "../emitter.ts";
+import { readEntry } from "../entry.ts";
+import { Code, encryptionError, FolkmootError } from "../errors.ts";
+import { SealedEntrySchema } from "../gen/folkmoot/v1/entry_pb.ts";
+import { EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
+import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
+import { type Message, messageOf } from "../view.ts";
+import type { Device } from "./device.ts";
+import { type Context, needSession } from "./host.ts";
+import type { Opener } from "./opener.ts";
+import type { Sweep } from "./sweep.ts";
+import { checkAccess, type Trees } from "./trees.ts";
+import type {
+  ConversationKeys,
+  Encryption,
+  EncryptionEvents,
+  EncryptionState,
+  KeyDevice,
+  KeyEvent,
+  Safety,
+} from "./types.ts";
+
+function encrypted(group: string): string {
+  if (!isEncrypted(groupIdBytes(group)))
+    throw new FolkmootError(Code.Invalid, "invalid", "this conversation is not encrypted", false);
+  return group;
+}
+
+export class Api extends Emitter<EncryptionEvents> implements Encryption {
+  keyEvents: readonly KeyEvent[] = [];
+  readonly #context: Context;
+  readonly #device: Device;
+  readonly #trees: Trees;
+  readonly #sweep: Sweep;
+  readonly #opener: Opener;
+
+  constructor(context: Context, device: Device, trees: Trees, sweep: Sweep, opener: Opener) {
+    super();
+    this.#context = context;
+    this.#device = device;
+    this.#trees = trees;
+    this.#sweep = sweep;
+    this.#opener = opener;
+  }
+
+  override emit<K extends keyof EncryptionEvents>(name: K, event: EncryptionEvents[K]): void {
+    super.emit(name, event);
+  }
+
+  get state(): EncryptionState {
+    return this.#device.state;
+  }
+  get problem(): FolkmootError | undefined {
+    return this.#device.problem;
+  }
+  get mode(): Encryption["mode"] {
+    const mode = this.#context.host.session()?.welcome.encryption;
+    if (mode === undefined) return undefined;
+    return mode === EncryptionMode.OFFER ? "offer" : mode === EncryptionMode.DIRECT ? "direct" : "off";
+  }
+  get devices(): readonly KeyDevice[] {
+    return this.#device.devices;
+  }
+  get isRecoveryKeyUnsaved(): boolean {
+    return this.state === "ready" && this.#device.notes.isRecoveryKeyUnsaved === true;
+  }
+  get unfinished(): readonly string[] {
+    return this.#sweep.unfinished;
+  }
+
+  async refresh(): Promise<EncryptionState> {
+    await this.#device.refresh();
+    return this.state;
+  }
+
+  setUp(): Promise<string> {
+    return this.#createKeys(false);
+  }
+
+  newKeys(): Promise<string> {
+    return this.#createKeys(true);
+  }
+
+  async newRecoveryKey(): Promise<string> {
+    const made = await this.#device.write(async ({ own, about }) => {
+      return this.#unsaved(await this.#context.core.call("newRecoveryKey", { own, about }));
+    });
+    return made.recoveryKey;
+  }
+
+  async markRecoveryKeySaved(): Promise<void> {
+    await this.#device.note(() => ({ isRecoveryKeyUnsaved: false }));
+    this.emit("change", undefined);
+  }
+
+  async recover(typed: string): Promise<void> {
+    await this.#device.write(async (input) => {
+      const { own, value } = await this.#context.core.call("recover", { ...input, typed });
+      return { own, write: value };
+    });
+  }
+
+  async requestLink(): Promise<string> {
+    await this.#device.refreshOnce();
+    return (
+      await this.#device.change((own) => this.#context.core.call("linkRequest", { own, about: this.#device.about }))
+    ).value;
+  }
+
+  async readLink(link: string): Promise<string> {
+    const { user, name } = await this.#context.core.call("readLink", { link });
+    if (!sameBytes(user, needSession(this.#context).welcome.user))
+      throw encryptionError("other_user", "this link is from a device of another user");
+    return name;
+  }
+
+  async approveLink(link: string): Promise<void> {
+    const { core } = this.#context;
+    await this.#device.write(async ({ own, about }) => ({
+      write: await core.call("approveLink", { own, link, about }),
+    }));
+    await this.markDevicesSeen([(await core.call("readLink", { link })).device]);
+  }
+
+  async markDevicesSeen(ids: readonly bigint[]): Promise<void> {
+    await this.#device.note(({ newDevices = [] }) => ({
+      newDevices: newDevices.filter((id) => !ids.includes(BigInt(id))),
+    }));
+    this.emit("change", undefined);
+  }
+
+  async endDevice(device: bigint): Promise<void> {
+    await this.#device.write(async ({ own, about }) => ({
+      write: await this.#context.core.call("endDevice", { own, device, about }),
+    }));
+    await this.#sweep.run();
+  }
+
+  async hasKeys(user: string): Promise<boolean> {
+    await this.#device.refreshOnce();
+    return this.#device.meet(userIdBytes(user));
+  }
+
+  async safetyNumber(user: string): Promise<Safety | undefined> {
+    if (this.#context.host.session() !== undefined) await this.hasKeys(user);
+    const contact = await this.#context.core.call("contact", {
+      own: await this.#device.own(),
+      user: userIdBytes(user),
+    });
+    return contact && { digits: contact.safetyNumber, compared: contact.compared, changed: contact.changed };
+  }
+
+  async setCompared(user: string, safetyNumber: string, compared: boolean): Promise<void> {
+    const input = { user: userIdBytes(user), safetyNumber, compared };
+    await this.#device.change(async (own) => ({ own: await this.#context.core.call("confirm", { ...input, own }) }));
+    this.#trees.allChanged();
+    this.#sweep.runInBackground();
+  }
+
+  async status(group: string): Promise<ConversationKeys> {
+    return this.#context.host.session() === undefined
+      ? this.#trees.lastStatus(encrypted(group))
+      : this.#trees.update(encrypted(group));
+  }
+
+  async letIn(group: string, users: readonly string[]): Promise<void> {
+    const { readers } = await this.#trees.update(encrypted(group), { letIn: users });
+    const outsider = users.find((user) => !readers.includes(user));
+    if (outsider !== undefined) throw new FolkmootError(Code.NotFound, "not_found", `${outsider} is no member`, false);
+  }
+
+  async restart(group: string): Promise<void> {
+    checkAccess(await this.#trees.update(encrypted(group), { restart: true }));
+  }
+
+  async openNotification(
+    group: string,
+    { header, body }: { header: string; body: string },
+  ): Promise<Message | undefined> {
+    try {
+      const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
+      await this.#opener.open(encrypted(group), [sealed]);
+      const entry = readEntry(sealed);
+      return entry.signer && messageOf(entry);
+    } catch {
+      return undefined;
+    }
+  }
+
+  async #createKeys(replace: boolean): Promise<string> {
+    const made = await this.#device.write(async (input) => {
+      const { own, value } = await this.#context.core.call("createKeys", { ...input, replace });
+      return this.#unsaved({ own, ...value });
+    });
+    return made.recoveryKey;
+  }
+
+  /** Before the node has a new recovery key: its answer may be lost, or the page closed. */
+  async #unsaved<T>(made: T): Promise<T> {
+    await this.#device.note(() => ({ isRecoveryKeyUnsaved: true }));
+    return made;
+  }
+}

@@ -1,0 +1,352 @@
+/** The own keys on this device, in step with the user's rows at the node, and what it knows of the keys of others. */
+import { create } from "@bufbuild/protobuf";
+import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
+import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
+import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
+import { sameBytes, userIdText } from "../ids.ts";
+import type { Session } from "../session.ts";
+import { ifRefused } from "./core.ts";
+import { ask, type Context, needSession } from "./host.ts";
+import { backOff } from "./timers.ts";
+import type { EncryptionState, KeyDevice } from "./types.ts";
+
+const OWN = "device";
+const NOTES = "device.notes";
+/** Writes of the user's devices in one call. Other devices may be first. */
+const WRITE_TRIES = 8;
+const USERS_AT_ONCE = 200;
+
+/** Numbers of 64 bits are decimal texts. */
+interface Notes {
+  readonly user: string;
+  readonly device: string;
+  readonly newDevices: readonly string[];
+  readonly isRecoveryKeyUnsaved: boolean;
+  /** The generation of the keys that all conversations have. */
+  readonly finished: string;
+}
+
+export interface WriteInput {
+  readonly own: Uint8Array;
+  readonly rows: Rows;
+  readonly about: About;
+}
+
+export const noKeys = (): FolkmootError =>
+  encryptionError("no_keys", "this device has no keys: set them up, link it, or enter the recovery key", true);
+
+const rowsOf = ({ devices, ownKeys }: OwnKeys): Rows => ({ signed: devices?.signed ?? new Uint8Array(), ownKeys });
+
+export class Device {
+  state: EncryptionState = "loading";
+  problem: FolkmootError | undefined;
+  notes: Partial<Notes> = {};
+  readonly #context: Context;
+  readonly #changed: (before: EncryptionState) => void;
+  /** As last read or written. */
+  #own: Uint8Array | undefined;
+  #status: Status | undefined;
+  #answer: OwnKeys | undefined;
+  #loading: Promise<void> | undefined;
+  #refreshed: { readonly session: Session; readonly done: Promise<unknown> } | undefined;
+  #isTiedToSession = false;
+
+  constructor(context: Context, changed: (before: EncryptionState) => void) {
+    this.#context = context;
+    this.#changed = changed;
+    const { keys, store } = context.host.options;
+    if (keys === undefined) store?.holdSecret(OWN, () => this.#own);
+  }
+
+  get generation(): string {
+    return `${this.#status?.generation}`;
+  }
+
+  /** The number of the present history key. */
+  get history(): number {
+    return this.#status?.history ?? 0;
+  }
+
+  get devices(): KeyDevice[] {
+    return (this.#status?.devices ?? []).map(({ device: id, name, renewedMs }) => ({
+      id,
+      name,
+      isThis: id === this.#context.host.device(),
+      isNew: this.notes.newDevices?.includes(`${id}`) ?? false,
+      session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || undefined,
+      renewedAt: renewedMs,
+    }));
+  }
+
+  get about(): About {
+    const { deviceName, client } = this.#context.host.options;
+    return { name: deviceName ?? client ?? "folkmoot-web", session: 0n, nowMs: needSession(this.#context).now() };
+  }
+
+  async storedId(): Promise<bigint | undefined> {
+    const { device } = await this.#context.vault.getJson<Notes>(NOTES);
+    return device === undefined ? undefined : BigInt(device);
+  }
+
+  /** Reads the stored keys, once. It needs no connection. */
+  load(): Promise<void> {
+    this.#loading ??= this.#watched(() => this.#context.vault.alone(OWN, () => this.#load())).catch((error) => {
+      this.#loading = undefined;
+      throw error;
+    });
+    return this.#loading;
+  }
+
+  /** The keys, for a call that does not change them. Rejects with `no_keys` if this device has none. */
+  async own(): Promise<Uint8Array> {
+    await this.load();
+    if (this.state === "loading") await this.refreshOnce();
+    if (this.state !== "ready" || this.#own === undefined) throw noKeys();
+    return this.#own;
+  }
+
+  /** Runs a call that may change the keys, and stores them before it returns. */
+  async change<T extends { readonly own: Uint8Array }>(call: (own: Uint8Array) => Promise<T>): Promise<T> {
+    const { vault } = this.#context;
+    await this.load();
+    return vault.alone(OWN, async () => {
+      const stored = await vault.get(OWN);
+      const result = await call(stored ?? this.#own ?? (await this.#create()));
+      if (stored === undefined || !sameBytes(stored, result.own)) await vault.set(OWN, result.own);
+      this.#own = result.own;
+      return result;
+    });
+  }
+
+  async note(change: (notes: Partial<Notes>) => Partial<Notes>): Promise<void> {
+    const { vault } = this.#context;
+    await vault.alone(NOTES, async () => {
+      const stored = await vault.getJson<Notes>(NOTES);
+      const notes = { ...stored, ...change(stored) };
+      if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES, notes);
+      this.notes = notes;
+    });
+  }
+
+  /** Compares the keys with the node's rows. */
+  refresh(): Promise<Rows> {
+    return this.#withRows(async () => rowsOf(await this.#readRows()));
+  }
+
+  /** The same, unless it was done in this session since the rows last changed. */
+  async refreshOnce(): Promise<void> {
+    const session = needSession(this.#context);
+    if (this.#refreshed?.session !== session) this.#refreshed = { session, done: this.refresh() };
+    await this.#refreshed.done.catch((error) => {
+      this.doubt();
+      throw error;
+    });
+  }
+
+  doubt(): void {
+    this.#refreshed = undefined;
+  }
+
+  /** Changes the user's devices. `make` runs again if another device was first. */
+  write<T extends { readonly write: Write; readonly own?: Uint8Array }>(
+    make: (input: WriteInput) => Promise<T>,
+  ): Promise<T> {
+    return this.#withRows(async () => {
+      const current = await this.#readRows();
+      const made = await this.change(async (own) => ({
+        own,
+        ...(await make({ own, rows: rowsOf(current), about: this.about })),
+      }));
+      await this.#take(await this.#send(made.write, current));
+      return made;
+    });
+  }
+
+  /** Reads the signed devices of users. Rejects unless the node answers for each. */
+  async lists(users: readonly Uint8Array[]): Promise<Listed[]> {
+    const me = needSession(this.#context).welcome.user;
+    let missing = users.filter((user) => !sameBytes(user, me));
+    const lists: Listed[] = missing.length < users.length ? [{ user: me, signed: (await this.refresh()).signed }] : [];
+    while (missing.length > 0) {
+      const value = create(GetDevicesSchema, { users: missing.slice(0, USERS_AT_ONCE) });
+      const answer = await ask(this.#context, { case: "getDevices", value }, "devices");
+      const found = answer.users.filter(({ user }) => missing.some((one) => sameBytes(one, user)));
+      if (found.length === 0) throw FolkmootError.of(Code.Unavailable);
+      for (const { user, value } of found) lists.push({ user, signed: value?.signed ?? new Uint8Array() });
+      missing = missing.filter((one) => !found.some(({ user }) => sameBytes(one, user)));
+    }
+    return lists;
+  }
+
+  /** Learns the present keys of a user. Returns whether a conversation can take the user. */
+  async meet(user: Uint8Array): Promise<boolean> {
+    const [{ signed }] = (await this.lists([user])) as [Listed];
+    if (sameBytes(user, needSession(this.#context).welcome.user)) return this.state === "ready";
+    const seen = await this.change((own) => this.#context.core.call("seeDevices", { own, user, signed })).catch(
+      ifRefused,
+    );
+    return seen?.value.hasKeys ?? false;
+  }
+
+  async #load(): Promise<void> {
+    const { vault, core, log } = this.#context;
+    const [own, notes] = await Promise.all([vault.get(OWN), vault.getJson<Notes>(NOTES)]);
+    this.notes = notes;
+    if (own === undefined) return;
+    this.#status = await core.call("status", { own }).catch(ifRefused);
+    if (this.#status === undefined) {
+      log("the stored keys are damaged");
+      await vault.set(`${OWN}.damaged`, own); // a newer version may have written them
+      await vault.set(OWN, undefined);
+      return;
+    }
+    this.#own = own;
+    const { standing } = this.#status;
+    if (standing === "ready" || standing === "ended") this.#show(standing);
+  }
+
+  async #create(): Promise<Uint8Array> {
+    const { core, host, vault } = this.#context;
+    const { user } = needSession(this.#context).welcome;
+    await vault.deleteConversations();
+    await this.note(() => ({ finished: "" }));
+    host.readLists(); // earlier sessions got nothing of encrypted conversations
+    return core.call("newDevice", { user, device: host.device() });
+  }
+
+  /** One at a time: an older answer after a newer one would look like a restored backup. */
+  #withRows<T>(work: () => Promise<T>): Promise<T> {
+    return this.#context.vault.alone("rows", async () => {
+      for (let attempt = 0; attempt < WRITE_TRIES; attempt++) {
+        try {
+          return await work();
+        } catch (error) {
+          if (asError(error).code !== Code.Conflict) throw error;
+        }
+        await backOff(attempt);
+      }
+      throw FolkmootError.of(Code.Busy);
+    });
+  }
+
+  #readRows(): Promise<OwnKeys> {
+    return this.#watched(async () => {
+      await this.#checkOwner();
+      let answer = await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+      const repair = await this.#take(answer);
+      if (repair !== undefined) {
+        await this.note(() => ({ finished: "" })); // after a restored backup, the conversations are old too
+        answer = await this.#send(repair, answer);
+        await this.#take(answer);
+      }
+      return this.#tieToSession(answer);
+    });
+  }
+
+  /** The user may have signed in again since the last run. */
+  async #tieToSession(answer: OwnKeys): Promise<OwnKeys> {
+    if (this.#isTiedToSession || this.state !== "ready" || this.#context.host.options.visit) return answer;
+    this.#isTiedToSession = true;
+    const { devices, ownKeys } = answer;
+    const value = create(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
+    const tied = await ask(this.#context, { case: "setDevices", value }, "ownKeys").catch(() => answer);
+    this.#answer =
+      sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
+    return this.#answer;
+  }
+
+  #checkOwner(): Promise<void> {
+    const owner = {
+      user: userIdText(needSession(this.#context).welcome.user),
+      device: `${this.#context.host.device()}`,
+    };
+    return this.note(({ user = owner.user, device = owner.device }) => {
+      if (user === owner.user && device === owner.device) return owner;
+      throw encryptionError("wrong_store", "these keys belong to another user or device: use another place for each");
+    });
+  }
+
+  async #send({ rows, identityKey, history, devices: ids }: Write, current: OwnKeys): Promise<OwnKeys> {
+    const devices = {
+      signed: rows.signed,
+      identityKey,
+      history: BigInt(history),
+      devices: ids.map((device) => ({ device })),
+    };
+    const value = create(SetDevicesSchema, { replaces: current.devices?.change, devices, ownKeys: rows.ownKeys });
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
+      } catch (error) {
+        // It may have succeeded all the same.
+        if (asError(error).code !== Code.Unavailable || attempt === WRITE_TRIES) throw error;
+      }
+      await backOff(attempt);
+    }
+  }
+
+  /** Returns what the node's rows lack. */
+  async #take(answer: OwnKeys): Promise<Write | undefined> {
+    const { core, vault } = this.#context;
+    const { own, value } = await this.change(async (own) => {
+      const refresh = (rows: Rows) => core.call("refresh", { own, rows, about: this.about });
+      const result = await refresh(rowsOf(answer)).catch((error) => {
+        // Anybody with the user's sign-in can write noise there. A device with keys writes them again.
+        if (asError(error).name !== "invalid") throw error;
+        return refresh({ signed: new Uint8Array(), ownKeys: new Uint8Array() });
+      });
+      // Before the keys are stored: afterwards, the devices are no longer new.
+      const added = result.value.newDevices.map(String);
+      const isListed = (id: string): boolean =>
+        answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
+      await this.note(({ newDevices = [] }) => ({
+        newDevices: [...new Set([...newDevices.filter(isListed), ...added])],
+      }));
+      return result;
+    });
+    this.#answer = answer;
+    this.#status = await core.call("status", { own });
+    const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
+    const hadKeys = this.#markKeys(standing);
+    this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
+    if (standing === "ended") {
+      await vault.deleteConversations();
+      await vault.set(`${OWN}.damaged`, undefined);
+    }
+    return value.write;
+  }
+
+  /** Notes outside of the database that this device has keys. Returns whether it has had some. */
+  #markKeys(standing: Status["standing"]): boolean {
+    const { host } = this.#context;
+    const name = `folkmoot keys ${this.notes.user}`;
+    try {
+      if (standing !== "locked") host.platform.values?.setItem(name, standing);
+      if (host.platform.values?.getItem(name) === "ready") return true;
+    } catch {
+      // The browser refuses it.
+    }
+    return this.#answer?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
+  }
+
+  #show(state: EncryptionState): void {
+    const before = this.state;
+    this.state = state;
+    this.problem = undefined;
+    if (state !== before) this.#context.log(`this device is ${state}`);
+    this.#changed(before);
+  }
+
+  async #watched<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (thrown) {
+      const error = asError(thrown);
+      if (error.code !== LocalCode.Disconnected && error.code !== Code.Conflict) {
+        this.problem = error;
+        this.#changed(this.state);
+      }
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,159 @@
+/** Joins the parts of the encryption for one client. `gate.ts` calls it. */
+import { noEncryption } from "../errors.ts";
+import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
+import { groupIdText, isEncrypted } from "../ids.ts";
+import { isSelfGroup } from "../moderator_notice.ts";
+import { isForEncrypted, type PushBody, type Request, type Session } from "../session.ts";
+import { Api } from "./api.ts";
+import { Core } from "./core.ts";
+import { Device } from "./device.ts";
+import type { Context, EncryptionHost } from "./host.ts";
+import { Inbound } from "./inbound.ts";
+import { Keyring } from "./keyring.ts";
+import { Opener } from "./opener.ts";
+import { Outbound } from "./outbound.ts";
+import { searchLog } from "./search.ts";
+import { Sweep } from "./sweep.ts";
+import { Timers } from "./timers.ts";
+import { Trees } from "./trees.ts";
+import type { EncryptionState } from "./types.ts";
+import { Vault } from "./vault.ts";
+
+const KEY_EVENTS_MAX = 200;
+/** A session can last longer than a key package. */
+const RENEW_EVERY_MS = 86_400_000;
+
+function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
+  const { group } = value as { group?: Uint8Array };
+  return group !== undefined && isEncrypted(group) ? groupIdText(group) : undefined;
+}
+
+export class Engine {
+  readonly encryption: Api;
+  readonly #context: Context;
+  readonly #device: Device;
+  readonly #keyring: Keyring;
+  readonly #opener: Opener;
+  readonly #trees: Trees;
+  readonly #sweep: Sweep;
+  readonly #inbound: Inbound;
+  readonly #outbound: Outbound;
+  /** The state and generation for which the open conversations were last looked at. */
+  #seen = "";
+
+  constructor(host: EncryptionHost) {
+    if (host.options.encryption === undefined) throw noEncryption();
+    const context: Context = {
+      host,
+      core: new Core(host.options.encryption),
+      vault: new Vault(host.options),
+      timers: new Timers((name, error) => context.log(`cannot ${name}: ${error.message}`)),
+      log: (what, group) => {
+        this.encryption.keyEvents = [...this.encryption.keyEvents, { time: Date.now(), group, what }].slice(
+          -KEY_EVENTS_MAX,
+        );
+      },
+    };
+    const device = new Device(context, (before) => this.#deviceChanged(before));
+    this.#context = context;
+    this.#device = device;
+    this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
+    this.#opener = new Opener(context, device, this.#keyring, (group, seq) => this.#trees.sawLeave(group, seq));
+    this.#trees = new Trees(context, device, {
+      learned: async (group, keys) => {
+        if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
+      },
+      checked: (status) => {
+        if (status.access === "ready" || status.access === "unconfirmed") host.gotKeys(status.group, false);
+        this.encryption.emit("status", status);
+      },
+    });
+    this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", undefined));
+    this.#inbound = new Inbound(context, device, this.#opener);
+    this.#outbound = new Outbound(context, device, this.#trees, this.#opener);
+    this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener);
+    context.timers.run("load the keys", 0, () => device.load());
+  }
+
+  storedDevice(): Promise<bigint | undefined> {
+    return this.#device.storedId();
+  }
+
+  /** A session has begun. */
+  attach(): void {
+    this.#refreshAfter(0);
+    this.#opener.retryAll();
+  }
+
+  activated(group: string, isResumed: boolean): void {
+    if (!isEncrypted(group)) return;
+    if (!isResumed) this.#opener.forget(group);
+    this.#trees.activated(group);
+  }
+
+  deactivated(group: string): void {
+    this.#trees.deactivated(group);
+  }
+
+  /** Takes a push at once, however long those before it take to open. */
+  heard(body: PushBody): void {
+    if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
+    if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
+    const group = groupIdText(body.value.group);
+    this.#trees.changed(group);
+    if (!isSelfGroup(group)) return;
+    this.#device.doubt();
+    this.#trees.allChanged();
+    this.#refreshAfter(0);
+  }
+
+  open(group: string, entries: readonly SealedEntry[]): Promise<void> {
+    return this.#opener.open(group, entries);
+  }
+
+  openBody(body: PushBody): Promise<void> {
+    return this.#inbound.open(body, encryptedGroupOf(body));
+  }
+
+  async request(session: Session, request: Request): Promise<PushBody> {
+    const group = encryptedGroupOf(request);
+    if (group === undefined && isForEncrypted(request)) return this.#outbound.create(session, request);
+    if (group !== undefined && request.case === "search") {
+      return { case: "searchResults", value: await searchLog(this.#context, this.#opener, request.value) };
+    }
+    const reply = await (group === undefined ? session.forward(request) : this.#outbound.send(session, group, request));
+    await this.#inbound.open(reply, group);
+    return reply;
+  }
+
+  close(): void {
+    const { timers, core, vault } = this.#context;
+    for (const part of [timers, core, vault]) part.close();
+  }
+
+  #refreshAfter(ms: number): void {
+    this.#context.timers.run("check the devices", ms, async () => {
+      if (ms > 0) this.#device.doubt();
+      await this.#device.refreshOnce();
+      this.#sweep.runInBackground();
+      this.#refreshAfter(RENEW_EVERY_MS);
+    });
+  }
+
+  #deviceChanged(before: EncryptionState): void {
+    const { state, generation, problem } = this.#device;
+    if (state === "ended") for (const part of [this.#keyring, this.#opener]) part.forget();
+    const isUnlocked = before !== "ready" && before !== "loading";
+    if (state === "ready" && problem === undefined && (isUnlocked || this.#inbound.lacksDrafts)) {
+      this.#inbound.lacksDrafts = false;
+      this.#context.host.readLists();
+    }
+    if (this.#seen !== `${state} ${generation}`) {
+      this.#seen = `${state} ${generation}`;
+      this.#opener.retryAll();
+      this.#trees.allChanged();
+      this.#sweep.runInBackground();
+    }
+    this.encryption.emit("change", undefined);
+  }
+}

@@ -1,0 +1,42 @@
+/** Reads entries as the node has them. */
+import { create, fromBinary } from "@bufbuild/protobuf";
+import type { Header } from "../../wasm/keys.ts";
+import { GetMessagesSchema, type Messages, type Send } from "../gen/folkmoot/v1/client_pb.ts";
+import { type EntryHeader, EntryHeaderSchema, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
+import { groupIdBytes } from "../ids.ts";
+import { MESSAGES_AT_ONCE } from "../limits.ts";
+import { ask, type Context } from "./host.ts";
+
+/** The kinds whose body is encrypted. */
+export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
+
+export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
+
+/** What a ciphertext is bound to. */
+export function boundOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
+  const { clientMsgId, kind, mentions, mentionsAll, files } = of;
+  const seqs = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
+  return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs };
+}
+
+/** Leaves out those that the user cannot see. Long ones take several requests. */
+export async function fetchEntries(
+  context: Context,
+  group: string,
+  seqs: readonly bigint[],
+): Promise<Pick<Messages, "entries" | "changes">> {
+  const all: Pick<Messages, "entries" | "changes"> = { entries: [], changes: [] };
+  const missing = new Set(seqs);
+  while (missing.size > 0) {
+    const value = create(GetMessagesSchema, {
+      group: groupIdBytes(group),
+      seqs: [...missing].slice(0, MESSAGES_AT_ONCE),
+    });
+    const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
+    const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
+    if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
+    all.entries.push(...found);
+    all.changes.push(...changes);
+  }
+  return all;
+}

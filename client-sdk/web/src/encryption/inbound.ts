@@ -1,0 +1,99 @@
+/** Opens replies and pushes in place, and removes the plain texts that a node has put into an encrypted conversation. */
+import { base64Decode } from "@bufbuild/protobuf/wire";
+import { readEntry } from "../entry.ts";
+import { asError } from "../errors.ts";
+import type { GroupSummary } from "../gen/folkmoot/v1/client_pb.ts";
+import type { OwnState } from "../gen/folkmoot/v1/own_pb.ts";
+import { groupIdText, isEncrypted, sameBytes } from "../ids.ts";
+import type { PushBody } from "../session.ts";
+import type { Device } from "./device.ts";
+import { fetchEntries } from "./entries.ts";
+import type { Context } from "./host.ts";
+import type { Opener } from "./opener.ts";
+import { openResponses } from "./responses.ts";
+
+/** Characters of a last line. */
+const LINE_MAX = 200;
+
+export class Inbound {
+  /** A draft has come while this device could not open it. */
+  lacksDrafts = false;
+  readonly #context: Context;
+  readonly #device: Device;
+  readonly #opener: Opener;
+
+  constructor(context: Context, device: Device, opener: Opener) {
+    this.#context = context;
+    this.#device = device;
+    this.#opener = opener;
+  }
+
+  /** `group` is that of the request or the push, if it is encrypted: a reply could name another one. */
+  async open(body: PushBody, group: string | undefined): Promise<void> {
+    if (body.case === "groups") await Promise.all(body.value.groups.map((summary) => this.#openLastLine(summary)));
+    if (body.case === "own" || body.case === "ownChanged")
+      await Promise.all(body.value.groups.map((state) => this.#openDraft(state)));
+    if (body.case === "searchResults") body.value.hits = body.value.hits.filter((hit) => !isEncrypted(hit.group));
+    if (group === undefined) return;
+    switch (body.case) {
+      case "log":
+      case "deliver":
+      case "tentative":
+        await this.#opener.open(group, body.value.entries);
+        if (body.case === "tentative")
+          body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
+        return;
+      case "messages":
+        return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
+      case "responses":
+      case "responsesChanged": {
+        const answered = body.value.messages.filter(({ reactions, own }) => reactions ?? own);
+        const known = await this.#opener.messages(
+          group,
+          answered.map(({ seq }) => seq),
+        );
+        await Promise.all(answered.map((one) => openResponses(this.#context.core, known.get(one.seq), one)));
+        return;
+      }
+      case "settings":
+      case "profileChanged":
+        Object.assign((body.case === "settings" ? body.value.profile : body.value) ?? {}, {
+          topic: "",
+          announcement: "",
+        });
+    }
+  }
+
+  async #openLastLine({ group: id, last }: GroupSummary): Promise<void> {
+    if (last === undefined || !isEncrypted(id)) return;
+    const group = groupIdText(id);
+    last.text = "";
+    if (last.recalled || last.eraseAtMs === 1n) return;
+    if (last.entry === undefined) {
+      // It is too long for the list.
+      const found = await fetchEntries(this.#context, group, [last.seq]).catch(() => undefined);
+      [last.entry, last.change] = [found?.entries[0], found?.changes[0]];
+    }
+    const latest = last.change ?? last.entry;
+    if (latest === undefined) return;
+    await this.#opener.open(group, [latest]);
+    const { text, signer, header } = readEntry(latest);
+    if (signer !== undefined && sameBytes(header.sender, last.sender))
+      last.text = [...text].slice(0, LINE_MAX).join("");
+  }
+
+  async #openDraft({ group, value }: OwnState): Promise<void> {
+    if (value === undefined || !isEncrypted(group)) return;
+    value.notices = [];
+    if (value.draft === "") return;
+    const open = async () =>
+      this.#context.core.call("openDraft", { own: await this.#device.own(), group, bytes: base64Decode(value.draft) });
+    try {
+      // Another device may just have made the key.
+      value.draft = new TextDecoder().decode(await open().catch(() => this.#device.refreshOnce().then(open)));
+    } catch (error) {
+      this.lacksDrafts ||= asError(error).temporary;
+      value.draft = "";
+    }
+  }
+}

@@ -1,0 +1,224 @@
+/** The guard: what may leave for an encrypted conversation, and in which form. */
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { base64Encode } from "@bufbuild/protobuf/wire";
+import { asError, Code, encryptionError, FolkmootError, protocolError } from "../errors.ts";
+import type { Send, Settled } from "../gen/folkmoot/v1/client_pb.ts";
+import { Cipher, ContentSchema, Kind, PollRulesSchema } from "../gen/folkmoot/v1/entry_pb.ts";
+import { EncryptedBodySchema, EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
+import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdText } from "../ids.ts";
+import { OUTBOX_MAX } from "../limits.ts";
+import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
+import type { Device } from "./device.ts";
+import { boundOf, WRITTEN } from "./entries.ts";
+import { type Context, remember } from "./host.ts";
+import type { KnownMessage, Opener } from "./opener.ts";
+import { openReactors, pollOrder, sealEmoji } from "./responses.ts";
+import { backOff } from "./timers.ts";
+import { isChatOf } from "./tree_update.ts";
+import { type Trees, withoutKeys } from "./trees.ts";
+
+/** Requests with nothing that members write to each other. One that is neither here nor in `send` never leaves. */
+// biome-ignore format: a table
+const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
+  "history", "getMessages", "getResponses", "markRead", "markThread", "getCursors", "getReceipts", "getReaders",
+  "getMembers", "getGroup", "getSettings", "getProfile", "getBan", "digestRows", "updateSelf", "setGroupData",
+  "watchPresence", "typing", "endPoll", "previewGroup", "joinBy", "changeInvite", "getInvites",
+  "getBots", "getNotes", "getStickers", "getScheduled", "getGroupKeys", "getKeyCopies", "rekey", "giveUpLeaves",
+]);
+/** The same for kinds of entries. */
+// biome-ignore format: a table
+const EVENTS: ReadonlySet<Kind> = new Set([
+  Kind.JOIN, Kind.LEAVE, Kind.RENAME, Kind.ROLE, Kind.MUTE, Kind.BAN, Kind.UNBAN, Kind.RECALL, Kind.DISSOLVE, Kind.SLOW,
+]);
+/** Keys that one attempt to send tries. */
+const SEAL_TRIES = 6;
+const PROOF_MAX = 65_536;
+
+const unavailable = (what: string): FolkmootError =>
+  new FolkmootError(
+    Code.Forbidden,
+    "forbidden",
+    `${what} is not available in an encrypted conversation: the server could read it`,
+    false,
+  );
+
+/** Adds what the node must know of the content. */
+function withFilesAndPoll(send: Send): Send {
+  const { attachments, poll } = fromBinary(ContentSchema, send.body);
+  if (
+    attachments.some(
+      ({ key, thumbnail, thumbnailKey }) => key.length === 0 || (thumbnail.length > 0 && thumbnailKey.length === 0),
+    )
+  ) {
+    throw unavailable("a file that was uploaded without encryption");
+  }
+  const files = attachments.flatMap(({ object, thumbnail }) => (thumbnail.length > 0 ? [object, thumbnail] : [object]));
+  if (poll === undefined) return { ...send, files };
+  const { options, several, anonymous, closesAtMs } = poll;
+  return { ...send, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
+}
+
+export class Outbound {
+  readonly #context: Context;
+  readonly #device: Device;
+  readonly #trees: Trees;
+  readonly #opener: Opener;
+  /** The messages that a cut-off region holds, by client message id. `blocks`: no newer key may overtake it. */
+  readonly #accepted = new Map<string, { readonly group: string; readonly key: number; blocks: boolean }>();
+
+  constructor(context: Context, device: Device, trees: Trees, opener: Opener) {
+    this.#context = context;
+    this.#device = device;
+    this.#trees = trees;
+    this.#opener = opener;
+  }
+
+  /** It never changes `request`, which its caller may repeat. */
+  async send(session: Session, group: string, request: Request): Promise<PushBody> {
+    const { core } = this.#context;
+    const sendWith = <R extends Request>(plain: R, fields: Partial<R["value"]>): Promise<PushBody> =>
+      session.forward({ ...plain, value: { ...plain.value, ...fields } } as Request);
+    switch (request.case) {
+      case "send":
+        return WRITTEN.has(request.value.kind)
+          ? this.#sendMessage(session, group, request.value)
+          : this.#sendEvent(session, group, request.value);
+      case "reactTo":
+        return sendWith(request, {
+          emoji: await sealEmoji(core, await this.#message(group, request.value.seq), request.value.emoji),
+        });
+      case "voteIn": {
+        const order = await pollOrder(core, await this.#message(group, request.value.seq));
+        const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
+        if (choices.includes(-1))
+          throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
+        return sendWith(request, { choices });
+      }
+      case "getReactors": {
+        const { seq, emoji } = request.value;
+        const known = await this.#message(group, seq);
+        const reply = await sendWith(request, { emoji: emoji && (await sealEmoji(core, known, emoji)) });
+        await openReactors(core, known, replyOf(reply, "reactors").reactors);
+        return reply;
+      }
+      case "updateOwn": {
+        if (!request.value.draft) return session.forward(request);
+        await this.#device.refreshOnce(); // a device may have been ended meanwhile
+        const input = {
+          own: await this.#device.own(),
+          group: request.value.group,
+          bytes: new TextEncoder().encode(request.value.draft),
+        };
+        return sendWith(request, { draft: base64Encode(await core.call("sealDraft", input)) });
+      }
+      case "changeSettings":
+        if (request.value.change?.topic || request.value.change?.announcement)
+          throw unavailable("a topic or an announcement");
+        return session.forward(request);
+      case "answerApplicant":
+        return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
+      case "sendReport": {
+        // Only a quote says that the user wants to show the text to the moderators.
+        const proof =
+          request.value.quote && request.value.seq ? await this.#opener.proof(group, request.value.seq) : undefined;
+        return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
+      }
+      default:
+        if (!WITHOUT_CONTENT.has(request.case)) throw unavailable(`the request ${request.case}`);
+        return session.forward(request);
+    }
+  }
+
+  /** Creates a conversation with its first key. */
+  async create(session: Session, request: Request): Promise<PushBody> {
+    if (request.case !== "createGroup" && request.case !== "openDirect")
+      throw unavailable(`the request ${request.case}`);
+    const { encryption, user: me } = session.welcome;
+    // An older node would ignore the wish.
+    if (encryption === EncryptionMode.UNSPECIFIED)
+      throw encryptionError("not_supported", "not all nodes support encryption yet");
+    await this.#device.own();
+    const peer = request.case === "openDirect" ? request.value.peer : undefined;
+    if (peer !== undefined && !(await this.#device.meet(peer))) throw withoutKeys(userIdText(peer));
+    const reply = await session.forward(request);
+    const id = replyOf(reply, "groupCreated").group;
+    const group = groupIdText(id);
+    if (
+      !isEncrypted(id) ||
+      isDirect(group) !== (peer !== undefined) ||
+      (peer !== undefined && !isChatOf(id, me, peer))
+    ) {
+      throw protocolError("it made another conversation than the encrypted one");
+    }
+    // The conversation exists. Opening it tries again.
+    await this.#trees.update(group).catch((error) => this.#context.log(`no first key: ${asError(error).name}`, group));
+    return reply;
+  }
+
+  /** Takes the results of messages that a cut-off region had accepted. */
+  settled(group: string, results: readonly Settled[]): void {
+    for (const { clientMsgId, error } of results) {
+      if (this.#accepted.delete(hex(clientMsgId)) && error !== undefined) this.#trees.refused(group);
+    }
+  }
+
+  async #message(group: string, seq: bigint): Promise<KnownMessage> {
+    await this.#device.own();
+    const known = (await this.#opener.messages(group, [seq])).get(seq);
+    if (known === undefined) throw FolkmootError.of(Code.TargetNotFound);
+    return known;
+  }
+
+  async #sendEvent(session: Session, group: string, value: Send): Promise<PushBody> {
+    if (!EVENTS.has(value.kind)) throw unavailable("this kind of entry");
+    const request: Request = { case: "send", value };
+    if (value.kind === Kind.JOIN && value.subject.length > 0) return this.#add(session, group, value.subject, request);
+    const reply = await session.forward(request);
+    const isOther = value.subject.length > 0 && !sameBytes(value.subject, session.welcome.user);
+    if (isOther && (value.kind === Kind.LEAVE || value.kind === Kind.BAN))
+      this.#trees.removed(group, userIdText(value.subject));
+    return reply;
+  }
+
+  async #add(session: Session, group: string, user: Uint8Array, request: Request): Promise<PushBody> {
+    await this.#device.own();
+    if (!(await this.#device.meet(user))) throw withoutKeys(userIdText(user));
+    const reply = await session.forward(request);
+    await this.#trees.update(group, { letIn: [userIdText(user)] });
+    return reply;
+  }
+
+  /** The home recognizes a repeated message by its id alone, so each attempt takes the newest key. */
+  async #sendMessage(session: Session, group: string, plain: Send): Promise<PushBody> {
+    const send = withFilesAndPoll(plain);
+    const header = boundOf(send.group, session.welcome.user, this.#context.host.device(), send);
+    const id = hex(send.clientMsgId);
+    for (let attempt = 0; ; attempt++) {
+      const { number, check, salt, sealed } = await this.#trees.seal(group, header, send.body, Number(send.keepMs));
+      if (send.kind !== Kind.EDIT && !this.#accepted.has(id)) this.#keepOrder(group, number);
+      const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
+      const value = { ...send, body, cipher: Cipher.MLS, key: BigInt(number), keyCheck: check };
+      try {
+        const reply = await session.forward({ case: "send", value });
+        if (replyOf(reply, "sent").accepted)
+          remember(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
+        else this.#accepted.delete(id);
+        return reply;
+      } catch (error) {
+        const { code } = asError(error);
+        if (code !== Code.RekeyFirst && code !== Code.OldKey) throw error;
+        this.#trees.refused(group);
+        if (attempt >= SEAL_TRIES) throw error;
+        if (attempt > 0) await backOff(attempt);
+      }
+    }
+  }
+
+  /** The home may still refuse accepted messages for their key. After this error, the outbox asks for their results. */
+  #keepOrder(group: string, key: number): void {
+    const earlier = [...this.#accepted.values()].filter((one) => one.blocks && one.group === group && one.key !== key);
+    for (const one of earlier) one.blocks = false;
+    if (earlier.length > 0)
+      throw encryptionError("earlier_first", "earlier messages wait for the conversation's home", true);
+  }
+}

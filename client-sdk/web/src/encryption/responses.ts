@@ -1,0 +1,76 @@
+/** Reactions and votes. The node counts equal ciphertexts, and positions whose order only members know. */
+import { fromBinary } from "@bufbuild/protobuf";
+import { Code, FolkmootError } from "../errors.ts";
+import type { MessageResponses, Reactor } from "../gen/folkmoot/v1/client_pb.ts";
+import { ContentSchema } from "../gen/folkmoot/v1/entry_pb.ts";
+import { POLL_OPTIONS_MAX } from "../limits.ts";
+import { type Core, ifRefused } from "./core.ts";
+import type { KnownMessage } from "./opener.ts";
+
+const EMOJI_MAX = 59;
+
+/** The edge checks this for other conversations. */
+function isEmoji(text: string): boolean {
+  if (text.trim() === "" || /\p{Cc}|\p{Bidi_Control}/u.test(text) || new TextEncoder().encode(text).length > EMOJI_MAX)
+    return false;
+  return Intl.Segmenter === undefined || [...new Intl.Segmenter().segment(text)].length === 1;
+}
+
+export function sealEmoji(core: Core, { key, message }: KnownMessage, text: string): Promise<string> {
+  if (!isEmoji(text)) throw new FolkmootError(Code.Invalid, "invalid", "emoji: must be one emoji or letter", false);
+  return core.call("sealReaction", { key, message, text });
+}
+
+/** Empty if it does not open. */
+async function openEmoji(core: Core, known: KnownMessage | undefined, text: string): Promise<string> {
+  const emoji =
+    known && (await core.call("openReaction", { key: known.key, message: known.message, text }).catch(ifRefused));
+  return emoji !== undefined && isEmoji(emoji) ? emoji : "";
+}
+
+function optionsIn(content: Uint8Array): number {
+  try {
+    return Math.min(fromBinary(ContentSchema, content).poll?.options.length ?? 0, POLL_OPTIONS_MAX);
+  } catch {
+    return 0;
+  }
+}
+
+/** The option that each of the node's positions stands for. */
+export async function pollOrder(core: Core, known: KnownMessage | undefined): Promise<number[]> {
+  if (known?.content === undefined) return [];
+  const { key, message } = known;
+  const ranked = Array.from({ length: optionsIn(known.content) }, async (_, option) => {
+    return { option, rank: await core.call("sealReaction", { key, message, text: `option ${option}` }) };
+  });
+  return (await Promise.all(ranked)).sort((a, b) => (a.rank < b.rank ? -1 : 1)).map(({ option }) => option);
+}
+
+/** Opens what members did, in place. */
+export async function openReactors(
+  core: Core,
+  known: KnownMessage | undefined,
+  members: readonly Pick<Reactor, "emoji" | "choices">[],
+): Promise<void> {
+  const order = await pollOrder(core, known);
+  for (const member of members) {
+    member.emoji = (await Promise.all(member.emoji.map((text) => openEmoji(core, known, text)))).filter(Boolean);
+    member.choices = member.choices.flatMap((position) => order[position] ?? []).sort((a, b) => a - b);
+  }
+}
+
+/** Opens the totals of a message, in place. */
+export async function openResponses(
+  core: Core,
+  known: KnownMessage | undefined,
+  { reactions, own }: MessageResponses,
+): Promise<void> {
+  if (own !== undefined) await openReactors(core, known, [own]);
+  if (reactions === undefined) return;
+  for (const count of reactions.counts) count.emoji = await openEmoji(core, known, count.emoji);
+  reactions.counts = reactions.counts.filter(({ emoji }) => emoji !== "");
+  const { poll } = reactions;
+  if (poll === undefined) return;
+  const order = await pollOrder(core, known);
+  poll.votes = order.map((_, option) => poll.votes[order.indexOf(option)] ?? 0n);
+}

@@ -1,0 +1,302 @@
+/** Brings the MLS state of one conversation up to date. The WebAssembly decides each step; this fetches, stores and sends. */
+import { create, fromBinary } from "@bufbuild/protobuf";
+import { blake3 } from "@noble/hashes/blake3.js";
+import type { Change, GroupKey, Listed, Next, Rekey, View } from "../../wasm/keys.ts";
+import { asError, Code, encryptionError, protocolError } from "../errors.ts";
+import { GetMembersSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { Kind, MemberStatus } from "../gen/folkmoot/v1/entry_pb.ts";
+import {
+  GetGroupKeysSchema,
+  GiveUpLeavesSchema,
+  GroupKeysValueSchema,
+  type KeyTreeValue,
+  RekeyBodySchema,
+  RekeySchema,
+} from "../gen/folkmoot/v1/keys_pb.ts";
+import { allPages } from "../group_lists.ts";
+import { groupIdBytes, hex, isDirect, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
+import { ifRefused } from "./core.ts";
+import type { Device } from "./device.ts";
+import { fetchEntries, headerOf } from "./entries.ts";
+import { ask, type Context, needSession } from "./host.ts";
+import { readCopies } from "./keyring.ts";
+import { backOff } from "./timers.ts";
+import type { ConversationKeys } from "./types.ts";
+import { nameOf } from "./vault.ts";
+
+const STEPS_MAX = 100;
+const CONFLICTS_MAX = 12;
+const CHANGES_MAX = 200;
+const NONE: Uint8Array = new Uint8Array();
+
+export interface Wish {
+  readonly letIn?: readonly string[];
+  /** Users who count as no members. */
+  readonly without?: readonly string[];
+  readonly restart?: boolean;
+}
+
+/** What the vault keeps beside the state. */
+export interface TreeNotes extends Omit<ConversationKeys, "group"> {
+  /** Seq of the last leave that this device knew of when it was last ready. */
+  readonly lastLeave: number;
+}
+
+export async function readNotes({ vault }: Context, group: string): Promise<TreeNotes> {
+  const stored = await vault.getJson<TreeNotes>(nameOf(group, "notes"));
+  return { access: "waiting", waiting: [], unconfirmed: [], readers: [], changes: [], lastLeave: 0, ...stored };
+}
+
+/** Whether the id of a direct chat derives from these two users. */
+export function isChatOf(group: Uint8Array, one: Uint8Array, other: Uint8Array): boolean {
+  const [first, second] = hex(one) <= hex(other) ? [one, other] : [other, one];
+  const hasher = blake3.create({ context: new TextEncoder().encode("folkmoot v1 direct group") });
+  return sameBytes(group.subarray(5), hasher.update(first).update(second).digest().subarray(0, 11));
+}
+
+/** One run. Its caller holds the lock of the conversation. */
+export class TreeUpdate {
+  /** The keys that it has learned, by number. */
+  readonly keys = new Map<number, Uint8Array>();
+  /** Of the users to let in. */
+  readonly withoutKeys = new Set<string>();
+  /** The home has said something that forbids writing on with the old key. */
+  isKeyOld = false;
+  readonly #context: Context;
+  readonly #device: Device;
+  readonly #group: string;
+  readonly #id: Uint8Array;
+  #notes: TreeNotes;
+  #conversation = NONE;
+  #home = create(GroupKeysValueSchema);
+  #tree: KeyTreeValue | undefined;
+  #copy = NONE;
+  #members: Uint8Array[] = [];
+  readonly #lists = new Map<string, Listed>();
+  readonly #followed = new Set<string>();
+  #skipLog = false;
+  #conflicts = 0;
+
+  constructor(context: Context, device: Device, group: string, notes: TreeNotes) {
+    this.#context = context;
+    this.#device = device;
+    this.#group = group;
+    this.#id = groupIdBytes(group);
+    this.#notes = notes;
+  }
+
+  async run({ letIn = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
+    await Promise.all([this.#load(), this.#readHome()]);
+    let restarts = restart;
+    for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
+      const members = this.#members.filter((user) => !without.includes(userIdText(user)));
+      const { step } = await this.#next({ members, letIn: letIn.map(userIdBytes), restart: restarts });
+      switch (step.kind) {
+        case "needRekeys":
+          await this.#follow(step.value);
+          break;
+        case "needTree":
+          await this.#readHome(true);
+          break;
+        case "needDevices":
+          for (const list of await this.#device.lists(step.value)) this.#lists.set(hex(list.user), list);
+          break;
+        case "send":
+          if (await this.#race(this.#send(step.value))) restarts = false;
+          break;
+        case "waiting":
+          if (!this.#hasLeaves()) return this.#end({ access: "waiting" });
+          await this.#race(this.#giveUpLeaves());
+          break;
+        case "confirm":
+          return this.#end({ access: "unconfirmed", unconfirmed: step.value.map(userIdText) });
+        case "stuck":
+        case "alone":
+          return this.#end({ access: step.kind });
+        case "ready":
+          return this.#end({ access: "ready", lastLeave });
+      }
+    }
+    throw encryptionError("keys_busy", "the keys of this conversation keep changing: try again", true);
+  }
+
+  async #load(): Promise<void> {
+    const { core, vault, log } = this.#context;
+    const stored = await vault.get(nameOf(this.#group, "state"));
+    const isWhole = stored !== undefined && (await core.call("describe", { conversation: stored }).catch(ifRefused));
+    if (stored !== undefined && !isWhole) log("the stored state is damaged", this.#group);
+    this.#conversation = isWhole ? stored : await core.call("newConversation", { group: this.#id });
+  }
+
+  async #readHome(withTree = false): Promise<void> {
+    const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
+    const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+    if (answer.value?.change !== this.#home.change) this.#lists.clear(); // they must not be older than the tree
+    this.#home = answer.value ?? create(GroupKeysValueSchema);
+    this.#tree = answer.tree;
+    this.isKeyOld ||= this.#home.leaving.length > 0;
+    const number = Number(this.#home.number);
+    const [copies] = await Promise.all([
+      number === 0 ? [] : readCopies(this.#context, this.#group, number, number),
+      this.#readMembers(),
+    ]);
+    this.#copy = copies[0]?.copy ?? NONE;
+    // The list of members may lag. Removing a holder that it lacks would hit a newcomer, and keeping one would hide a reader.
+    const named = new Set([...this.#members, ...this.#home.leaving].map(hex));
+    if (this.#home.holders.every(({ user }) => named.has(hex(user)))) return;
+    this.isKeyOld = true;
+    if (this.#conflicts >= CONFLICTS_MAX)
+      throw encryptionError("keys_busy", "somebody has keys who is not in the list of members", true);
+    await backOff(this.#conflicts++);
+    await this.#readHome(withTree);
+  }
+
+  async #readMembers(): Promise<void> {
+    const pages = await allPages((page) => {
+      const value = create(GetMembersSchema, { group: this.#id, page, limit: 500 });
+      return ask(this.#context, { case: "getMembers", value }, "members");
+    });
+    const listed = pages
+      .flatMap(({ members }) => members)
+      .filter(({ value }) => value?.authority?.status === MemberStatus.MEMBER);
+    const users = [...listed.map(({ user }) => user), ...this.#home.waiting];
+    this.#members = [...new Map(users.map((user) => [hex(user), user])).values()];
+    const me = needSession(this.#context).welcome.user;
+    if (isDirect(this.#group) && !users.every((user) => sameBytes(user, me) || isChatOf(this.#id, me, user))) {
+      throw protocolError("it names a third member of a direct chat");
+    }
+  }
+
+  async #next(wish: Pick<View, "members" | "letIn" | "restart">): Promise<Next> {
+    const { number, check, holders, leaving, seq } = this.#home;
+    const view: View = {
+      ...wish,
+      number: Number(number),
+      leaves: holders.flatMap(({ user, devices }) => devices.map((device) => ({ user, device }))),
+      leaving,
+      check,
+      copy: this.#copy,
+      direct: isDirect(this.#group),
+      info: this.#tree?.info ?? NONE,
+      tree: this.#tree?.tree ?? NONE,
+      lists: [...this.#lists.values()],
+      skipLog: this.#skipLog,
+      nowMs: needSession(this.#context).now(),
+    };
+    const { conversation, key, value } = await this.#device.change(async (own) => {
+      const result = await this.#context.core.call("next", { own, conversation: this.#conversation, view });
+      await this.#noteChanges(result.value.changes, seq);
+      return result;
+    });
+    await this.#store(conversation, key);
+    for (const user of value.withoutKeys) this.withoutKeys.add(userIdText(user));
+    return value;
+  }
+
+  async #follow(after: number): Promise<void> {
+    // If the same entries have not helped, the log has no better ones.
+    const range = `${after} ${this.#home.number}`;
+    this.#skipLog = this.#followed.has(range);
+    if (this.#skipLog) return;
+    this.#followed.add(range);
+    const copies = await readCopies(this.#context, this.#group, after + 1, Number(this.#home.number));
+    const { entries } = await fetchEntries(
+      this.#context,
+      this.#group,
+      copies.map(({ seq }) => seq),
+    );
+    const rekeys = entries
+      .map((entry) => ({ ...headerOf(entry), body: entry.body }))
+      .filter(({ kind }) => kind === Kind.REKEY);
+    let conversation = this.#conversation;
+    for (const { seq, body } of rekeys.sort((a, b) => Number(a.seq - b.seq))) {
+      const { number, commit, welcome, restart } = fromBinary(RekeyBodySchema, body);
+      const input = {
+        own: await this.#device.own(),
+        conversation,
+        commit: { number: Number(number), commit, welcome, restart },
+      };
+      const result = await this.#context.core.call("follow", input).catch(() => undefined);
+      if (result === undefined) break;
+      conversation = result.conversation;
+      if (result.key !== undefined) this.keys.set(result.key.number, result.key.key);
+      await this.#noteChanges(result.changes, seq);
+    }
+    await this.#store(conversation, undefined);
+  }
+
+  async #send({ info, tree, copies, ...rekey }: Rekey): Promise<void> {
+    const body = { ...rekey, number: BigInt(rekey.number), previousCheck: this.#home.check };
+    const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
+    const value = create(RekeySchema, {
+      group: this.#id,
+      clientMsgId,
+      body,
+      info,
+      tree,
+      copies: copies.map((copy) => ({ ...copy, history: BigInt(copy.history) })),
+    });
+    this.isKeyOld ||= rekey.removed.length > 0 || rekey.newHistoryKey;
+    await ask(this.#context, { case: "rekey", value }, "sent");
+    this.#context.log(
+      `made key ${rekey.number}: ${rekey.added.length} devices added, ${rekey.removed.length} removed`,
+      this.#group,
+    );
+  }
+
+  #hasLeaves(): boolean {
+    const me = needSession(this.#context).welcome.user;
+    return (
+      this.#home.holders.some(({ user }) => sameBytes(user, me)) &&
+      !this.#home.leaving.some((user) => sameBytes(user, me))
+    );
+  }
+
+  /** They are from keys that the user has lost. While they stay, nobody sees that the user waits. */
+  async #giveUpLeaves(): Promise<void> {
+    const value = create(GiveUpLeavesSchema, { group: this.#id, number: this.#home.number });
+    await ask(this.#context, { case: "giveUpLeaves", value }, "ok");
+  }
+
+  /** Returns false if another change was first. Either way, it reads the home again. */
+  async #race(request: Promise<void>): Promise<boolean> {
+    const error = await request.then(() => undefined, asError);
+    if (error !== undefined && error.code !== Code.Conflict) throw error;
+    if (error !== undefined) await backOff(this.#conflicts++);
+    this.#skipLog = false;
+    await this.#readHome();
+    return error === undefined;
+  }
+
+  async #store(conversation: Uint8Array, key: GroupKey | undefined): Promise<void> {
+    await this.#device.own(); // it may have been ended meanwhile
+    if (!sameBytes(conversation, this.#conversation))
+      await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
+    this.#conversation = conversation;
+    if (key !== undefined) this.keys.set(key.number, key.key);
+  }
+
+  /** Before the state is stored, which would not name them again. */
+  async #noteChanges(changes: readonly Change[], seq: bigint): Promise<void> {
+    const added = changes.map(({ kind, user }) => ({ kind, user: userIdText(user), behind: Number(seq) }));
+    const all = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
+    // A flood of small changes must not push out a new reader.
+    for (const [name, { kind }] of all)
+      if (all.size > CHANGES_MAX && (kind === "newDevice" || kind === "left")) all.delete(name);
+    await this.#note({ changes: [...all.values()].slice(-CHANGES_MAX) });
+  }
+
+  async #note(change: Partial<TreeNotes>): Promise<void> {
+    const notes = { ...this.#notes, ...change };
+    if (JSON.stringify(notes) !== JSON.stringify(this.#notes))
+      await this.#context.vault.setJson(nameOf(this.#group, "notes"), notes);
+    this.#notes = notes;
+  }
+
+  async #end(result: Partial<TreeNotes>): Promise<TreeNotes> {
+    const described = await this.#context.core.call("describe", { conversation: this.#conversation });
+    const readers = [...new Set(described.readers.map(({ user }) => userIdText(user)))];
+    await this.#note({ unconfirmed: [], waiting: this.#home.waiting.map(userIdText), readers, ...result });
+    return this.#notes;
+  }
+}

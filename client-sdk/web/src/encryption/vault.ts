@@ -1,0 +1,126 @@
+/** The stored secrets of this device. Tabs share them, so each change reads them anew, under a lock. */
+import type { ConnectOptions } from "../client_types.ts";
+import { asError, closedError, encryptionError } from "../errors.ts";
+import { locks } from "../platform/browser.ts";
+import { nodeFiles } from "../platform/node_files.ts";
+import type { Store } from "../store/store.ts";
+import type { KeyStorage } from "./types.ts";
+
+/** A tab that holds a lock for longer counts as frozen. If it goes on later, the keys are as after an old copy, which heals. */
+const LOCK_WAIT_MS = 30_000;
+const FILE_ENDING = ".key";
+
+function inFolder(folder: string): KeyStorage {
+  const files = () => {
+    const module = nodeFiles();
+    if (module === undefined) throw new TypeError("a folder as `keys` needs Node: pass a `store`");
+    return module;
+  };
+  const ifMissing = (error: { code?: string }): undefined => {
+    if (error.code !== "ENOENT") throw error;
+  };
+  const pathOf = (name: string): string => `${folder}/${name}${FILE_ENDING}`;
+  return {
+    get: (name) =>
+      files()
+        .readFile(pathOf(name))
+        .then((bytes) => new Uint8Array(bytes), ifMissing),
+    async set(name, value) {
+      if (value === undefined) return files().rm(pathOf(name), { force: true });
+      await files().mkdir(folder, { recursive: true, mode: 0o700 });
+      await files().writeFile(pathOf(`${name}.new`), value, { flush: true, mode: 0o600 });
+      await files().rename(pathOf(`${name}.new`), pathOf(name));
+    },
+    async names() {
+      const names = (await files().readdir(folder).catch(ifMissing)) ?? [];
+      return names.filter((name) => name.endsWith(FILE_ENDING)).map((name) => name.slice(0, -FILE_ENDING.length));
+    },
+  };
+}
+
+const inStore = (store: Store): KeyStorage => ({
+  get: (name) => store.secret(name),
+  set: (name, value) => store.keepSecret(name, value),
+  names: () => store.secretNames(),
+});
+
+/** What the vault has of a conversation. */
+export const nameOf = (group: string, part: "state" | "notes" | "keys"): string => `group.${group}.${part}`;
+
+export class Vault {
+  readonly #storage: KeyStorage;
+  readonly #channel: string | undefined;
+  /** The last work under each lock in this tab. */
+  readonly #queues = new Map<string, Promise<unknown>>();
+  #isClosed = false;
+
+  /** The options have one of the two. */
+  constructor({ keys, store }: ConnectOptions) {
+    this.#storage = typeof keys === "string" ? inFolder(keys) : (keys ?? inStore(store as Store));
+    this.#channel = store?.channel;
+  }
+
+  get(name: string): Promise<Uint8Array | undefined> {
+    return this.#use((storage) => storage.get(name));
+  }
+
+  async set(name: string, value: Uint8Array | undefined): Promise<void> {
+    await this.#use((storage) => storage.set(name, value));
+  }
+
+  /** For values that the client can do without: a damaged one counts as missing. */
+  async getJson<T extends object>(name: string): Promise<Partial<T>> {
+    const text = new TextDecoder().decode(await this.get(name));
+    try {
+      return { ...JSON.parse(text) };
+    } catch {
+      return {};
+    }
+  }
+
+  setJson(name: string, value: object): Promise<void> {
+    return this.set(name, new TextEncoder().encode(JSON.stringify(value)));
+  }
+
+  async deleteConversations(): Promise<void> {
+    const names = [...(await this.#use((storage) => storage.names()))];
+    for (const name of names) if (name.startsWith("group.")) await this.set(name, undefined);
+  }
+
+  /** Runs `work` while no other work of this name runs, in any tab. */
+  alone<T>(name: string, work: () => Promise<T>): Promise<T> {
+    const done = (this.#queues.get(name) ?? Promise.resolve()).then(() => this.#amongTabs(name, work));
+    const forget = (): unknown => this.#queues.get(name) === last && this.#queues.delete(name);
+    const last: Promise<unknown> = done.then(forget, forget);
+    this.#queues.set(name, last);
+    return done;
+  }
+
+  /** The next client may already use the same storage. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #amongTabs<T>(name: string, work: () => Promise<T>): Promise<T> {
+    const manager = this.#channel === undefined ? undefined : locks();
+    if (manager === undefined) return work();
+    let done: Promise<T> | undefined;
+    const run = (): Promise<T> => {
+      done ??= work();
+      return done;
+    };
+    for (const options of [{ signal: AbortSignal.timeout(LOCK_WAIT_MS) }, { steal: true }]) {
+      if (done === undefined) await manager.request(`${this.#channel} keys ${name}`, options, run).catch(() => {});
+    }
+    return run(); // also if the browser refuses locks
+  }
+
+  async #use<T>(work: (storage: KeyStorage) => T | Promise<T>): Promise<T> {
+    if (this.#isClosed) throw closedError();
+    try {
+      return await work(this.#storage);
+    } catch (error) {
+      throw encryptionError("key_storage", `cannot read or store the keys: ${asError(error).message}`, true);
+    }
+  }
+}

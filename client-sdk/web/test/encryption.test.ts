@@ -1,0 +1,103 @@
+/** The parts of the encryption that need no node. */
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import test from "node:test";
+import { create } from "@bufbuild/protobuf";
+import { openFile, sealFile, transform } from "../src/encryption/files.ts";
+import { keyCheck } from "../src/encryption/keyring.ts";
+import { withoutPlaces } from "../src/encryption/places.ts";
+import { Code, FolkmootError } from "../src/errors.ts";
+import { ClientFrameSchema, SentSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { groupIdBytes } from "../src/ids.ts";
+import { Outbox } from "../src/outbox.ts";
+import type { Request } from "../src/session.ts";
+import { GROUP, until, world } from "./support/harness.ts";
+
+const bytesOf = async (file: Blob): Promise<Buffer> => Buffer.from(await file.arrayBuffer());
+const latin = (text: string): Blob => new Blob([Buffer.from(text, "latin1")]);
+const cleaned = async (text: string): Promise<string> =>
+  (await bytesOf(await withoutPlaces(latin(text)))).toString("latin1");
+
+test("files and key checks are those of the Rust core", async () => {
+  const vectors = JSON.parse(readFileSync("../keys/vectors.json", "utf8"));
+  const key = Buffer.from(vectors.key, "hex");
+  assert.equal(keyCheck(key), BigInt(`0x${vectors.check}`));
+  const [file] = await transform("encrypt", key, latin("hello"));
+  assert.equal((await bytesOf(file)).toString("hex"), vectors.file);
+  // The tag differs, because this piece is longer.
+  const [long] = await transform(
+    "encrypt",
+    key,
+    new Blob([new Uint8Array(258 * 65_536), "hello", new Uint8Array(65_536)]),
+  );
+  assert.equal((await bytesOf(long.slice(258 * 65_552))).toString("hex", 0, 5), vectors.piece258.slice(0, 10));
+});
+
+test("a file opens at each size, and not if it is cut, reordered or replaced by a member", async () => {
+  for (const size of [0, 1, 65_536, 65_537, 3 * 65_536]) {
+    const plain = Buffer.alloc(size, "abc");
+    const { file, attachment } = await sealFile(new Blob([plain]), "a.svg", "image/svg+xml");
+    const { object } = attachment("f");
+    const opened = await openFile(file, object);
+    assert.deepEqual([opened.type, await bytesOf(opened)], ["application/octet-stream", plain]);
+    const [replaced] = await transform("encrypt", Buffer.from(object.split("#")[1] ?? "", "hex"), latin("other"));
+    const [first, rest] = [file.slice(0, 65_552), file.slice(65_552)];
+    for (const wrong of [replaced, new Blob([]), ...(rest.size > 0 ? [first, new Blob([rest, first])] : [])]) {
+      await assert.rejects(openFile(wrong, object), { name: "damaged" });
+    }
+  }
+});
+
+test("photos and videos lose their place, and keep their orientation and content", async () => {
+  const orientation = "\x01\x12\0\x03\0\0\0\x01\0\x06\0\0";
+  const gps = `\0\x01\0\x02\0\x05\0\0\0\x03\0\0\0\x38\0\0\0\0${"PLACE...".repeat(3)}`;
+  const exif = `Exif\0\0MM\0*\0\0\0\b\0\x02${orientation}\x88\x25\0\x04\0\0\0\x01\0\0\0\x26\0\0\0\0${gps}`;
+  const box = (name: string, content: string) => `\0\0\0${String.fromCharCode(8 + content.length)}${name}${content}`;
+  const video =
+    box("ftyp", "isom") + box("mdat", "PIXELS") + box("moov", box("mvhd", orientation) + box("udta", "PLACE"));
+  const pictures = ["\xff\xd8\xff\xe1..", "RIFF....WEBP", "....ftypheic"].map(
+    (start) => `${start}${exif}<rdf:RDF>PLACE</rdf:RDF>${video}`,
+  );
+  for (const file of [video, ...pictures]) {
+    const clean = await cleaned(file);
+    assert.deepEqual(
+      [clean.length, ...["PLACE", "PIXELS", orientation].map((part) => clean.includes(part))],
+      [file.length, false, true, true],
+    );
+    for (let end = 0; end < file.length; end += 7) assert.equal((await cleaned(file.slice(0, end))).length, end);
+  }
+  const [png, pixels] = ["\x89PNG\r\n\x1a\n", "\0\0\0\x06IDATPIXELS...."];
+  assert.equal(await cleaned(`${png}\0\0\0\x05eXIfPLACE....${pixels}`), png + pixels);
+  assert.equal(await cleaned(`%PDF${exif}`), `%PDF${exif}`);
+});
+
+test("without the option, no request for an encrypted conversation leaves", async () => {
+  const w = world();
+  const client = w.connect();
+  await client.ready;
+  const id = `e${GROUP.slice(1)}`;
+  const requests = ClientFrameSchema.fields.flatMap(({ localName, message }) =>
+    message?.field.group ? [{ case: localName, value: create(message, { group: groupIdBytes(id) }) } as Request] : [],
+  );
+  assert.ok(requests.length > 40);
+  for (const request of requests) await assert.rejects(client.request(request, "ok"), { name: "no_encryption" });
+  await assert.rejects(client.createGroup({ name: "a", nick: "a", encrypted: true }), { name: "no_encryption" });
+  assert.throws(() => w.connect({ encryption: () => Promise.reject() }), /needs a `store` or `keys`/);
+  w.close();
+});
+
+test("messages that a cut-off region had accepted are sent again, in order, if their key is refused", async () => {
+  const sent: string[] = [];
+  const nothing = () => {};
+  const outbox = new Outbox({
+    ...{ changed: nothing, forget: nothing, recall: nothing, keep: async () => {}, random: () => 0 },
+    newId: () => randomBytes(16),
+    transmit: async ({ text }) => create(SentSchema, { accepted: sent.push(text) <= 2, seq: BigInt(sent.length) }),
+  });
+  const items = ["one", "two"].map((text) => outbox.add(text, false, []));
+  await until(() => items.every(({ state }) => state === "accepted"), "both are accepted");
+  for (const { clientMsgId = new Uint8Array() } of items) outbox.settled(clientMsgId, FolkmootError.of(Code.OldKey));
+  assert.deepEqual(await Promise.all(items.map(({ done }) => done)), [3, 4]);
+  assert.deepEqual(sent, ["one", "two", "one", "two"]);
+});

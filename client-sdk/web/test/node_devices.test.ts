@@ -1,0 +1,186 @@
+/** The keys of a user against a real node: new, lost and restored devices, and a restored cluster. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
+import { eventually } from "./support/harness.ts";
+import type { RealNode } from "./support/real_node.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "folkmoot-keys-"));
+let node: RealNode;
+before(async () => {
+  node = await startNode();
+});
+after(async () => {
+  await node.stop();
+  rmSync(folder, { recursive: true });
+});
+
+/** A group in which both have written. */
+async function pair() {
+  const [ann, bob] = await Promise.all([person(node), person(node)]);
+  const { id } = await groupOf(ann, bob);
+  await say(ann, id, "one");
+  await say(bob, id, "two");
+  return { ann, bob, id };
+}
+
+describe("devices", { concurrency: 4 }, () => {
+  test("with all devices off, a carelessly typed recovery key opens everything", async () => {
+    const { ann, bob, id } = await pair();
+    assert.equal(ann.keys.isRecoveryKeyUnsaved, true);
+    const key = await ann.keys.newRecoveryKey();
+    await ann.keys.markRecoveryKeySaved();
+    assert.equal(ann.keys.isRecoveryKeyUnsaved, false);
+    for (const { client } of [ann, bob]) client.close();
+    const fresh = await device(node, ann.name);
+    await shows(fresh, id, "[no_keys]", "[no_keys]");
+    const waiting = fresh.client.group(id).send("three");
+    await eventually(() => waiting.delayedBy?.name === "no_keys", "the reason");
+    await assert.rejects(fresh.keys.setUp(), { name: "has_keys" });
+    await assert.rejects(fresh.keys.recover("hello"), { name: "mistyped_recovery_key" });
+    await assert.rejects(fresh.keys.recover(ann.recoveryKey), { name: "wrong_recovery_key" });
+    await fresh.keys.recover(` ${key.toLowerCase().replaceAll("-", "  ").replaceAll("0", "O")}\n`);
+    await shows(fresh, id, "one", "two", "three");
+  });
+
+  test("a linked device reads at once, and an ended one loses its keys in every conversation, also after a restart", async () => {
+    const { ann, bob, id } = await pair();
+    const laptop = await device(node, ann.name, undefined, { deviceName: "Firefox on Windows" });
+    const link = `https://chat.example/#${await laptop.keys.requestLink()}`;
+    await assert.rejects(bob.keys.readLink(link), { name: "other_user" });
+    await assert.rejects(ann.keys.readLink("nonsense"), { name: "bad_link" });
+    assert.equal(await ann.keys.readLink(link), "Firefox on Windows");
+    await ann.keys.approveLink(link);
+    await say(laptop, id, "three");
+    await shows(laptop, id, "one", "two", "three");
+    assert.ok((await bob.keys.status(id)).changes.some(({ kind, user }) => kind === "newDevice" && user === ann.user));
+
+    const stolen = new MemoryKeys(laptop.storage);
+    ann.wire.onRequest = (request) => request.case === "rekey" && "cut";
+    await assert.rejects(ann.keys.endDevice(laptop.client.device), { temporary: true });
+    ann.client.close();
+    await eventually(
+      () => laptop.keys.state === "ended" && ![...laptop.storage.names()].join().includes(id),
+      "the end",
+    );
+    const again = await device(node, ann.name, ann.storage);
+    await eventually(() => again.keys.keyEvents.some(({ what }) => what.includes("1 removed")), "the rekey");
+    await say(bob, id, "four");
+    await shows(again, id, "one", "two", "three", "four");
+
+    // A copy of the device that never hears of its end.
+    const thief = await device(node, ann.name, stolen);
+    thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+    await shows(thief, id, "one", "two", "three", "[key_pending]");
+  });
+
+  test("other devices hear of one that used the recovery key", async () => {
+    const ann = await person(node);
+    const other = await device(node, ann.name);
+    await other.keys.recover(ann.recoveryKey);
+    await eventually(() => ann.keys.devices.find(({ isNew }) => isNew)?.id === other.client.device, "the news");
+    await ann.keys.markDevicesSeen([other.client.device]);
+    assert.ok(ann.keys.devices.every(({ isNew }) => !isNew));
+    await other.keys.endDevice(other.client.device);
+    await eventually(() => ann.keys.devices.length === 1, "the end");
+    await other.keys.recover(ann.recoveryKey);
+    assert.equal(other.keys.state, "ready");
+  });
+
+  test("new keys wait to be let in, stop a contact who had compared, and restart a group without other members", async () => {
+    const { ann, bob, id } = await pair();
+    const [chat, alone] = [await ann.client.openDirect(bob.user, { encrypted: true }), await groupOf(bob)];
+    await alone.send("lost").done;
+    const digits = (await ann.keys.safetyNumber(bob.user))?.digits ?? "";
+    assert.equal((await bob.keys.safetyNumber(ann.user))?.digits, digits);
+    await ann.keys.setCompared(bob.user, digits, true);
+    bob.client.close();
+    const phone = await device(node, bob.name);
+    await phone.keys.newKeys();
+    await say(phone, alone.id, "anew");
+    await shows(phone, alone.id, "[before_keys]", "anew");
+    await eventually(async () => (await ann.keys.status(chat.id)).unconfirmed.includes(bob.user), "the warning");
+    const held = chat.send("is it you?");
+    await eventually(() => held.delayedBy?.name === "unconfirmed", "the reason");
+    const safety = await ann.keys.safetyNumber(bob.user);
+    assert.equal(safety?.changed, true);
+    await assert.rejects(ann.keys.setCompared(bob.user, digits, true), { name: "other_number" });
+    await ann.keys.setCompared(bob.user, safety.digits, false);
+    await shows(phone, chat.id, "is it you?");
+    await eventually(async () => (await ann.keys.status(id)).waiting.includes(bob.user), "the waiting");
+    await ann.keys.letIn(id, [bob.user]);
+    await say(ann, id, "three");
+    await shows(phone, id, "[before_keys]", "[before_keys]", "three");
+  });
+
+  test("an old copy of the storage, a damaged one, and a disk that fills at any write lose nothing", async () => {
+    const { ann, bob, id } = await pair();
+    const old = new MemoryKeys(ann.storage);
+    await ann.keys.restart(id);
+    ann.client.close();
+    const texts = ["one", "two"];
+    for (let writes = 0; writes < 4; writes++) {
+      const storage = new MemoryKeys(old);
+      if (writes === 1)
+        for (const name of storage.names()) if (name.includes(id)) storage.values.set(name, Uint8Array.of(1, 2, 3));
+      const failing = await device(node, ann.name, storage);
+      storage.writesLeft = writes;
+      await failing.keys.status(id).catch((error) => assert.equal(error.name, "key_storage"));
+      failing.client.close();
+      const next = await device(node, ann.name, new MemoryKeys(storage));
+      texts.push(`after ${writes}`);
+      await say(next, id, `after ${writes}`);
+      for (const one of [next, bob]) await shows(one, id, ...texts);
+      next.client.close();
+    }
+    await assert.rejects((await device(node, bob.name, new MemoryKeys(old))).keys.refresh(), { name: "wrong_store" });
+    old.values.set("device", Uint8Array.of(1, 2, 3));
+    assert.equal(await (await device(node, ann.name, old)).keys.refresh(), "forgotten");
+  });
+
+  test("a bot with a folder answers what came while it was off", async () => {
+    const options = { keys: join(folder, "keys"), positions: join(folder, "positions") };
+    const [ann, bot] = [await person(node), await device(node, "bot", undefined, options)];
+    await bot.keys.setUp();
+    bot.client.close();
+    const { id } = await groupOf(ann, bot);
+    await say(ann, id, "ping");
+    for await (const message of (await device(node, "bot", undefined, options)).client.incoming()) {
+      await message.answer(`${message.text} pong`);
+      break;
+    }
+    await shows(ann, id, "ping", "ping pong");
+  });
+});
+
+test("a clock that is years off changes nothing", async (t) => {
+  const { ann, bob, id } = await pair();
+  const now = Date.now;
+  t.mock.method(Date, "now", () => now() + 5 * 365 * 86_400_000);
+  const wrong = await device(node, ann.name);
+  await wrong.keys.recover(ann.recoveryKey);
+  await say(wrong, id, "three");
+  await shows(bob, id, "one", "two", "three");
+  assert.ok(wrong.keys.devices.every(({ renewedAt }) => renewedAt < now() + 86_400_000));
+});
+
+test("after a restored backup, all write on, and a device that was ended since stays ended", async () => {
+  const { ann, bob, id } = await pair();
+  const lost = await device(node, ann.name);
+  await lost.keys.recover(ann.recoveryKey);
+  await lost.keys.status(id);
+  lost.client.close();
+  const restore = await node.backUp(folder);
+  await ann.keys.endDevice(lost.client.device);
+  await say(bob, id, "gone");
+  await node.stop();
+  node = await restore();
+  const [ann2, bob2] = [await device(node, ann.name, ann.storage), await device(node, bob.name, bob.storage)];
+  await say(ann2, id, "three");
+  await say(bob2, id, "four");
+  for (const one of [ann2, bob2]) await shows(one, id, "one", "two", "three", "four");
+  assert.equal(await (await device(node, ann.name, lost.storage)).keys.refresh(), "ended");
+});

@@ -1,0 +1,280 @@
+/** Encrypted conversations against a real node: what members do, and what the node gets. */
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { after, before, describe, test } from "node:test";
+import "fake-indexeddb/auto";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { ErrorSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { Cipher, ContentSchema, EntryHeaderSchema, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { Scheduled } from "../src/scheduled.ts";
+import { BrowserStore } from "../src/store/browser.ts";
+import { device, encryption, groupOf, person, say, shows, startNode, written } from "./support/devices.ts";
+import { eventually } from "./support/harness.ts";
+import type { RealNode } from "./support/real_node.ts";
+
+let node: RealNode;
+before(async () => {
+  node = await startNode();
+});
+after(() => node.stop());
+
+const two = () => Promise.all([person(node), person(node)]);
+
+describe("encrypted conversations", { concurrency: 4 }, () => {
+  test("texts, edits, files, reactions, polls, drafts and searches work, and the node gets none of their words", async () => {
+    const [ann, bob] = await two();
+    const chat = await ann.client.openDirect(bob.user, { encrypted: true });
+    const theirs = bob.client.group(chat.id);
+    const seq = await chat.post({ text: "quokka one", data: { quokka: 1 }, mentions: [bob.user] }).done;
+    await chat.editText(seq, "quokka two");
+    const bytes = Buffer.concat([Buffer.from("quokka"), randomBytes(200_000)]);
+    const file = await chat.media.upload(new Blob([bytes]), { name: "quokka.html", type: "text/html" }).done;
+    const withFile = await chat.post({ text: "a file", attach: [file], thread: seq, keepFor: 3_600_000 }).done;
+    const poll = await chat.post({ poll: { question: "quokka?", options: ["a", "b", "c", "d", "e"] } }).done;
+    await shows(bob, chat.id, "quokka two", "a file", "");
+    assert.deepEqual([theirs.view.get(seq)?.data, theirs.view.get(seq)?.signer], [{ quokka: 1 }, "current"]);
+
+    const [got] = (await theirs.thread(seq)).messages[0]?.attachments ?? [];
+    assert.deepEqual(got, file);
+    const read = await (await fetch(await theirs.media.url(file.object))).blob();
+    assert.deepEqual([read.type, Buffer.from(await read.arrayBuffer())], ["application/octet-stream", bytes]);
+
+    await Promise.all([chat.react(seq, "🦘"), theirs.react(seq, "🦘"), theirs.vote(poll, [3])]);
+    await eventually(
+      () => theirs.view.get(seq)?.reactions[0]?.count === 2 && chat.view.get(poll)?.poll?.voters === 1,
+      "the responses",
+    );
+    assert.deepEqual(theirs.view.get(seq)?.reactions, [{ emoji: "🦘", count: 2, own: true }]);
+    assert.equal(
+      chat.view
+        .get(poll)
+        ?.poll?.options.map(({ votes }) => votes)
+        .join(),
+      "0,0,0,1,0",
+    );
+    assert.equal((await chat.reactors(seq, { emoji: "🦘" })).reactors.length, 2);
+    await assert.rejects(chat.react(seq, "words"), { name: "invalid" });
+    await assert.rejects(chat.vote(poll, [5]), { name: "invalid" });
+    await eventually(() => bob.client.conversations.list[0]?.last?.text.includes("quokka?") === true, "the last line");
+
+    const found = async (query: string, page?: string, limit?: number) => {
+      const { hits, next } = await bob.client.search(query, { group: chat.id, page, limit });
+      return { seqs: hits.map((hit) => hit.seq), next };
+    };
+    const first = await found("QUOKKA", undefined, 2);
+    assert.deepEqual([first.seqs, (await found("QUOKKA", first.next)).seqs], [[poll, withFile], [seq]]);
+    assert.deepEqual([(await found("quokka one")).seqs, (await found("has:file")).seqs], [[], [withFile]]);
+
+    chat.setDraft("quokka draft");
+    const laptop = await device(node, ann.name);
+    await laptop.keys.recover(ann.recoveryKey);
+    await eventually(() => laptop.client.group(chat.id).draft === "quokka draft", "the draft");
+
+    for (const refused of [
+      () => chat.set({ topic: "quokka" }),
+      () => chat.tell(bob.user, "quokka"),
+      () => chat.sendPacket({ cents: 1, shares: 1, greeting: "quokka" }),
+      () => new Scheduled(ann.client, chat.id).add({ text: "quokka" }, Date.now() + 60_000),
+    ]) {
+      await assert.rejects(refused, /not available in an encrypted conversation/);
+    }
+    const normal = await ann.client.openDirect(bob.user);
+    await assert.rejects(normal.post({ attach: [file] }).done, { name: "invalid" });
+    await normal.send("wombat").done;
+    const sent = Buffer.concat([ann, bob, laptop].flatMap(({ wire }) => wire.sent));
+    assert.deepEqual(
+      ["wombat", "quokka", "QUOKKA", "🦘"].filter((word) => sent.includes(word)),
+      ["wombat"],
+    );
+    assert.deepEqual([node.hasOnDisk("wombat"), node.hasOnDisk("quokka")], [true, false]);
+  });
+
+  test("files are forwarded into and out of an encrypted conversation", async () => {
+    const ann = await person(node);
+    const [secret, normal] = [await groupOf(ann), await ann.client.createGroup({ name: "Open", nick: "ann" })];
+    const file = await normal.media.upload(new Blob(["a plan"]), { name: "plan.txt" }).done;
+    await assert.rejects(secret.post({ attach: [file] }).done, { name: "forbidden" });
+    let seq = await normal.post({ attach: [file] }).done;
+    for (const [from, to] of [
+      [normal, secret],
+      [secret, normal],
+    ] as const) {
+      seq = (await (await from.forward(seq, to))[0]?.done) ?? 0;
+      const [copy] = (await to.message(seq))?.attachments ?? [];
+      assert.deepEqual([copy?.name, await (await to.media.read(copy?.object ?? "")).text()], ["plan.txt", "a plan"]);
+    }
+  });
+
+  test("a client without encryption counts such conversations, and a user without keys is refused", async () => {
+    const [ann, cem] = [await person(node), await device(node, "without keys")];
+    const group = await groupOf(ann);
+    assert.deepEqual([await cem.keys.refresh(), await ann.keys.hasKeys(cem.user)], ["none", false]);
+    await assert.rejects(ann.client.openDirect(cem.user, { encrypted: true }), { name: "without_keys" });
+    await assert.rejects(group.moderation.add(cem.user, "cem"), { name: "without_keys" });
+    await assert.rejects(groupOf(cem), { name: "no_keys" });
+    await eventually(() => ann.client.conversations.list.length === 1, "the list");
+    const { conversations } = await node.connect(ann.name);
+    await eventually(() => conversations.withheld === 1, "the count");
+    assert.deepEqual(conversations.list, []);
+  });
+
+  test("two admins add two people at once, and somebody with a link waits to be let in", async () => {
+    const [[ann, bob], [cem, dan], eve] = await Promise.all([two(), two(), person(node)]);
+    const group = await groupOf(ann, bob);
+    const { id } = group;
+    await group.moderation.setRole(bob.user, Role.ADMIN);
+    await say(bob, id, "before");
+    await Promise.all([group.moderation.add(cem.user, "cem"), bob.client.group(id).moderation.add(dan.user, "dan")]);
+    await eve.client.joinBy(await group.invites.link());
+    await say(cem, id, "four");
+    const early = eve.client.group(id).send("five");
+    await eventually(() => early.delayedBy?.name === "waiting", "the reason");
+    assert.deepEqual((await dan.keys.status(id)).waiting, [eve.user]);
+    await dan.keys.letIn(id, [eve.user]);
+    await group.moderation.add(eve.user, "eve"); // as after a lost answer
+    await Promise.all([
+      shows(ann, id, "before", "four", "five"),
+      shows(dan, id, "four", "five"),
+      shows(eve, id, "five"),
+    ]);
+    const { changes, readers } = await ann.keys.status(id);
+    assert.equal(readers.length, 5);
+    assert.ok(changes.some(({ kind, user }) => kind === "joined" && user === eve.user));
+  });
+
+  test("after a ban by the API while nobody is online, no message leaves under the key of the banned member", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const { id } = await groupOf(ann, bob, cem);
+    const oldKey = (await cem.client.group(id).message(await say(cem, id, "before")))?.entry.header.key ?? Infinity;
+    for (const { client } of [ann, bob, cem]) client.close();
+    const headers = { authorization: `Bearer ${await node.key("moderation")}`, "content-type": "application/json" };
+    const ban = await fetch(`http://${node.local}/v1/groups/${id}/bans/${cem.user}`, {
+      method: "PUT",
+      headers,
+      body: "{}",
+    });
+    assert.ok(ban.ok, await ban.text());
+    const back = await device(node, bob.name, bob.storage);
+    const used: bigint[] = [];
+    back.wire.onRequest = (request) => request.case === "send" && used.push(request.value.key);
+    await say(back, id, "after");
+    assert.deepEqual(
+      used.map((key) => key > oldKey),
+      [true],
+    );
+    assert.ok(!(await back.keys.status(id)).readers.includes(cem.user));
+    await shows(await device(node, ann.name, ann.storage), id, "before", "after");
+  });
+
+  test("lost answers and missed changes of the key leave each message once, in order", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const group = await groupOf(ann, bob);
+    await say(bob, group.id, "one");
+    bob.wire.onAnswer = (body) => body.case === "keysChanged" && Object.assign(body, { case: undefined });
+    await group.moderation.add(cem.user, "cem");
+    await say(bob, group.id, "two");
+    ann.client.closeGroup(group.id);
+    await cem.client.leaveGroup(group.id);
+    let cuts = 2; // the answers to the rekey and to the message
+    bob.wire.onAnswer = (body) => body.case === "sent" && cuts-- > 0 && "cut";
+    await Promise.all([say(bob, group.id, "three"), say(bob, group.id, "four")]);
+    await shows(ann, group.id, "one", "two", "three", "four");
+  });
+
+  test("a laptop that has missed many changes of the members reads and writes", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const group = await groupOf(ann, bob);
+    await say(bob, group.id, "bye");
+    bob.client.close();
+    const texts = Array.from({ length: Number(process.env.MEMBER_CHANGES ?? 8) / 2 }, (_, round) => `round ${round}`);
+    for (const text of texts) {
+      await group.moderation.add(cem.user, "cem");
+      await group.moderation.remove(cem.user);
+      await group.send(text).done;
+    }
+    const laptop = await device(node, bob.name, bob.storage);
+    await eventually(() => written(laptop, group.id).at(-1)?.text === texts.at(-1), "the newest message");
+    await say(laptop, group.id, "back");
+    while (await laptop.client.group(group.id).loadOlder());
+    for (const one of [ann, laptop]) await shows(one, group.id, "bye", ...texts, "back");
+  });
+
+  test("altered entries say that they are damaged, plain ones are hidden, and a late key opens its messages", async () => {
+    const [ann, bob] = await two();
+    const { id } = await groupOf(ann, bob);
+    const seq = await say(ann, id, "true");
+    bob.wire.onAnswer = (body) =>
+      body.case === "keyCopies" &&
+      Object.assign(body, { case: "error", value: create(ErrorSchema, { code: 501, temporary: true }) });
+    await shows(bob, id, "[key_pending]");
+    assert.equal(written(bob, id)[0]?.unreadable?.next, "wait");
+    bob.wire.onAnswer = () => {};
+    await shows(bob, id, "true");
+    const altered = async (fields: object, body?: Uint8Array) => {
+      bob.wire.onAnswer = (answer) => {
+        for (const entry of answer.case === "messages" ? answer.value.entries : []) {
+          const header = fromBinary(EntryHeaderSchema, entry.header);
+          if (header.seq === BigInt(seq))
+            Object.assign(entry, {
+              header: toBinary(EntryHeaderSchema, { ...header, ...fields }),
+              body: body ?? entry.body,
+            });
+        }
+      };
+      return (await bob.client.group(id).around(seq, 0)).map(({ text, unreadable }) => unreadable?.next ?? text);
+    };
+    assert.deepEqual(await altered({}), ["true"]);
+    for (const fields of [
+      { sender: bob.client.welcome?.user },
+      { replyTo: 1n },
+      { mentionsAll: true },
+      { key: 2n ** 63n },
+    ]) {
+      assert.deepEqual(await altered(fields), ["ask_sender"]);
+    }
+    assert.deepEqual(await altered({}, randomBytes(99)), ["ask_sender"]);
+    assert.deepEqual(
+      await altered({ cipher: Cipher.NONE }, toBinary(ContentSchema, create(ContentSchema, { text: "false" }))),
+      [],
+    );
+    ann.wire.onRequest = (request) =>
+      request.case === "createGroup" && Object.assign(request.value, { encrypted: false });
+    await assert.rejects(groupOf(ann), { name: "protocol" });
+  });
+
+  test("a tree of noise stops a newcomer until an admin restarts it", async () => {
+    const [ann, bob] = await two();
+    const group = await groupOf(ann);
+    ann.wire.onRequest = (request) =>
+      request.case === "rekey" && Object.assign(request.value, { tree: randomBytes(300) });
+    await group.moderation.add(bob.user, "bob");
+    ann.wire.onRequest = () => {};
+    await group.send("one").done;
+    await shows(bob, group.id, "one");
+    assert.equal((await bob.keys.status(group.id)).access, "stuck");
+    await assert.rejects(bob.keys.restart(group.id), { name: "forbidden" });
+    await ann.keys.restart(group.id);
+    await say(bob, group.id, "two");
+    await shows(ann, group.id, "one", "two");
+  });
+
+  test("with a store, a device reads, searches and writes without a connection", async () => {
+    const stored = () => ({ store: new BrowserStore({ name: "offline" }), keys: undefined });
+    const [ann, bob] = [await device(node, "with a store", undefined, stored()), await person(node)];
+    await ann.keys.setUp();
+    const { id } = await groupOf(bob, ann);
+    await say(bob, id, "numbat");
+    await shows(ann, id, "numbat");
+    assert.equal((await ann.client.search("numbat")).hits.length, 1);
+    await ann.client.store?.written;
+    ann.client.close();
+    const client = node.client({ ...stored(), encryption, token: () => Promise.reject(new Error("offline")) });
+    await shows({ ...ann, client }, id, "numbat");
+    assert.equal((await client.search("numbat", { onDevice: true })).hits[0]?.group, id);
+    client.group(id).send("later");
+    await client.store?.written;
+    client.close();
+    await device(node, ann.name, undefined, stored());
+    await shows(bob, id, "numbat", "later");
+  });
+});

@@ -1,0 +1,74 @@
+// Measures in Chromium and Firefox how long an encrypted timeline takes to open, beside a normal one, and how long it
+// takes to add a person to a full group. FOLKMOOT is the path of the program. Usage: npm run bench
+import { Browser } from "./browser.mjs";
+import { person, servePage, startNode } from "./encryption_page.mjs";
+import { Firefox } from "./firefox.mjs";
+
+const MEMBERS = Number(process.env.MEMBERS ?? 200);
+const RUNS = 7;
+const MESSAGES = 60;
+
+const node = await startNode();
+const users = [];
+while (users.length < MEMBERS - 1) {
+  const { client, user } = await person(node, `member ${users.length}`);
+  client.close();
+  users.push(user);
+}
+
+const table = {};
+for (const Kind of [Browser, Firefox]) {
+  const [page, browser] = [await servePage(node, Kind.title), await Kind.start()];
+  const timed = (work) =>
+    browser.value(`(async () => { const start = performance.now(); ${work}; return performance.now() - start; })()`);
+  const create = (encrypted) =>
+    browser.value(`client.createGroup({ name: "a", nick: "ann", encrypted: ${encrypted} }).then(({ id }) => id)`);
+  const report = (what, times) => {
+    const sorted = times.slice(-RUNS).sort((a, b) => a - b);
+    table[`${Kind.title}: ${what}`] = {
+      "median ms": sorted[RUNS >> 1].toFixed(1),
+      "most ms": sorted.at(-1).toFixed(1),
+    };
+  };
+  try {
+    await browser.go(page.origin);
+    await browser.until("window.encryption", "the page");
+    await browser.value("encryption.setUp()");
+    for (const encrypted of [false, true]) {
+      const id = await create(encrypted);
+      await timed(
+        `for (let n = 1; n <= ${MESSAGES}; n++) await client.group("${id}").send("the ferry leaves at noon " + n).done`,
+      );
+      await browser.until(
+        `texts("${id}").endsWith(" ${MESSAGES}") && client.store.written.then(() => true)`,
+        "the stored messages",
+      );
+      const times = [];
+      while (times.length < RUNS) {
+        await browser.value("void (window.encryption = undefined)");
+        await browser.reload();
+        await browser.until("window.encryption?.state === 'ready' && client.conversations.loaded", "the list");
+        await new Promise((resolve) => setTimeout(resolve, 500)); // the user looks at it
+        times.push(
+          await timed(
+            `await client.group("${id}").restored; if (!texts("${id}").endsWith(" ${MESSAGES}")) throw new Error("no texts")`,
+          ),
+        );
+      }
+      report(encrypted ? "an encrypted timeline" : "a normal timeline", times);
+    }
+    const [id, times] = [await create(true), []];
+    for (const user of users)
+      times.push(
+        await timed(
+          `await client.group("${id}").restored; await client.group("${id}").moderation.add("${user}", "member")`,
+        ),
+      );
+    report(`adding the last of ${MEMBERS} members`, times);
+  } finally {
+    await browser.close();
+    page.close();
+  }
+}
+console.table(table);
+await node.stop();
