@@ -93,6 +93,7 @@ impl Upload {
             Source {
                 path,
                 size: about.len(),
+                blanked: Vec::new(),
                 start: Bytes::new(),
             },
         ))
@@ -395,12 +396,13 @@ impl Group {
         Ok(Download(response, decryption.map(Box::new)))
     }
 
-    /// Brings a file from an encrypted conversation to a normal one, or back. No node can do that.
+    /// Brings a file out of an encrypted conversation or into one, so that no node sees the same file twice.
     pub(crate) async fn carry_file(&self, file: &Attachment, to: &Group) -> Result<Attachment> {
         let start = self.download_file(file).await?.at_most(CARRIED_MAX).await?;
         let source = Source {
             path: PathBuf::new(),
             size: start.len() as u64,
+            blanked: Vec::new(),
             start,
         };
         let mut upload = Upload::new(file.name.clone(), source).kind(&file.r#type);

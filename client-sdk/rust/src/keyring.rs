@@ -49,6 +49,8 @@ const EVENTS: usize = 200;
 const BRIEF: Duration = Duration::from_secs(3);
 /// After such a wait, the next ones do not wait for this time.
 const GIVEN_UP: Duration = Duration::from_secs(10);
+/// Meanwhile a writer still waits this long, because the home may be back.
+const GLANCE: Duration = Duration::from_millis(700);
 /// Devices look at changed keys within this time, so that one of them is first.
 const SPREAD: Duration = Duration::from_secs(5);
 
@@ -90,6 +92,8 @@ struct State {
     is_online: bool,
     /// Whether the user has keys at the nodes, even if they are invalid.
     has_rows: bool,
+    /// Whether the nodes know with which session of the account this device runs.
+    is_tied: bool,
     /// The groups whose keys must be read before the next message, with the number of that news. The
     /// self group stands for the own keys, here and below.
     doubted: BTreeMap<GroupId, u64>,
@@ -136,6 +140,7 @@ impl Keyring {
             mode: EncryptionMode::Unspecified,
             is_online: false,
             has_rows: false,
+            is_tied: false,
             doubted: BTreeMap::new(),
             news: 0,
             due: BTreeMap::new(),
@@ -238,7 +243,10 @@ impl Keyring {
     /// `None`: `work` took too long, now or a moment ago.
     async fn briefly<T>(&self, wait: Wait, work: impl Future<Output = T>) -> Option<T> {
         if self.has_given_up(wait) {
-            return None;
+            return match wait {
+                Wait::Writing(_) => timeout(GLANCE, work).await.ok(),
+                Wait::OwnKeys | Wait::Reading(_) => None,
+            };
         }
         let done = timeout(BRIEF, work).await.ok();
         if done.is_none() {
@@ -337,6 +345,7 @@ impl Keys for Keyring {
             }
             KeyNews::Disconnected => self.state().is_online = false,
             KeyNews::Changed(group) if group.is_encrypted() => {
+                self.doubt(group);
                 // The home answers again.
                 self.state().given_up_until.remove(&Wait::Writing(group));
                 self.schedule(group, self.random_up_to(SPREAD));

@@ -243,7 +243,7 @@ impl Group {
         post.content.preview = message.preview;
         post.content.poll = message.poll.map(Poll::again);
         let files = &mut post.content.attachments;
-        if self.id.is_encrypted() != to.id.is_encrypted() {
+        if self.id.is_encrypted() || to.id.is_encrypted() {
             for file in files {
                 *file = self.carry_file(file, to).await?;
             }

@@ -259,13 +259,17 @@ impl Group {
     pub async fn settings(&self) -> Result<GroupSettings> {
         let group = self.id.to_bytes();
         let request = Request::GetSettings(GetSettings { group });
-        let (value, profile) = match self.client.call(request).await? {
+        let (value, mut profile) = match self.client.call(request).await? {
             Body::Settings(found) => (
                 found.value.unwrap_or_default(),
                 found.profile.unwrap_or_default(),
             ),
             other => return Err(unexpected_answer(&other)),
         };
+        if self.id.is_encrypted() {
+            // Only a node can have written these.
+            (profile.topic, profile.announcement) = Default::default();
+        }
         let direct = value.kind() == GroupKind::Direct;
         Ok(GroupSettings {
             off: value.off().collect(),

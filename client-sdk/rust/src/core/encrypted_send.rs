@@ -31,7 +31,9 @@ pub(crate) fn prepare(send: &mut Send) -> Result<(), Fault> {
         let detail = format!("a message has at most {} files", limits::ATTACHMENTS_MAX);
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    if content.attachments.iter().any(|file| file.key.is_empty()) {
+    if content.attachments.iter().any(|file| {
+        file.key.is_empty() || (!file.thumbnail.is_empty() && file.thumbnail_key.is_empty())
+    }) {
         return Err(invalid(
             "a file is not encrypted: upload it to this conversation",
         ));

@@ -6,8 +6,11 @@
 mod tests;
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{Kind, Send, SettingsChange};
+use folkmoot_wire::proto::{
+    Attachment, Content, EditScheduled, Kind, Schedule, Send, SettingsChange,
+};
 use folkmoot_wire::{Code, Fault, GroupId};
+use prost::Message;
 
 /// Refuses a request that would show a node something of an encrypted conversation.
 pub(crate) fn check(request: &Request) -> Result<(), Fault> {
@@ -21,10 +24,11 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         Request::ChangeSettings(r) if r.change.as_ref().is_some_and(has_text) => {
             (&r.group, "topic and no announcement")
         }
-        Request::ChangeSettings(r) if r.change.as_ref().is_some_and(has_file_key) => (
-            &r.group,
-            "encrypted picture (upload it with `Upload::group_picture`)",
-        ),
+        Request::ChangeSettings(r) => {
+            return check_file(r.change.as_ref().and_then(|change| change.picture.as_ref()));
+        }
+        Request::UpdateDetails(r) => return check_file(r.picture.as_ref()),
+        Request::GetReactors(r) if !r.emoji.is_empty() => (&r.group, "plain reactions"),
         Request::UpdateProfile(r) => (&r.group, "profile document"),
         Request::Search(r) => (&r.group, "search on the server"),
         Request::SendPacket(r) => (&r.group, "red packets"),
@@ -32,8 +36,13 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         Request::CreateWebhook(r) => (&r.group, "webhooks"),
         Request::WriteNote(r) => (&r.group, "notes"),
         Request::AddSticker(r) => (&r.group, "stickers"),
-        Request::Schedule(r) => (&r.group, "scheduled messages"),
-        Request::EditScheduled(r) => (&r.group, "scheduled messages"),
+        Request::Schedule(Schedule { group, message })
+        | Request::EditScheduled(EditScheduled { group, message }) => {
+            message
+                .iter()
+                .try_for_each(|message| check_files(&message.body))?;
+            (group, "scheduled messages")
+        }
         // These have only what nodes see anyway, or what a user shows to moderators.
         Request::Hello(_)
         | Request::Ping(_)
@@ -66,10 +75,8 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         | Request::SetCard(_)
         | Request::EndPoll(_)
         | Request::GetSettings(_)
-        | Request::ChangeSettings(_)
         | Request::SetGroupData(_)
         | Request::GetDetails(_)
-        | Request::UpdateDetails(_)
         | Request::TakeShare(_)
         | Request::GetBalance(_)
         | Request::UpdateContact(_)
@@ -142,11 +149,25 @@ fn has_text(change: &SettingsChange) -> bool {
     change.topic.is_some() || change.announcement.is_some()
 }
 
-fn has_file_key(change: &SettingsChange) -> bool {
-    change
-        .picture
-        .as_ref()
-        .is_some_and(|file| !file.key.is_empty())
+/// Refuses a plain body with the key of a file, whatever its conversation is.
+pub(crate) fn check_files(body: &[u8]) -> Result<(), Fault> {
+    // The tags of `key` and `thumbnail_key`. Other messages must not pay for decoding.
+    if !body
+        .windows(2)
+        .any(|tag| matches!(tag, [0xa2 | 0xb2, 0x0b]))
+    {
+        return Ok(());
+    }
+    let files = Content::decode(body).unwrap_or_default().attachments;
+    files.iter().try_for_each(|file| check_file(Some(file)))
+}
+
+fn check_file(file: Option<&Attachment>) -> Result<(), Fault> {
+    if file.is_some_and(|file| !file.key.is_empty() || !file.thumbnail_key.is_empty()) {
+        let detail = "nodes would learn the key of this file, so nothing was sent: forward its message, or upload it again (a picture with `Upload::group_picture`)";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
 }
 
 fn refuse_if_encrypted(group: &[u8], what: &str) -> Result<(), Fault> {

@@ -13,6 +13,7 @@ use tokio::sync::oneshot;
 
 use super::{End, Engine, Open};
 use crate::core::encrypted_send::is_about_the_key;
+use crate::core::guard;
 use crate::core::outbox::{Item, LocalId, Verdict};
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::{Event, TentativeEntry};
@@ -41,9 +42,11 @@ impl Engine {
             let _ = reply.send(Err(Fault::new(Code::TooLarge, what).into()));
             return;
         }
-        if group.is_encrypted()
-            && let Err(fault) = self.admit_encrypted(group, &mut send)
-        {
+        let admitted = match group.is_encrypted() {
+            true => self.admit_encrypted(group, &mut send),
+            false => guard::check_files(&send.body),
+        };
+        if let Err(fault) = admitted {
             let _ = reply.send(Err(fault.into()));
             return;
         }

@@ -1,6 +1,10 @@
 //! Where the bytes of an upload come from.
 
+#[cfg(test)]
+mod tests;
+
 use std::io::SeekFrom;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
@@ -11,6 +15,8 @@ use crate::error::{ClientError, Result};
 
 /// Cameras write the place into this many bytes at the start of a photo.
 const METADATA: u64 = 1024 * 1024;
+/// Boxes of a movie that are looked at.
+const BOXES: usize = 10_000;
 
 #[derive(Clone)]
 pub(super) struct Source {
@@ -18,6 +24,8 @@ pub(super) struct Source {
     pub(super) size: u64,
     /// Replaces the start of the file, or all of it.
     pub(super) start: Bytes,
+    /// Boxes of a movie that go as empty space: where the name of each is, and its content.
+    pub(super) blanked: Vec<(u64, Range<u64>)>,
 }
 
 impl Source {
@@ -40,15 +48,61 @@ impl Source {
                 .await
                 .map_err(fault)?;
         }
+        for (name, content) in &self.blanked {
+            for at in offset.max(*name)..content.end.min(offset + length as u64) {
+                let byte = &mut bytes[(at - offset) as usize];
+                if at < name + 4 {
+                    *byte = b"free"[(at - name) as usize];
+                } else if at >= content.start {
+                    *byte = 0;
+                }
+            }
+        }
         Ok(bytes)
     }
 
-    /// The same file without the place at which a photo was taken.
+    /// The boxes of an MP4 or MOV file in which phones note the place.
+    async fn metadata_of_movie(&self) -> Result<Vec<(u64, Range<u64>)>> {
+        let (mut found, mut unread) = (Vec::new(), vec![(0, self.size, false)]);
+        let number = |bytes: &[u8]| {
+            bytes
+                .iter()
+                .fold(0_u64, |sum, byte| (sum << 8) | u64::from(*byte))
+        };
+        for _ in 0..BOXES {
+            let Some((at, end, is_inside)) = unread.pop() else {
+                break;
+            };
+            let mut header = self.read(at, 16).await?;
+            header.resize(16, 0);
+            let (skip, size) = match number(&header[..4]) {
+                0 => (8, end - at),
+                1 => (16, number(&header[8..])),
+                size => (8, size),
+            };
+            if (skip..=end - at).contains(&size) {
+                unread.push((at + size, end, is_inside));
+                match &header[4..8] {
+                    b"moov" | b"trak" => unread.push((at + skip, at + size, true)),
+                    b"udta" | b"meta" if is_inside => found.push((at + 4, at + skip..at + size)),
+                    _ => {}
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// The same file without the place at which a photo or a movie was taken.
     pub(super) async fn without_place(self) -> Result<Self> {
         let mut start = self.read(0, METADATA.max(self.start.len() as u64)).await?;
         place::erase(&mut start);
+        let blanked = match start.get(4..8) == Some(b"ftyp") {
+            true => self.metadata_of_movie().await?,
+            false => Vec::new(),
+        };
         Ok(Self {
             start: start.into(),
+            blanked,
             ..self
         })
     }

@@ -137,6 +137,8 @@ impl Source {
             .turn(position, &page)
             .map_err(ClientError::Protocol)?;
         turn.messages = group.open(turn.messages, Patience::Brief).await?;
+        turn.messages
+            .retain(|entry| entry.unreadable() != Some(Unreadable::NotEncrypted));
         // The stream gives a message only once, so it waits for one that can still open.
         let mut reasons = turn.messages.iter().filter_map(Entry::unreadable);
         if let Some(reason) =

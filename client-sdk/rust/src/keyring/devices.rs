@@ -107,6 +107,27 @@ impl Keyring {
         Err(overtaken())
     }
 
+    /// Writes the rows as they are, once for each client: the user may have signed in again. After a
+    /// failure, the next look at the rows tries again.
+    pub(super) async fn tie_to_session(&self) {
+        if self.key_state() != KeyState::Ready || self.state().is_tied {
+            return;
+        }
+        if let Ok(OwnKeys {
+            devices: Some(devices),
+            own_keys,
+        }) = self.ask_for_own(Request::GetOwnKeys(GetOwnKeys {})).await
+        {
+            let same = SetDevices {
+                replaces: devices.change,
+                devices: Some(devices),
+                own_keys,
+            };
+            let is_tied = self.ask_for_own(Request::SetDevices(same)).await.is_ok();
+            self.state().is_tied = is_tied;
+        }
+    }
+
     async fn ask_for_own(&self, request: Request) -> Result<OwnKeys> {
         match self.call(request).await? {
             Body::OwnKeys(own) => Ok(own),

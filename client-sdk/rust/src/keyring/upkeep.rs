@@ -23,6 +23,8 @@ use crate::own_state::Own;
 const AT_ONCE: usize = 4;
 /// The pause after a failure grows by [`SPREAD`] this many times.
 const SLOWEST: u32 = 12;
+/// A session can last longer than a key package.
+const RENEW_EVERY: Duration = Duration::from_hours(24);
 
 /// Conversations that need a look, each with the chain of its head, if that is known.
 type Unchecked = Vec<(GroupId, Bytes)>;
@@ -73,6 +75,7 @@ impl Keyring {
         if self.key_state() != KeyState::Ready {
             return Ok(Vec::new());
         }
+        self.schedule(self.user()?.self_group(), RENEW_EVERY);
         let (mut unchecked, mut unlisted) = (Vec::new(), self.vault.groups());
         for (group, head) in self.listed().await? {
             unlisted.remove(&group);
@@ -211,7 +214,13 @@ impl Upkeep {
         self.jobs.spawn(async move {
             let result = match group.is_encrypted() {
                 true => keyring.check(group, &head).await.map(|()| Vec::new()),
-                false => keyring.unchecked().await,
+                false => {
+                    let unchecked = keyring.unchecked().await;
+                    if unchecked.is_ok() {
+                        keyring.tie_to_session().await;
+                    }
+                    unchecked
+                }
             };
             (group, result)
         });

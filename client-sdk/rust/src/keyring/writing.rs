@@ -84,7 +84,8 @@ impl Keyring {
         {
             Some(Body::GroupKeys(keys)) => keys.value.unwrap_or_default(),
             Some(other) => return Err(unexpected_answer(&other)),
-            None => return Ok(()),
+            None if self.is_online() => return Ok(()),
+            None => return Err(Fault::from(Code::Unavailable).into()),
         };
         let own = self
             .vault

@@ -301,6 +301,11 @@ pub async fn what_people_know_works(node: &Node) {
             Code::Invalid,
             "download_file",
         );
+        is_refused(
+            normal.post(Post::text("").attach(got.clone())).await,
+            Code::Forbidden,
+            "nothing was sent",
+        );
         got.hash = got.key.clone();
         is_refused(
             there

@@ -1,5 +1,5 @@
 use bytes::Bytes;
-use folkmoot_wire::proto::{ChangeSettings, Cipher, ReactTo, Schedule, Search, UpdateOwn};
+use folkmoot_wire::proto::{ChangeSettings, Cipher, ReactTo, Search, UpdateOwn};
 use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
@@ -58,5 +58,22 @@ fn texts_pass_only_for_normal_conversations() {
     for request in with_texts(GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11])) {
         let refusal = check(&request).map_err(|fault| fault.code);
         assert_eq!(refusal, Err(Code::Forbidden), "{request:?}");
+    }
+}
+
+#[test]
+fn no_plain_body_carries_the_key_of_a_file() {
+    for (key, thumbnail_key, passes) in [("", "", true), ("key", "", false), ("", "key", false)] {
+        let file = Attachment {
+            key: key.into(),
+            thumbnail_key: thumbnail_key.into(),
+            ..Attachment::default()
+        };
+        let content = Content {
+            text: "¢\u{b}".repeat(usize::from(passes)),
+            attachments: vec![file],
+            ..Content::default()
+        };
+        assert_eq!(check_files(&content.encode_to_vec()).is_ok(), passes);
     }
 }
