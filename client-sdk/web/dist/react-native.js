@@ -1947,6 +1947,40 @@ function base64Decode(base64Str) {
     throw Error("invalid base64 string");
   return bytes2.subarray(0, bytePos);
 }
+function base64Encode(bytes2, encoding = "std") {
+  const table = getEncodeTable(encoding);
+  const pad = encoding == "std";
+  let base642 = "", groupPos = 0, b, p = 0;
+  for (let i2 = 0; i2 < bytes2.length; i2++) {
+    b = bytes2[i2];
+    switch (groupPos) {
+      case 0:
+        base642 += table[b >> 2];
+        p = (b & 3) << 4;
+        groupPos = 1;
+        break;
+      case 1:
+        base642 += table[p | b >> 4];
+        p = (b & 15) << 2;
+        groupPos = 2;
+        break;
+      case 2:
+        base642 += table[p | b >> 6];
+        base642 += table[b & 63];
+        groupPos = 0;
+        break;
+    }
+  }
+  if (groupPos) {
+    base642 += table[p];
+    if (pad) {
+      base642 += "=";
+      if (groupPos == 1)
+        base642 += "=";
+    }
+  }
+  return base642;
+}
 function getEncodeTable(encoding) {
   if (!encodeTableStd) {
     encodeTableStd = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".split("");
@@ -3624,6 +3658,23 @@ var init_fields = __esm({
   }
 });
 
+// node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
+var init_size_delimited = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/index.js
+var init_wire = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
+    init_binary_encoding();
+    init_base64_encoding();
+    init_text_encoding();
+    init_text_format();
+    init_size_delimited();
+  }
+});
+
 // node_modules/@bufbuild/protobuf/dist/esm/to-json.js
 var init_to_json = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
@@ -3776,12 +3827,23 @@ var init_erasure_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/keys_pb.ts
-var file_folkmoot_v1_keys;
+var file_folkmoot_v1_keys, EncryptedBodySchema, RekeyBodySchema, RekeySchema, GiveUpLeavesSchema, GetGroupKeysSchema, GetKeyCopiesSchema, GroupKeysValueSchema, GetDevicesSchema, GetOwnKeysSchema, SetDevicesSchema, ReportUnreadableSchema;
 var init_keys_pb = __esm({
   "src/gen/folkmoot/v1/keys_pb.ts"() {
     "use strict";
     init_codegenv2();
     file_folkmoot_v1_keys = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9rZXlzLnByb3RvEgtmb2xrbW9vdC52MSIqCg1FbmNyeXB0ZWRCb2R5EgwKBHNhbHQYASABKAwSCwoDYm94GAIgASgMIiQKBExlYWYSDAoEdXNlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYi0wEKCVJla2V5Qm9keRIOCgZudW1iZXIYASABKAQSDgoGY29tbWl0GAIgASgMEg8KB3dlbGNvbWUYAyABKAwSIAoFYWRkZWQYBCADKAsyES5mb2xrbW9vdC52MS5MZWFmEiIKB3JlbW92ZWQYBSADKAsyES5mb2xrbW9vdC52MS5MZWFmEhcKD25ld19oaXN0b3J5X2tleRgGIAEoCBIPCgdyZXN0YXJ0GAcgASgIEg0KBWNoZWNrGAggASgGEhYKDnByZXZpb3VzX2NoZWNrGAkgASgGIjYKB0tleUNvcHkSDAoEdXNlchgBIAEoDBIPCgdoaXN0b3J5GAIgASgEEgwKBGNvcHkYAyABKAwilQEKBVJla2V5Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSJAoEYm9keRgDIAEoCzIWLmZvbGttb290LnYxLlJla2V5Qm9keRIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSItCgxHaXZlVXBMZWF2ZXMSDQoFZ3JvdXAYASABKAwSDgoGbnVtYmVyGAIgASgEIjAKDEdldEdyb3VwS2V5cxINCgVncm91cBgBIAEoDBIRCgl3aXRoX3RyZWUYAiABKAgibwoJR3JvdXBLZXlzEg0KBWdyb3VwGAEgASgMEioKBXZhbHVlGAIgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWUSJwoEdHJlZRgDIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZSI3CgxHZXRLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJRCglLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSJwoGY29waWVzGAIgAygLMhcuZm9sa21vb3QudjEuT3duS2V5Q29weRIMCgRuZXh0GAMgASgEIlcKCk93bktleUNvcHkSDgoGbnVtYmVyGAEgASgEEgsKA3NlcRgCIAEoBBINCgVjaGVjaxgDIAEoBhIPCgdoaXN0b3J5GAQgASgEEgwKBGNvcHkYBSABKAwiHAoLS2V5c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwiugEKDkdyb3VwS2V5c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIOCgZudW1iZXIYAiABKAQSDgoGb2xkZXN0GAMgASgEEgsKA3NlcRgEIAEoBBINCgVjaGVjaxgFIAEoBhInCgdob2xkZXJzGAYgAygLMhYuZm9sa21vb3QudjEuS2V5SG9sZGVyEg8KB2xlYXZpbmcYByADKAwSDwoHd2FpdGluZxgIIAMoDBIRCglyZXN0YXJ0ZWQYCSABKAQiOwoJS2V5SG9sZGVyEgwKBHVzZXIYASABKAwSDwoHZGV2aWNlcxgCIAMoBhIPCgdoaXN0b3J5GAMgASgEIjoKDEtleVRyZWVWYWx1ZRIOCgZudW1iZXIYASABKAQSDAoEaW5mbxgCIAEoDBIMCgR0cmVlGAMgASgMImIKDktleUNvcGllc1ZhbHVlEgsKA3NlcRgBIAEoBBIOCgZvbGRlc3QYAiABKAQSDQoFY2hlY2sYAyABKAYSJAoGY29waWVzGAQgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIbCgpHZXREZXZpY2VzEg0KBXVzZXJzGAEgAygMIlQKB0RldmljZXMSJwoFdXNlcnMYASADKAsyGC5mb2xrbW9vdC52MS5Vc2VyRGV2aWNlcxIPCgd1bmtub3duGAIgAygMEg8KB29taXR0ZWQYAyADKAwiRQoLVXNlckRldmljZXMSDAoEdXNlchgBIAEoDBIoCgV2YWx1ZRgCIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZSIMCgpHZXRPd25LZXlzIkcKB093bktleXMSKgoHZGV2aWNlcxgBIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZRIQCghvd25fa2V5cxgCIAEoDCJcCgpTZXREZXZpY2VzEhAKCHJlcGxhY2VzGAEgASgEEioKB2RldmljZXMYAiABKAsyGS5mb2xrbW9vdC52MS5EZXZpY2VzVmFsdWUSEAoIb3duX2tleXMYAyABKAwifgoMRGV2aWNlc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIUCgxpZGVudGl0eV9rZXkYAiABKAwSDwoHaGlzdG9yeRgDIAEoBBIOCgZzaWduZWQYBCABKAwSJwoHZGV2aWNlcxgFIAMoCzIWLmZvbGttb290LnYxLktleURldmljZSJVCglLZXlEZXZpY2USDgoGZGV2aWNlGAEgASgGEhMKC2tleV9wYWNrYWdlGAIgASgMEg8KB3Nlc3Npb24YAyABKAYSEgoKd3JpdHRlbl9tcxgEIAEoBCIwCgxPd25LZXlzVmFsdWUSDgoGY2hhbmdlGAEgASgEEhAKCG93bl9rZXlzGAIgASgMIlAKEFJlcG9ydFVucmVhZGFibGUSLQoGcmVhc29uGAEgASgOMh0uZm9sa21vb3QudjEuVW5yZWFkYWJsZVJlYXNvbhINCgVjb3VudBgCIAEoDSKBAQoORW5jcnlwdGVkUGFydHMSCwoDa2V5GAEgASgEEhEKCWtleV9jaGVjaxgCIAEoBhINCgVmaWxlcxgDIAMoDBIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIpCglFbmRMZWF2ZXMSDAoEdXNlchgBIAEoDBIOCgZudW1iZXIYAiABKAQiVgoNQ2hhbmdlRGV2aWNlcxIkCgNzZXQYASABKAsyFy5mb2xrbW9vdC52MS5TZXREZXZpY2VzEg4KBmRldmljZRgCIAEoBhIPCgdzZXNzaW9uGAMgASgGKoEBCg5FbmNyeXB0aW9uTW9kZRIfChtFTkNSWVBUSU9OX01PREVfVU5TUEVDSUZJRUQQABIXChNFTkNSWVBUSU9OX01PREVfT0ZGEAESGQoVRU5DUllQVElPTl9NT0RFX09GRkVSEAISGgoWRU5DUllQVElPTl9NT0RFX0RJUkVDVBADKpMBChBVbnJlYWRhYmxlUmVhc29uEiEKHVVOUkVBREFCTEVfUkVBU09OX1VOU1BFQ0lGSUVEEAASHAoYVU5SRUFEQUJMRV9SRUFTT05fTk9fS0VZEAESHQoZVU5SRUFEQUJMRV9SRUFTT05fREFNQUdFRBACEh8KG1VOUkVBREFCTEVfUkVBU09OX1NJR05BVFVSRRADYgZwcm90bzM");
+    EncryptedBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 0);
+    RekeyBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 2);
+    RekeySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 4);
+    GiveUpLeavesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 5);
+    GetGroupKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 6);
+    GetKeyCopiesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 8);
+    GroupKeysValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 12);
+    GetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 16);
+    GetOwnKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 19);
+    SetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 21);
+    ReportUnreadableSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 25);
   }
 });
 
@@ -3864,7 +3926,7 @@ var init_threads_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/entry_pb.ts
-var file_folkmoot_v1_entry, EntryHeaderSchema, SealedEntrySchema, ContentSchema, PollSchema, AttachmentSchema, JoinBodySchema, RenameBodySchema, RoleBodySchema, MuteBodySchema, BanBodySchema, SlowBodySchema, ProfileBodySchema, SettingsChangeSchema, GroupRulesSchema, PacketValueSchema, Role;
+var file_folkmoot_v1_entry, EntryHeaderSchema, SealedEntrySchema, ContentSchema, PollSchema, PollRulesSchema, AttachmentSchema, JoinBodySchema, RenameBodySchema, RoleBodySchema, MuteBodySchema, BanBodySchema, SlowBodySchema, ProfileBodySchema, SettingsChangeSchema, GroupRulesSchema, PacketValueSchema, Role;
 var init_entry_pb = __esm({
   "src/gen/folkmoot/v1/entry_pb.ts"() {
     "use strict";
@@ -3883,6 +3945,7 @@ var init_entry_pb = __esm({
     SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
     ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
     PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 8);
+    PollRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 9);
     AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
     JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
     RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 12);
@@ -3976,7 +4039,7 @@ var init_own_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/search_pb.ts
-var file_folkmoot_v1_search, SearchSchema;
+var file_folkmoot_v1_search, SearchSchema, SearchResultsSchema, SearchHitSchema;
 var init_search_pb = __esm({
   "src/gen/folkmoot/v1/search_pb.ts"() {
     "use strict";
@@ -3984,6 +4047,8 @@ var init_search_pb = __esm({
     init_entry_pb();
     file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
     SearchSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 0);
+    SearchResultsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 1);
+    SearchHitSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 2);
   }
 });
 
@@ -4447,13 +4512,13 @@ function asError(thrown) {
   const text = thrown instanceof Error ? thrown.message : String(thrown);
   return new FolkmootError(Code.Internal, "internal", text, false);
 }
-var LocalCode, FolkmootError, disconnected, closedError, protocolError, deadlineError, canSucceedLater;
+var LocalCode, FolkmootError, disconnected, closedError, protocolError, encryptionError, noEncryption, deadlineError, canSucceedLater;
 var init_errors = __esm({
   "src/errors.ts"() {
     "use strict";
     init_codes();
     init_codes();
-    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5 };
+    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 };
     FolkmootError = class _FolkmootError extends Error {
       /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
       code;
@@ -4485,6 +4550,8 @@ var init_errors = __esm({
     disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
     closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
     protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
+    encryptionError = (name, message, temporary = false) => new FolkmootError(LocalCode.Encryption, name, message, temporary);
+    noEncryption = () => encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
     deadlineError = () => FolkmootError.of(Code.Deadline);
     canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
   }
@@ -4536,6 +4603,12 @@ var init_app_data = __esm({
 });
 
 // node_modules/@noble/hashes/_u64.js
+function setU64FromNum(view, byteOffset, n, isLE3) {
+  const h = fromNumH(n);
+  const l = fromNumL(n);
+  view.setUint32(byteOffset, isLE3 ? l : h, isLE3);
+  view.setUint32(byteOffset + 4, isLE3 ? h : l, isLE3);
+}
 var fromNumH, fromNumL;
 var init_u64 = __esm({
   "node_modules/@noble/hashes/_u64.js"() {
@@ -4594,6 +4667,9 @@ function clean(...arrays) {
   for (let i2 = 0; i2 < arrays.length; i2++) {
     arrays[i2].fill(0);
   }
+}
+function createView(arr) {
+  return new DataView(arr.buffer, arr.byteOffset, arr.byteLength);
 }
 function rotr(word, shift) {
   return word << 32 - shift | word >>> shift;
@@ -4658,7 +4734,7 @@ function createHasher(hashCons, info = {}) {
   Object.assign(hashC, info);
   return Object.freeze(hashC);
 }
-var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin;
+var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
 var init_utils = __esm({
   "node_modules/@noble/hashes/utils.js"() {
     atitle = (title) => title ? `"${title}" ` : "";
@@ -4681,13 +4757,121 @@ var init_utils = __esm({
       // @ts-ignore
       typeof Uint8Array.from([]).toHex === "function" && typeof Uint8Array.fromHex === "function"
     ))();
+    oidNist = (suffix) => ({
+      // Current NIST hashAlgs suffixes used here fit in one DER subidentifier octet.
+      // Larger suffix values would need base-128 OID encoding and a different length byte.
+      oid: Uint8Array.from([6, 9, 96, 134, 72, 1, 101, 3, 4, 2, suffix])
+    });
   }
 });
 
 // node_modules/@noble/hashes/_md.js
-var SHA256_IV;
+function Chi(a, b, c) {
+  return a & b ^ ~a & c;
+}
+function Maj(a, b, c) {
+  return a & b ^ a & c ^ b & c;
+}
+var HashMD, SHA256_IV;
 var init_md = __esm({
   "node_modules/@noble/hashes/_md.js"() {
+    init_u64();
+    init_utils();
+    HashMD = class {
+      blockLen;
+      outputLen;
+      canXOF = false;
+      padOffset;
+      isLE;
+      // For partial updates less than block size
+      buffer;
+      view;
+      finished = false;
+      length = 0;
+      pos = 0;
+      destroyed = false;
+      constructor(blockLen, outputLen, padOffset, isLE3) {
+        this.blockLen = blockLen;
+        this.outputLen = outputLen;
+        this.padOffset = padOffset;
+        this.isLE = isLE3;
+        this.buffer = new Uint8Array(blockLen);
+        this.view = createView(this.buffer);
+      }
+      update(data) {
+        aexists(this);
+        abytes(data);
+        const { view, buffer, blockLen } = this;
+        const len = data.length;
+        let processed = false;
+        for (let pos = 0; pos < len; ) {
+          const take = Math.min(blockLen - this.pos, len - pos);
+          if (take === blockLen) {
+            const dataView = createView(data);
+            for (; blockLen <= len - pos; pos += blockLen)
+              this.process(dataView, pos);
+            processed = true;
+            continue;
+          }
+          buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
+          this.pos += take;
+          pos += take;
+          if (this.pos === blockLen) {
+            this.process(view, 0);
+            this.pos = 0;
+            processed = true;
+          }
+        }
+        this.length += data.length;
+        if (processed)
+          this.roundClean();
+        return this;
+      }
+      digestInto(out) {
+        aexists(this);
+        aoutput(out, this);
+        this.finished = true;
+        const { buffer, view, blockLen, isLE: isLE3 } = this;
+        let { pos } = this;
+        buffer[pos++] = 128;
+        buffer.fill(0, pos);
+        if (this.padOffset > blockLen - pos) {
+          this.process(view, 0);
+          buffer.fill(0);
+        }
+        setU64FromNum(view, blockLen - 8, this.length * 8, isLE3);
+        this.process(view, 0);
+        this.roundClean();
+        const oview = out === buffer ? view : createView(out);
+        const len = this.outputLen;
+        const outLen = len / 4;
+        const state = this.get();
+        if (len % 4 || outLen > state.length)
+          throw new Error("invalid outputLen");
+        for (let i2 = 0; i2 < outLen; i2++)
+          oview.setUint32(4 * i2, state[i2], isLE3);
+      }
+      digest() {
+        const { buffer, outputLen } = this;
+        this.digestInto(buffer);
+        const res = buffer.slice(0, outputLen);
+        this.destroy();
+        return res;
+      }
+      _cloneIntoMeta(to) {
+        const { buffer, length, finished, destroyed, pos } = this;
+        to.destroyed = destroyed;
+        to.finished = finished;
+        to.length = length;
+        to.pos = pos;
+        if (pos)
+          to.buffer.set(buffer);
+        return to;
+      }
+      clone() {
+        return this._cloneInto();
+      }
+    };
     SHA256_IV = /* @__PURE__ */ Uint32Array.from([
       1779033703,
       3144134277,
@@ -5103,6 +5287,21 @@ var init_blake3 = __esm({
   }
 });
 
+// src/file_secret.ts
+function splitSecret(object) {
+  const [id = "", key = "", hash = "", type = ""] = object.split("#");
+  return { id, key: hexToBytes(key), hash: hexToBytes(hash), type };
+}
+var withSecret;
+var init_file_secret = __esm({
+  "src/file_secret.ts"() {
+    "use strict";
+    init_utils();
+    init_ids();
+    withSecret = (id, { key, hash, type }) => `${id}#${hex(key)}#${hex(hash)}#${type}`;
+  }
+});
+
 // src/polls.ts
 function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
   const texts = options.map((text) => ({ text, votes: 0, own: false }));
@@ -5152,7 +5351,17 @@ function attachmentOf(wire) {
     thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
   };
 }
+function encryptedAttachmentOf(wire) {
+  const plain = attachmentOf(wire);
+  const thumbnail = plain.thumbnail && withSecret(plain.thumbnail, { key: wire.thumbnailKey, hash: wire.thumbnailHash, type: "image/jpeg" });
+  return { ...plain, object: withSecret(plain.object, wire), thumbnail };
+}
+function encryptedToWire(attachment) {
+  const [{ id, key, hash }, small] = [splitSecret(attachment.object), splitSecret(attachment.thumbnail ?? "")];
+  return { ...toWire({ ...attachment, object: id, thumbnail: small.id || void 0 }), key, hash, thumbnailKey: small.key, thumbnailHash: small.hash };
+}
 function toWire(attachment) {
+  if (attachment.object.includes("#")) throw new TypeError("an encrypted file can only be sent in a message of its own conversation");
   const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
   return create(AttachmentSchema, {
     object: objectIdBytes(object),
@@ -5177,13 +5386,13 @@ function inWords(attachments) {
   const [first] = words;
   return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
 }
-function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }) {
+function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }, isEncrypted2 = false) {
   const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
   const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
   return create(ContentSchema, {
     text: fallback ? words : text,
     fallback,
-    attachments: attachments.map(toWire),
+    attachments: attachments.map(isEncrypted2 ? encryptedToWire : toWire),
     forwarded,
     forwardedFrom,
     kind: contentKind,
@@ -5198,6 +5407,7 @@ var init_attachments = __esm({
     "use strict";
     init_esm();
     init_app_data();
+    init_file_secret();
     init_entry_pb();
     init_ids();
     init_polls();
@@ -5361,6 +5571,19 @@ var init_link_preview = __esm({
   }
 });
 
+// src/opened.ts
+function unreadable(reason) {
+  if (reason === "no_keys") return { reason, next: "unlock" };
+  return { reason, next: reason === "key_pending" ? "wait" : "ask_sender" };
+}
+var openings;
+var init_opened = __esm({
+  "src/opened.ts"() {
+    "use strict";
+    openings = /* @__PURE__ */ new WeakMap();
+  }
+});
+
 // src/packets.ts
 function packetFromWire({ greeting, cents, shares, equal }) {
   return { greeting, cents: Number(cents), shares, equal, state: "waiting", taken: 0, takenCents: 0, endsAt: 0, own: void 0 };
@@ -5428,7 +5651,7 @@ function follows(sealed, previous) {
   const hash = erased2 ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
   return sameBytes(link(previous, sealed.header, hash), sealed.chain) || isBlank(sealed);
 }
-function readBody(kind, body, holds) {
+function readBody(kind, body, holds, fileOf = attachmentOf) {
   switch (kind) {
     case "message":
     case "action":
@@ -5440,7 +5663,7 @@ function readBody(kind, body, holds) {
       return {
         text,
         fallback: fallback && !uncounted && !unpaid,
-        attachments: attachments.map(attachmentOf),
+        attachments: attachments.map(fileOf),
         forwarded,
         forwardedFrom: forwardedFrom || void 0,
         contentKind: contentKind || void 0,
@@ -5476,12 +5699,20 @@ function readBody(kind, body, holds) {
 }
 function readEntry(sealed) {
   const header = fromBinary(EntryHeaderSchema, sealed.header);
-  const kind = KINDS[header.kind] ?? "unknown";
+  const opening = openings.get(sealed);
+  const kind = opening?.isHidden ? "unknown" : KINDS[header.kind] ?? "unknown";
   const erased2 = sealed.bodyHash.length > 0;
   let body = EMPTY;
   try {
-    if (!erased2 && header.cipher === 0 /* NONE */) body = readBody(kind, sealed.body, header.holds);
+    if (opening?.content) body = { ...readBody(kind, opening.content, header.holds & HOLDS_POLL, encryptedAttachmentOf), signer: opening.signer };
+    else if (opening?.unreadable) body = { ...EMPTY, unreadable: opening.unreadable };
+    else if (!erased2 && header.cipher === 0 /* NONE */) body = readBody(kind, sealed.body, header.holds);
   } catch {
+    if (opening !== void 0) body = { ...EMPTY, unreadable: unreadable("damaged") };
+  }
+  if (opening?.keepMs) {
+    const signedEnd = BigInt(hlcMillis(header.hlc) + opening.keepMs);
+    if (header.eraseAtMs === 0n || signedEnd < header.eraseAtMs) header.eraseAtMs = signedEnd;
   }
   return {
     seq: Number(header.seq),
@@ -5518,6 +5749,7 @@ var init_entry = __esm({
     init_ids();
     init_limits();
     init_link_preview();
+    init_opened();
     init_packets();
     init_polls();
     CHAIN_LEN = 32;
@@ -5540,7 +5772,8 @@ var init_entry = __esm({
       [14 /* RECALL */]: "recall",
       [15 /* DISSOLVE */]: "dissolve",
       [16 /* LISTED */]: "listed",
-      [17 /* SLOW */]: "slow"
+      [17 /* SLOW */]: "slow",
+      [20 /* REKEY */]: "rekey"
     };
     userText = (id) => id.length === 0 ? "" : userIdText(id);
     EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
@@ -5735,7 +5968,8 @@ function messageOf(entry) {
     forwardedFrom: entry.forwardedFrom,
     mentions: entry.mentions,
     mentionsAll: entry.mentionsAll,
-    alsoInGroup: entry.header.alsoInGroup
+    alsoInGroup: entry.header.alsoInGroup,
+    ...opened(entry)
   };
 }
 function changed(message, by) {
@@ -5746,13 +5980,14 @@ function changed(message, by) {
   if (message.recalled) return message;
   if (by.kind === "recall") return withdrawn(message);
   if (by.erased) return message;
+  if (opened(by) && by.sender !== message.sender) return message;
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [.../* @__PURE__ */ new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by) };
 }
-var set, withdrawn, shown, isChange, isReply, isHidden, fillsPage, View;
+var set, withdrawn, opened, shown, isChange, isReply, isHidden, fillsPage, View;
 var init_view = __esm({
   "src/view.ts"() {
     "use strict";
@@ -5771,12 +6006,14 @@ var init_view = __esm({
       packet: void 0,
       recalled: true,
       reactions: NO_REACTIONS,
+      ...message.unreadable && { unreadable: void 0 },
       entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: void 0, erased: true }
     });
+    opened = ({ unreadable: unreadable2, signer }) => (unreadable2 ?? signer) && { unreadable: unreadable2, signer };
     shown = ({ text, fallback }) => fallback ? "" : text;
     isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
     isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
-    isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
+    isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.kind === "rekey" || entry.erased && entry.header.eraseAtMs > 0n;
     fillsPage = (entry) => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
     View = class _View extends Emitter {
       #messages = [];
@@ -6064,7 +6301,7 @@ var init_own_values = __esm({
     DOUBTED2 = hlcText(0n);
     isHidden2 = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
     clearedTo = ({ hidden: [first] }) => first !== void 0 && first.from <= 1 ? first.to : 0;
-    hiddenUnread = ({ hidden }, read) => hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read)), 0);
+    hiddenUnread = ({ hidden }, read2) => hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read2)), 0);
     OwnValues = class {
       groups = /* @__PURE__ */ new Map();
       #unsaved = /* @__PURE__ */ new Map();
@@ -6125,6 +6362,3433 @@ var init_own_values = __esm({
   }
 });
 
+// node_modules/fflate/esm/browser.js
+function unzlibSync(data, opts) {
+  return inflt(data.subarray(zls(data, opts && opts.dictionary), -4), { i: 2 }, opts && opts.out, opts && opts.dictionary);
+}
+var u82, u16, i32, fleb, fdeb, clim, freb, _a, fl, revfl, _b, fd, revfd, rev, x, i, hMap, flt, i, i, i, i, fdt, i, flrm, fdrm, max, bits, bits16, shft, slc, ec, err, inflt, et, zls, td, tds;
+var init_browser = __esm({
+  "node_modules/fflate/esm/browser.js"() {
+    u82 = Uint8Array;
+    u16 = Uint16Array;
+    i32 = Int32Array;
+    fleb = new u82([
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+      1,
+      1,
+      1,
+      1,
+      2,
+      2,
+      2,
+      2,
+      3,
+      3,
+      3,
+      3,
+      4,
+      4,
+      4,
+      4,
+      5,
+      5,
+      5,
+      5,
+      0,
+      /* unused */
+      0,
+      0,
+      /* impossible */
+      0
+    ]);
+    fdeb = new u82([
+      0,
+      0,
+      0,
+      0,
+      1,
+      1,
+      2,
+      2,
+      3,
+      3,
+      4,
+      4,
+      5,
+      5,
+      6,
+      6,
+      7,
+      7,
+      8,
+      8,
+      9,
+      9,
+      10,
+      10,
+      11,
+      11,
+      12,
+      12,
+      13,
+      13,
+      /* unused */
+      0,
+      0
+    ]);
+    clim = new u82([16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15]);
+    freb = function(eb, start) {
+      var b = new u16(31);
+      for (var i2 = 0; i2 < 31; ++i2) {
+        b[i2] = start += 1 << eb[i2 - 1];
+      }
+      var r = new i32(b[30]);
+      for (var i2 = 1; i2 < 30; ++i2) {
+        for (var j = b[i2]; j < b[i2 + 1]; ++j) {
+          r[j] = j - b[i2] << 5 | i2;
+        }
+      }
+      return { b, r };
+    };
+    _a = freb(fleb, 2);
+    fl = _a.b;
+    revfl = _a.r;
+    fl[28] = 258, revfl[258] = 28;
+    _b = freb(fdeb, 0);
+    fd = _b.b;
+    revfd = _b.r;
+    rev = new u16(32768);
+    for (i = 0; i < 32768; ++i) {
+      x = (i & 43690) >> 1 | (i & 21845) << 1;
+      x = (x & 52428) >> 2 | (x & 13107) << 2;
+      x = (x & 61680) >> 4 | (x & 3855) << 4;
+      rev[i] = ((x & 65280) >> 8 | (x & 255) << 8) >> 1;
+    }
+    hMap = (function(cd, mb, r) {
+      var s = cd.length;
+      var i2 = 0;
+      var l = new u16(mb);
+      for (; i2 < s; ++i2) {
+        if (cd[i2])
+          ++l[cd[i2] - 1];
+      }
+      var le = new u16(mb);
+      for (i2 = 1; i2 < mb; ++i2) {
+        le[i2] = le[i2 - 1] + l[i2 - 1] << 1;
+      }
+      var co;
+      if (r) {
+        co = new u16(1 << mb);
+        var rvb = 15 - mb;
+        for (i2 = 0; i2 < s; ++i2) {
+          if (cd[i2]) {
+            var sv = i2 << 4 | cd[i2];
+            var r_1 = mb - cd[i2];
+            var v = le[cd[i2] - 1]++ << r_1;
+            for (var m = v | (1 << r_1) - 1; v <= m; ++v) {
+              co[rev[v] >> rvb] = sv;
+            }
+          }
+        }
+      } else {
+        co = new u16(s);
+        for (i2 = 0; i2 < s; ++i2) {
+          if (cd[i2]) {
+            co[i2] = rev[le[cd[i2] - 1]++] >> 15 - cd[i2];
+          }
+        }
+      }
+      return co;
+    });
+    flt = new u82(288);
+    for (i = 0; i < 144; ++i)
+      flt[i] = 8;
+    for (i = 144; i < 256; ++i)
+      flt[i] = 9;
+    for (i = 256; i < 280; ++i)
+      flt[i] = 7;
+    for (i = 280; i < 288; ++i)
+      flt[i] = 8;
+    fdt = new u82(32);
+    for (i = 0; i < 32; ++i)
+      fdt[i] = 5;
+    flrm = /* @__PURE__ */ hMap(flt, 9, 1);
+    fdrm = /* @__PURE__ */ hMap(fdt, 5, 1);
+    max = function(a) {
+      var m = a[0];
+      for (var i2 = 1; i2 < a.length; ++i2) {
+        if (a[i2] > m)
+          m = a[i2];
+      }
+      return m;
+    };
+    bits = function(d, p, m) {
+      var o = p / 8 | 0;
+      return (d[o] | d[o + 1] << 8) >> (p & 7) & m;
+    };
+    bits16 = function(d, p) {
+      var o = p / 8 | 0;
+      return (d[o] | d[o + 1] << 8 | d[o + 2] << 16) >> (p & 7);
+    };
+    shft = function(p) {
+      return (p + 7) / 8 | 0;
+    };
+    slc = function(v, s, e) {
+      if (s == null || s < 0)
+        s = 0;
+      if (e == null || e > v.length)
+        e = v.length;
+      return new u82(v.subarray(s, e));
+    };
+    ec = [
+      "unexpected EOF",
+      "invalid block type",
+      "invalid length/literal",
+      "invalid distance",
+      "stream finished",
+      "no stream handler",
+      ,
+      // determined by compression function
+      "no callback",
+      "invalid UTF-8 data",
+      "invalid extra field",
+      "date not in range 1980-2099",
+      "filename too long",
+      "stream finishing",
+      "invalid zip data",
+      // determined by unknown compression method
+      "comment too long"
+    ];
+    err = function(ind, msg, nt) {
+      var e = new Error(msg || ec[ind]);
+      e.code = ind;
+      if (Error.captureStackTrace)
+        Error.captureStackTrace(e, err);
+      if (!nt)
+        throw e;
+      return e;
+    };
+    inflt = function(dat, st, buf, dict) {
+      var sl = dat.length, dl = dict ? dict.length : 0, tbts = sl * 8;
+      var noBuf = !buf, fst = st.i;
+      var resize = noBuf || fst != 2;
+      var final = st.f || 0, pos = st.p || 0, bt = st.b || 0, lm = st.l, dm = st.d, lbt = st.m, dbt = st.n;
+      if (!sl || final && !lm)
+        return noBuf ? new u82(0) : buf.subarray(0, st.b || 0);
+      if (noBuf)
+        buf = new u82(sl * 3);
+      var cbuf = function(l2) {
+        var bl = buf.length;
+        if (l2 > bl) {
+          var nbuf = new u82(Math.max(bl * 2, l2));
+          nbuf.set(buf);
+          buf = nbuf;
+        }
+      };
+      do {
+        if (!lm) {
+          final = bits(dat, pos, 1);
+          var type = bits(dat, pos + 1, 3);
+          pos += 3;
+          if (!type) {
+            var s = shft(pos) + 4, l = dat[s - 4] | dat[s - 3] << 8, t = s + l;
+            if (t > sl) {
+              if (fst)
+                err(0);
+              break;
+            }
+            if (resize)
+              cbuf(bt + l);
+            buf.set(dat.subarray(s, Math.min(t, s + buf.length - bt)), bt);
+            st.b = bt += l, st.p = pos = t * 8, st.f = final;
+            continue;
+          } else if (type == 1)
+            lm = flrm, dm = fdrm, lbt = 9, dbt = 5;
+          else if (type == 2) {
+            var hLit = bits(dat, pos, 31) + 257, hcLen = bits(dat, pos + 10, 15) + 4;
+            var tl = hLit + bits(dat, pos + 5, 31) + 1;
+            pos += 14;
+            var ldt = new u82(tl);
+            var clt = new u82(19);
+            for (var i2 = 0; i2 < hcLen; ++i2) {
+              clt[clim[i2]] = bits(dat, pos + i2 * 3, 7);
+            }
+            pos += hcLen * 3;
+            var clb = max(clt), clbmsk = (1 << clb) - 1;
+            var clm = hMap(clt, clb, 1);
+            for (var i2 = 0; i2 < tl; ) {
+              var r = clm[bits(dat, pos, clbmsk)];
+              pos += r & 15;
+              var s = r >> 4;
+              if (s < 16) {
+                ldt[i2++] = s;
+              } else {
+                var c = 0, n = 0;
+                if (s == 16)
+                  n = 3 + bits(dat, pos, 3), pos += 2, c = ldt[i2 - 1];
+                else if (s == 17)
+                  n = 3 + bits(dat, pos, 7), pos += 3;
+                else if (s == 18)
+                  n = 11 + bits(dat, pos, 127), pos += 7;
+                while (n--)
+                  ldt[i2++] = c;
+              }
+            }
+            var lt = ldt.subarray(0, hLit), dt = ldt.subarray(hLit);
+            lbt = max(lt);
+            dbt = max(dt);
+            lm = hMap(lt, lbt, 1);
+            dm = hMap(dt, dbt, 1);
+          } else
+            err(1);
+          if (pos > tbts) {
+            if (fst)
+              err(0);
+            break;
+          }
+        }
+        if (resize)
+          cbuf(bt + 131072);
+        var lms = (1 << lbt) - 1, dms = (1 << dbt) - 1;
+        var lpos = pos;
+        for (; ; lpos = pos) {
+          var c = lm[bits16(dat, pos) & lms], sym = c >> 4;
+          pos += c & 15;
+          if (pos > tbts) {
+            if (fst)
+              err(0);
+            break;
+          }
+          if (!c)
+            err(2);
+          if (sym < 256)
+            buf[bt++] = sym;
+          else if (sym == 256) {
+            lpos = pos, lm = null;
+            break;
+          } else {
+            var add = sym - 254;
+            if (sym > 264) {
+              var i2 = sym - 257, b = fleb[i2];
+              add = bits(dat, pos, (1 << b) - 1) + fl[i2];
+              pos += b;
+            }
+            var d = dm[bits16(dat, pos) & dms], dsym = d >> 4;
+            if (!d)
+              err(3);
+            pos += d & 15;
+            var dt = fd[dsym];
+            if (dsym > 3) {
+              var b = fdeb[dsym];
+              dt += bits16(dat, pos) & (1 << b) - 1, pos += b;
+            }
+            if (pos > tbts) {
+              if (fst)
+                err(0);
+              break;
+            }
+            if (resize)
+              cbuf(bt + 131072);
+            var end2 = bt + add;
+            if (bt < dt) {
+              var shift = dl - dt, dend = Math.min(dt, end2);
+              if (shift + bt < 0)
+                err(3);
+              for (; bt < dend; ++bt)
+                buf[bt] = dict[shift + bt];
+            }
+            for (; bt < end2; ++bt)
+              buf[bt] = buf[bt - dt];
+          }
+        }
+        st.l = lm, st.p = lpos, st.b = bt, st.f = final;
+        if (lm)
+          final = 1, st.m = lbt, st.d = dm, st.n = dbt;
+      } while (!final && (resize || bt < buf.length));
+      return bt != buf.length && noBuf ? slc(buf, 0, bt) : buf.subarray(0, bt);
+    };
+    et = /* @__PURE__ */ new u82(0);
+    zls = function(d, dict) {
+      if ((d[0] & 15) != 8 || d[0] >> 4 > 7 || (d[0] << 8 | d[1]) % 31)
+        err(6, "invalid zlib data");
+      if ((d[1] >> 5 & 1) == +!dict)
+        err(6, "invalid zlib data: " + (d[1] & 32 ? "need" : "unexpected") + " dictionary");
+      return (d[1] >> 3 & 4) + 2;
+    };
+    td = typeof TextDecoder != "undefined" && /* @__PURE__ */ new TextDecoder();
+    tds = 0;
+    try {
+      td.decode(et, { stream: true });
+      tds = 1;
+    } catch (e) {
+    }
+  }
+});
+
+// src/inflate_native.ts
+function canInflate() {
+  return true;
+}
+async function inflate(deflated) {
+  const frame = unzlibSync(deflated, { out: new Uint8Array(FRAME_MAX + 1) });
+  if (frame.length > FRAME_MAX) throw new RangeError("it sent a compressed answer that is too large");
+  return frame.slice();
+}
+var init_inflate_native = __esm({
+  "src/inflate_native.ts"() {
+    init_browser();
+    init_limits();
+  }
+});
+
+// src/session.ts
+function closeError(close, text) {
+  if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
+  const [, number, reason = ""] = /^(\d+) ?(.*)$/s.exec(text) ?? [];
+  const known = FolkmootError.of(number === void 0 ? close - 4e3 : Number(number));
+  return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
+}
+function replyOf(body, expect) {
+  if (body.case !== expect) throw protocolError(`it answered with ${body.case} instead of ${expect}`);
+  return body.value;
+}
+function isForEncrypted({ value }) {
+  const { group, encrypted: encrypted2 } = value;
+  return Boolean(encrypted2) || group !== void 0 && isEncrypted(group);
+}
+var isArrayBuffer, Session;
+var init_session = __esm({
+  "src/session.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_inflate_native();
+    init_limits();
+    isArrayBuffer = (data) => Object.prototype.toString.call(data) === "[object ArrayBuffer]";
+    Session = class _Session {
+      /** Resolves with the reason when the connection has ended. */
+      ended;
+      #socket;
+      #hooks;
+      #open = /* @__PURE__ */ new Map();
+      /** The frames of those that wait until the server has answered others. */
+      #unsent = /* @__PURE__ */ new Map();
+      #nextId = 1n;
+      #dead;
+      #finish;
+      #welcome;
+      #stamp = 0n;
+      /** Milliseconds that the clock of this device is behind. */
+      #clockError = 0;
+      #heartbeat;
+      #closing;
+      /** What has arrived behind an answer that is being inflated. */
+      #waiting;
+      /** What the server was told last. */
+      #isAway = false;
+      #awayRetry;
+      /** The nodes to which the server sent this client when it ended the session. */
+      others = [];
+      constructor(socket, hooks) {
+        this.#socket = socket;
+        this.#hooks = hooks;
+        this.ended = new Promise((resolve) => this.#finish = resolve);
+        socket.binaryType = "arraybuffer";
+        socket.onmessage = (event) => this.#inOrder(() => this.#receive(event.data));
+        let reason = "";
+        socket.onerror = (event) => reason = event.message ?? "";
+        socket.onclose = (event) => this.#inOrder(() => this.#end(this.#closing ?? closeError(event.code, event.reason || reason)));
+      }
+      /** Connects and does the handshake. Rejects with a FolkmootError. */
+      static async open(WebSocket2, url, hello, hooks, deadlineMs = CONNECT_DEADLINE_MS) {
+        let session;
+        try {
+          session = new _Session(new WebSocket2(url), hooks);
+        } catch (error) {
+          throw disconnected(asError(error).message);
+        }
+        hooks.opening?.(session);
+        const late = setTimeout(() => session.end(deadlineError()), deadlineMs);
+        try {
+          await new Promise((resolve, reject) => {
+            session.#socket.onopen = () => session.alive ? resolve() : session.#socket.close(1e3);
+            void session.ended.then(reject);
+          });
+          const value = hello();
+          session.#isAway = value.away;
+          const welcome = await session.request({ case: "hello", value }, "welcome");
+          session.#welcome = welcome;
+          session.#takeStamp(welcome.stamp);
+          session.#beat(welcome.heartbeatMs || HEARTBEAT_MS);
+          return session;
+        } catch (error) {
+          session.end(asError(error));
+          throw asError(error);
+        } finally {
+          clearTimeout(late);
+        }
+      }
+      /** The server's greeting. */
+      get welcome() {
+        if (this.#welcome === void 0) throw new TypeError("the session has no Welcome yet");
+        return this.#welcome;
+      }
+      /** The latest stamp of the server: new client message ids begin with it. */
+      get stamp() {
+        return this.#stamp;
+      }
+      /** The time in milliseconds since 1970, also on a device with a wrong clock. */
+      now() {
+        return Date.now() + this.#clockError;
+      }
+      /** Whether the connection is still open. */
+      get alive() {
+        return this.#dead === void 0;
+      }
+      /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
+      request(request, expect, deadlineMs) {
+        const gated = this.#hooks.gate?.request(this, request);
+        if (gated !== void 0) return gated.then((body) => replyOf(body, expect));
+        if (isForEncrypted(request)) return Promise.reject(noEncryption());
+        return this.#request(request, expect, deadlineMs);
+      }
+      /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
+      forward(request) {
+        return this.#request(request, void 0);
+      }
+      /** Tells the server not to send the entries of these groups any more. */
+      async deactivate(groups) {
+        const requests = [];
+        for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
+          const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
+          requests.push(this.request({ case: "deactivate", value }, "ok"));
+        }
+        await Promise.all(requests).catch(() => {
+        });
+      }
+      /** Tells the server whether the user has turned away, unless it knows this. */
+      setAway(isAway) {
+        if (isAway === this.#isAway) return;
+        this.#isAway = isAway;
+        this.#reportAway();
+      }
+      #reportAway() {
+        this.request({ case: "setAway", value: { $typeName: "folkmoot.v1.SetAway", away: this.#isAway } }, "ok").catch((error) => {
+          if (!this.alive || !asError(error).temporary) return;
+          clearTimeout(this.#awayRetry);
+          this.#awayRetry = setTimeout(() => this.#reportAway(), AWAY_RETRY_MS);
+        });
+      }
+      #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
+        return new Promise((resolve, reject) => {
+          if (this.#dead !== void 0) return reject(this.#dead);
+          const isPing = request.case === "ping";
+          if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
+          const id = this.#nextId++;
+          const bytes2 = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
+          if (bytes2.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
+            return reject(FolkmootError.of(Code.FrameTooLarge));
+          }
+          const timer = setTimeout(() => {
+            this.#forget(id);
+            reject(deadlineError());
+          }, deadlineMs);
+          this.#open.set(id, { expect, resolve, reject, timer });
+          if (isPing) this.#send(bytes2);
+          else this.#unsent.set(id, bytes2);
+          this.#sendUnsent();
+        });
+      }
+      #forget(id) {
+        this.#open.delete(id);
+        this.#unsent.delete(id);
+        this.#sendUnsent();
+      }
+      #sendUnsent() {
+        for (const [id, bytes2] of this.#unsent) {
+          if (this.#open.size - this.#unsent.size >= OPEN_REQUESTS) return;
+          this.#unsent.delete(id);
+          this.#send(bytes2);
+        }
+      }
+      /** Tells the server that the client disconnects, and ends the connection. */
+      goodbye() {
+        if (this.#dead === void 0) {
+          const request = { case: "goodbye", value: { $typeName: "folkmoot.v1.Goodbye" } };
+          this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { id: this.#nextId++, request })));
+        }
+        this.end(disconnected("goodbye"));
+      }
+      /** Ends the connection. Open requests fail with `why`. */
+      end(why) {
+        this.#end(why);
+        try {
+          this.#socket.close(1e3);
+        } catch {
+        }
+      }
+      #send(bytes2) {
+        try {
+          this.#socket.send(bytes2);
+        } catch (error) {
+          this.end(disconnected(asError(error).message));
+        }
+      }
+      #end(why) {
+        if (this.#dead !== void 0) return;
+        this.#dead = why;
+        clearInterval(this.#heartbeat);
+        clearTimeout(this.#awayRetry);
+        for (const open of this.#open.values()) {
+          clearTimeout(open.timer);
+          open.reject(why);
+        }
+        this.#open.clear();
+        this.#unsent.clear();
+        this.#finish(why);
+      }
+      /** Checks whether the connection still works, without waiting for the next heartbeat. */
+      check() {
+        this.#ping(CHECK_DEADLINE_MS);
+      }
+      #takeStamp(stamp) {
+        if (stamp <= this.#stamp) return;
+        this.#stamp = stamp;
+        const error = hlcMillis(stamp) - Date.now();
+        this.#clockError = Math.abs(error) > CLOCK_ERROR_MS ? error : 0;
+      }
+      #beat(every) {
+        if (this.alive) this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
+      }
+      #ping(deadlineMs) {
+        this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
+          (pong) => this.#takeStamp(pong.stamp),
+          (error) => this.end(disconnected(asError(error).message))
+        );
+      }
+      #inOrder(step) {
+        if (this.#waiting === void 0) step();
+        else this.#waiting.push(step);
+      }
+      #receive(data) {
+        if (this.#dead !== void 0) return;
+        let frame;
+        try {
+          if (!isArrayBuffer(data)) throw new TypeError("it sent a message that is not binary");
+          frame = fromBinary(ServerFrameSchema, new Uint8Array(data));
+        } catch (error) {
+          return this.end(protocolError(asError(error).message));
+        }
+        if (frame.body.case === "deflated") void this.#inflate(frame.body.value);
+        else this.#handle(frame);
+      }
+      async #inflate(deflated) {
+        const waiting = this.#waiting = [];
+        try {
+          const frame = fromBinary(ServerFrameSchema, await inflate(deflated));
+          if (this.alive) this.#handle(frame);
+        } catch (error) {
+          this.end(protocolError(asError(error).message));
+        }
+        this.#waiting = void 0;
+        for (const step of waiting) this.#inOrder(step);
+      }
+      #handle(frame) {
+        const body = frame.body;
+        if (frame.id === 0n) return this.#push(body);
+        const open = this.#open.get(frame.id);
+        if (open === void 0) return;
+        this.#forget(frame.id);
+        clearTimeout(open.timer);
+        if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
+        else if (open.expect === void 0) open.resolve(body);
+        else if (body.case === open.expect) open.resolve(body.value);
+        else open.reject(protocolError(`it answered with ${body.case ?? "nothing"} instead of ${open.expect}`));
+      }
+      #push(body) {
+        switch (body.case) {
+          case void 0:
+            return;
+          // a newer server can send more kinds
+          case "closing":
+            this.others = body.value.edges?.edges ?? [];
+            this.#closing = new FolkmootError(
+              body.value.code,
+              FolkmootError.of(body.value.code).name,
+              body.value.reason || "the edge is closing",
+              FolkmootError.of(body.value.code).temporary,
+              Number(body.value.retryAfterMs)
+            );
+            return;
+          case "error":
+            return this.end(FolkmootError.fromWire(body.value));
+          default:
+            this.#hooks.push(body);
+        }
+      }
+    };
+  }
+});
+
+// src/encryption/host.ts
+function needSession({ host }) {
+  const session = host.session();
+  if (session === void 0) throw disconnected("not connected now");
+  return session;
+}
+async function ask(context, request, expect) {
+  return replyOf(await needSession(context).forward(request), expect);
+}
+function remember2(map, key, value, most) {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > most) map.delete(map.keys().next().value);
+}
+var init_host = __esm({
+  "src/encryption/host.ts"() {
+    "use strict";
+    init_errors();
+    init_session();
+  }
+});
+
+// src/encryption/core.ts
+function ifRefused(thrown) {
+  const error = asError(thrown);
+  if (error.temporary || error.name === "closed") throw error;
+  return void 0;
+}
+var PASSING, Core;
+var init_core = __esm({
+  "src/encryption/core.ts"() {
+    "use strict";
+    init_errors();
+    PASSING = ["refresh_first", "crashed"];
+    Core = class {
+      #load;
+      #port;
+      #isClosed = false;
+      constructor(load) {
+        this.#load = load;
+      }
+      /** Rejects with the code of the keys as the error's name, or with `not_loaded`. */
+      async call(name, input) {
+        if (this.#isClosed) throw closedError();
+        this.#port ??= this.#load().then((module) => module.startKeys());
+        const starting = this.#port;
+        let port;
+        try {
+          port = await starting;
+          return await port.call(name, input);
+        } catch (error) {
+          const [{ code }, { message }] = [error, asError(error)];
+          if (port !== void 0 && typeof code === "string") throw encryptionError(code, message, PASSING.includes(code));
+          if (this.#isClosed) throw closedError();
+          if (this.#port === starting) this.#stop();
+          throw encryptionError("not_loaded", `cannot run the encryption: ${message}`, true);
+        }
+      }
+      close() {
+        this.#isClosed = true;
+        this.#stop();
+      }
+      #stop() {
+        this.#port?.then((port) => port.close()).catch(() => {
+        });
+        this.#port = void 0;
+      }
+    };
+  }
+});
+
+// src/encryption/timers.ts
+var PAUSE_STEP_MS, Timers, backOff;
+var init_timers = __esm({
+  "src/encryption/timers.ts"() {
+    "use strict";
+    init_backoff();
+    init_errors();
+    PAUSE_STEP_MS = 500;
+    Timers = class {
+      #waiting = /* @__PURE__ */ new Map();
+      #failed;
+      #isClosed = false;
+      constructor(failed) {
+        this.#failed = failed;
+      }
+      /** Runs `work` after `ms`, unless work of this name is due earlier. It repeats it while that can help in this session. */
+      run(name, ms, work, failures = 0) {
+        const [waiting, at] = [this.#waiting.get(name), performance.now() + ms];
+        if (this.#isClosed || waiting !== void 0 && waiting.at <= at) return;
+        clearTimeout(waiting?.timer);
+        const timer = setTimeout(() => {
+          this.#waiting.delete(name);
+          work().catch((thrown) => {
+            const error = asError(thrown);
+            this.#failed(name, error);
+            if (!canSucceedLater(error) || error.code === LocalCode.Disconnected) return;
+            const pause4 = fullJitter(failures) + Math.min(failures, 120) * PAUSE_STEP_MS;
+            this.run(name, Math.max(error.retryAfterMs, pause4), work, failures + 1);
+          });
+        }, ms);
+        this.#waiting.set(name, { timer, at });
+      }
+      close() {
+        this.#isClosed = true;
+        for (const { timer } of this.#waiting.values()) clearTimeout(timer);
+      }
+    };
+    backOff = (attempt2) => new Promise((resolve) => setTimeout(resolve, fullJitter(Math.min(attempt2, 3))));
+  }
+});
+
+// src/encryption/device.ts
+var OWN, NOTES, WRITE_TRIES, USERS_AT_ONCE, noKeys, rowsOf, Device;
+var init_device = __esm({
+  "src/encryption/device.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_keys_pb();
+    init_ids();
+    init_core();
+    init_host();
+    init_timers();
+    OWN = "device";
+    NOTES = "device.notes";
+    WRITE_TRIES = 8;
+    USERS_AT_ONCE = 200;
+    noKeys = () => encryptionError("no_keys", "this device has no keys: set them up, link it, or enter the recovery key", true);
+    rowsOf = ({ devices, ownKeys }) => ({ signed: devices?.signed ?? new Uint8Array(), ownKeys });
+    Device = class {
+      state = "loading";
+      problem;
+      notes = {};
+      #context;
+      #changed;
+      /** As last read or written. */
+      #own;
+      #status;
+      #answer;
+      #loading;
+      #refreshed;
+      #isTiedToSession = false;
+      constructor(context, changed2) {
+        this.#context = context;
+        this.#changed = changed2;
+        const { keys, store } = context.host.options;
+        if (keys === void 0) store?.holdSecret(OWN, () => this.#own);
+      }
+      get generation() {
+        return `${this.#status?.generation}`;
+      }
+      get devices() {
+        return (this.#status?.devices ?? []).map(({ device: id, name, renewedMs }) => ({
+          id,
+          name,
+          isThis: id === this.#context.host.device(),
+          isNew: this.notes.newDevices?.includes(`${id}`) ?? false,
+          session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || void 0,
+          renewedAt: renewedMs
+        }));
+      }
+      get about() {
+        const { deviceName, client } = this.#context.host.options;
+        return { name: deviceName ?? client ?? "folkmoot-web", session: 0n, nowMs: needSession(this.#context).now() };
+      }
+      async storedId() {
+        const { device } = await this.#context.vault.getJson(NOTES);
+        return device === void 0 ? void 0 : BigInt(device);
+      }
+      /** Reads the stored keys, once. It needs no connection. */
+      load() {
+        this.#loading ??= this.#watched(() => this.#context.vault.alone(OWN, () => this.#load())).catch((error) => {
+          this.#loading = void 0;
+          throw error;
+        });
+        return this.#loading;
+      }
+      /** The keys, for a call that does not change them. Rejects with `no_keys` if this device has none. */
+      async own() {
+        await this.load();
+        if (this.state === "loading") await this.refreshOnce();
+        if (this.state !== "ready" || this.#own === void 0) throw noKeys();
+        return this.#own;
+      }
+      /** Runs a call that may change the keys, and stores them before it returns. */
+      async change(call) {
+        const { vault } = this.#context;
+        await this.load();
+        return vault.alone(OWN, async () => {
+          const stored = await vault.get(OWN);
+          const result2 = await call(stored ?? this.#own ?? await this.#create());
+          if (stored === void 0 || !sameBytes(stored, result2.own)) await vault.set(OWN, result2.own);
+          this.#own = result2.own;
+          return result2;
+        });
+      }
+      async note(change) {
+        const { vault } = this.#context;
+        await vault.alone(NOTES, async () => {
+          const stored = await vault.getJson(NOTES);
+          const notes = { ...stored, ...change(stored) };
+          if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES, notes);
+          this.notes = notes;
+        });
+      }
+      /** Compares the keys with the node's rows. */
+      refresh() {
+        return this.#withRows(async () => rowsOf(await this.#readRows()));
+      }
+      /** The same, unless it was done in this session since the rows last changed. */
+      async refreshOnce() {
+        const session = needSession(this.#context);
+        if (this.#refreshed?.session !== session) this.#refreshed = { session, done: this.refresh() };
+        await this.#refreshed.done.catch((error) => {
+          this.doubt();
+          throw error;
+        });
+      }
+      doubt() {
+        this.#refreshed = void 0;
+      }
+      /** Changes the user's devices. `make` runs again if another device was first. */
+      write(make) {
+        return this.#withRows(async () => {
+          const current2 = await this.#readRows();
+          const made = await this.change(async (own) => ({
+            own,
+            ...await make({ own, rows: rowsOf(current2), about: this.about })
+          }));
+          await this.#take(await this.#send(made.write, current2));
+          return made;
+        });
+      }
+      /** Reads the signed devices of users. Rejects unless the node answers for each. */
+      async lists(users) {
+        const me = needSession(this.#context).welcome.user;
+        let missing = users.filter((user) => !sameBytes(user, me));
+        const lists = missing.length < users.length ? [{ user: me, signed: (await this.refresh()).signed }] : [];
+        while (missing.length > 0) {
+          const value = create(GetDevicesSchema, { users: missing.slice(0, USERS_AT_ONCE) });
+          const answer = await ask(this.#context, { case: "getDevices", value }, "devices");
+          const found = answer.users.filter(({ user }) => missing.some((one) => sameBytes(one, user)));
+          if (found.length === 0) throw FolkmootError.of(Code.Unavailable);
+          for (const { user, value: value2 } of found) lists.push({ user, signed: value2?.signed ?? new Uint8Array() });
+          missing = missing.filter((one) => !found.some(({ user }) => sameBytes(one, user)));
+        }
+        return lists;
+      }
+      /** Learns the present keys of a user. Returns whether a conversation can take the user. */
+      async meet(user) {
+        const [{ signed }] = await this.lists([user]);
+        if (sameBytes(user, needSession(this.#context).welcome.user)) return this.state === "ready";
+        const seen = await this.change((own) => this.#context.core.call("seeDevices", { own, user, signed })).catch(
+          ifRefused
+        );
+        return seen?.value.hasKeys ?? false;
+      }
+      async #load() {
+        const { vault, core, log } = this.#context;
+        const [own, notes] = await Promise.all([vault.get(OWN), vault.getJson(NOTES)]);
+        this.notes = notes;
+        if (own === void 0) return;
+        this.#status = await core.call("status", { own }).catch(ifRefused);
+        if (this.#status === void 0) {
+          log("the stored keys are damaged");
+          await vault.set(`${OWN}.damaged`, own);
+          await vault.set(OWN, void 0);
+          return;
+        }
+        this.#own = own;
+        const { standing } = this.#status;
+        if (standing === "ready" || standing === "ended") this.#show(standing);
+      }
+      async #create() {
+        const { core, host, vault } = this.#context;
+        const { user } = needSession(this.#context).welcome;
+        await vault.deleteConversations();
+        await this.note(() => ({ finished: "" }));
+        host.readLists();
+        return core.call("newDevice", { user, device: host.device() });
+      }
+      /** One at a time: an older answer after a newer one would look like a restored backup. */
+      #withRows(work) {
+        return this.#context.vault.alone("rows", async () => {
+          for (let attempt2 = 0; attempt2 < WRITE_TRIES; attempt2++) {
+            try {
+              return await work();
+            } catch (error) {
+              if (asError(error).code !== Code.Conflict) throw error;
+            }
+            await backOff(attempt2);
+          }
+          throw FolkmootError.of(Code.Busy);
+        });
+      }
+      #readRows() {
+        return this.#watched(async () => {
+          await this.#checkOwner();
+          let answer = await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+          const repair = await this.#take(answer);
+          if (repair !== void 0) {
+            await this.note(() => ({ finished: "" }));
+            answer = await this.#send(repair, answer);
+            await this.#take(answer);
+          }
+          return this.#tieToSession(answer);
+        });
+      }
+      /** The user may have signed in again since the last run. */
+      async #tieToSession(answer) {
+        if (this.#isTiedToSession || this.state !== "ready" || this.#context.host.options.visit) return answer;
+        this.#isTiedToSession = true;
+        const { devices, ownKeys } = answer;
+        const value = create(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
+        const tied = await ask(this.#context, { case: "setDevices", value }, "ownKeys").catch(() => answer);
+        this.#answer = sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
+        return this.#answer;
+      }
+      #checkOwner() {
+        const owner = {
+          user: userIdText(needSession(this.#context).welcome.user),
+          device: `${this.#context.host.device()}`
+        };
+        return this.note(({ user = owner.user, device = owner.device }) => {
+          if (user === owner.user && device === owner.device) return owner;
+          throw encryptionError("wrong_store", "these keys belong to another user or device: use another place for each");
+        });
+      }
+      async #send({ rows, identityKey, history, devices: ids }, current2) {
+        const devices = {
+          signed: rows.signed,
+          identityKey,
+          history: BigInt(history),
+          devices: ids.map((device) => ({ device }))
+        };
+        const value = create(SetDevicesSchema, { replaces: current2.devices?.change, devices, ownKeys: rows.ownKeys });
+        for (let attempt2 = 1; ; attempt2++) {
+          try {
+            return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
+          } catch (error) {
+            if (asError(error).code !== Code.Unavailable || attempt2 === WRITE_TRIES) throw error;
+          }
+          await backOff(attempt2);
+        }
+      }
+      /** Returns what the node's rows lack. */
+      async #take(answer) {
+        const { core, vault } = this.#context;
+        const { own, value } = await this.change(async (own2) => {
+          const result2 = await core.call("refresh", { own: own2, rows: rowsOf(answer), about: this.about });
+          const added = result2.value.newDevices.map(String);
+          const isListed = (id) => answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
+          await this.note(({ newDevices = [] }) => ({
+            newDevices: [.../* @__PURE__ */ new Set([...newDevices.filter(isListed), ...added])]
+          }));
+          return result2;
+        });
+        this.#answer = answer;
+        this.#status = await core.call("status", { own });
+        const { standing } = value;
+        const hadKeys = this.#markKeys(standing);
+        this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
+        if (standing === "ended") {
+          await vault.deleteConversations();
+          await vault.set(`${OWN}.damaged`, void 0);
+        }
+        return value.write;
+      }
+      /** Notes outside of the database that this device has keys. Returns whether it has had some. */
+      #markKeys(standing) {
+        const { host } = this.#context;
+        const name = `folkmoot keys ${this.notes.user}`;
+        try {
+          if (standing !== "locked") host.platform.values?.setItem(name, standing);
+          if (host.platform.values?.getItem(name) === "ready") return true;
+        } catch {
+        }
+        return this.#answer?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
+      }
+      #show(state) {
+        const before = this.state;
+        this.state = state;
+        this.problem = void 0;
+        if (state !== before) this.#context.log(`this device is ${state}`);
+        this.#changed(before);
+      }
+      async #watched(work) {
+        try {
+          return await work();
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (error.code !== LocalCode.Disconnected && error.code !== Code.Conflict) {
+            this.problem = error;
+            this.#changed(this.state);
+          }
+          throw error;
+        }
+      }
+    };
+  }
+});
+
+// src/group_lists.ts
+async function allPages(read2) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read2(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
+  }
+  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+}
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+}
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+}
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+}
+var countsOf;
+var init_group_lists = __esm({
+  "src/group_lists.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_limits();
+    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
+  }
+});
+
+// src/encryption/entries.ts
+function boundOf(group, sender, device, of) {
+  const { clientMsgId, kind, mentions, mentionsAll, files } = of;
+  const seqs2 = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
+  return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs2 };
+}
+async function fetchEntries(context, group, seqs2) {
+  const all = { entries: [], changes: [] };
+  const missing = new Set(seqs2);
+  while (missing.size > 0) {
+    const value = create(GetMessagesSchema, {
+      group: groupIdBytes(group),
+      seqs: [...missing].slice(0, MESSAGES_AT_ONCE)
+    });
+    const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
+    const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
+    if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
+    all.entries.push(...found);
+    all.changes.push(...changes);
+  }
+  return all;
+}
+var WRITTEN, headerOf;
+var init_entries = __esm({
+  "src/encryption/entries.ts"() {
+    "use strict";
+    init_esm();
+    init_client_pb();
+    init_entry_pb();
+    init_ids();
+    init_limits();
+    init_host();
+    WRITTEN = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
+    headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
+  }
+});
+
+// node_modules/@noble/hashes/sha2.js
+var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
+var init_sha2 = __esm({
+  "node_modules/@noble/hashes/sha2.js"() {
+    init_md();
+    init_utils();
+    SHA256_K = /* @__PURE__ */ Uint32Array.from([
+      1116352408,
+      1899447441,
+      3049323471,
+      3921009573,
+      961987163,
+      1508970993,
+      2453635748,
+      2870763221,
+      3624381080,
+      310598401,
+      607225278,
+      1426881987,
+      1925078388,
+      2162078206,
+      2614888103,
+      3248222580,
+      3835390401,
+      4022224774,
+      264347078,
+      604807628,
+      770255983,
+      1249150122,
+      1555081692,
+      1996064986,
+      2554220882,
+      2821834349,
+      2952996808,
+      3210313671,
+      3336571891,
+      3584528711,
+      113926993,
+      338241895,
+      666307205,
+      773529912,
+      1294757372,
+      1396182291,
+      1695183700,
+      1986661051,
+      2177026350,
+      2456956037,
+      2730485921,
+      2820302411,
+      3259730800,
+      3345764771,
+      3516065817,
+      3600352804,
+      4094571909,
+      275423344,
+      430227734,
+      506948616,
+      659060556,
+      883997877,
+      958139571,
+      1322822218,
+      1537002063,
+      1747873779,
+      1955562222,
+      2024104815,
+      2227730452,
+      2361852424,
+      2428436474,
+      2756734187,
+      3204031479,
+      3329325298
+    ]);
+    SHA256_W = /* @__PURE__ */ new Uint32Array(64);
+    SHA2_32B = class extends HashMD {
+      // We cannot use array here since array allows indexing by variable
+      // which means optimizer/compiler cannot use registers.
+      // Numeric initializers matter: starting the fields as `undefined` changes
+      // V8's field representation and makes sha256 3x slower (measured).
+      A = 0;
+      B = 0;
+      C = 0;
+      D = 0;
+      E = 0;
+      F = 0;
+      G = 0;
+      H = 0;
+      constructor(outputLen, IV2) {
+        super(64, outputLen, 8, false);
+        this.A = IV2[0] | 0;
+        this.B = IV2[1] | 0;
+        this.C = IV2[2] | 0;
+        this.D = IV2[3] | 0;
+        this.E = IV2[4] | 0;
+        this.F = IV2[5] | 0;
+        this.G = IV2[6] | 0;
+        this.H = IV2[7] | 0;
+      }
+      get() {
+        const { A, B, C, D, E, F, G, H } = this;
+        return [A, B, C, D, E, F, G, H];
+      }
+      // prettier-ignore
+      set(A, B, C, D, E, F, G, H) {
+        this.A = A | 0;
+        this.B = B | 0;
+        this.C = C | 0;
+        this.D = D | 0;
+        this.E = E | 0;
+        this.F = F | 0;
+        this.G = G | 0;
+        this.H = H | 0;
+      }
+      _cloneInto(to) {
+        (to ||= new this.constructor()).set(...this.get());
+        return this._cloneIntoMeta(to);
+      }
+      process(view, offset) {
+        for (let i2 = 0; i2 < 16; i2++, offset += 4)
+          SHA256_W[i2] = view.getUint32(offset, false);
+        for (let i2 = 16; i2 < 64; i2++) {
+          const W15 = SHA256_W[i2 - 15];
+          const W22 = SHA256_W[i2 - 2];
+          const s0 = rotr(W15, 7) ^ rotr(W15, 18) ^ W15 >>> 3;
+          const s1 = rotr(W22, 17) ^ rotr(W22, 19) ^ W22 >>> 10;
+          SHA256_W[i2] = s1 + SHA256_W[i2 - 7] + s0 + SHA256_W[i2 - 16] | 0;
+        }
+        let { A, B, C, D, E, F, G, H } = this;
+        for (let i2 = 0; i2 < 64; i2++) {
+          const sigma1 = rotr(E, 6) ^ rotr(E, 11) ^ rotr(E, 25);
+          const T1 = H + sigma1 + Chi(E, F, G) + SHA256_K[i2] + SHA256_W[i2] | 0;
+          const sigma0 = rotr(A, 2) ^ rotr(A, 13) ^ rotr(A, 22);
+          const T2 = sigma0 + Maj(A, B, C) | 0;
+          H = G;
+          G = F;
+          F = E;
+          E = D + T1 | 0;
+          D = C;
+          C = B;
+          B = A;
+          A = T1 + T2 | 0;
+        }
+        A = A + this.A | 0;
+        B = B + this.B | 0;
+        C = C + this.C | 0;
+        D = D + this.D | 0;
+        E = E + this.E | 0;
+        F = F + this.F | 0;
+        G = G + this.G | 0;
+        H = H + this.H | 0;
+        this.set(A, B, C, D, E, F, G, H);
+      }
+      roundClean() {
+        clean(SHA256_W);
+      }
+      destroy() {
+        this.destroyed = true;
+        this.set(0, 0, 0, 0, 0, 0, 0, 0);
+        clean(this.buffer);
+      }
+    };
+    _SHA256 = class extends SHA2_32B {
+      constructor() {
+        super(32, SHA256_IV);
+      }
+    };
+    sha256 = /* @__PURE__ */ createHasher(
+      () => new _SHA256(),
+      /* @__PURE__ */ oidNist(1)
+    );
+  }
+});
+
+// scripts/without-ws.mjs
+var without_ws_exports = {};
+__export(without_ws_exports, {
+  WebSocket: () => WebSocket
+});
+var WebSocket;
+var init_without_ws = __esm({
+  "scripts/without-ws.mjs"() {
+    "use strict";
+    ({ WebSocket } = globalThis);
+  }
+});
+
+// src/platform/browser.ts
+async function packageSocket() {
+  try {
+    const { WebSocket: WebSocket2 } = await Promise.resolve().then(() => (init_without_ws(), without_ws_exports));
+    return WebSocket2;
+  } catch {
+    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
+    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
+  }
+}
+function onReturn(check) {
+  const platform = globalThis;
+  const page = platform.document;
+  const ended = new AbortController();
+  const { signal } = ended;
+  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
+  platform.addEventListener?.("online", check, { signal });
+  return () => ended.abort();
+}
+function onAway(report) {
+  const page = globalThis.document;
+  if (page?.addEventListener === void 0) return () => {
+  };
+  let lastInput = Date.now();
+  let lastPointer = "";
+  const check = () => report(page.visibilityState === "hidden" || Math.abs(Date.now() - lastInput) >= AWAY_MS);
+  const noteInput = (event) => {
+    if (event.type === "pointermove") {
+      const pointer = `${event.screenX} ${event.screenY}`;
+      if (pointer === lastPointer) return;
+      lastPointer = pointer;
+    }
+    lastInput = Date.now();
+    check();
+  };
+  const names = [...INPUT_EVENTS, "visibilitychange"];
+  for (const name of names) page.addEventListener(name, noteInput, { capture: true, passive: true });
+  const timer = setInterval(check, AWAY_CHECK_MS);
+  check();
+  return () => {
+    clearInterval(timer);
+    for (const name of names) page.removeEventListener(name, noteInput, { capture: true });
+  };
+}
+function onFreeze(freeze, resume) {
+  const page = globalThis.document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
+function locks() {
+  return globalThis.navigator?.locks;
+}
+function liveAs(name) {
+  let release = () => {
+  };
+  const released = new Promise((resolve) => release = resolve);
+  locks()?.request(name, () => released).catch(() => {
+  });
+  return release;
+}
+async function livingTabs() {
+  const state = await locks()?.query();
+  return (state?.held ?? []).map((lock) => lock.name ?? "");
+}
+var browserPlatform, INPUT_EVENTS;
+var init_browser2 = __esm({
+  "src/platform/browser.ts"() {
+    "use strict";
+    init_errors();
+    init_limits();
+    browserPlatform = {
+      carriers: ["websocket", "webtransport", "http"],
+      get values() {
+        return globalThis.localStorage;
+      },
+      // Node has a WebSocket from version 22 on.
+      webSocket: async () => globalThis.WebSocket ?? packageSocket(),
+      fillRandom(bytes2) {
+        if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
+        crypto.getRandomValues(bytes2);
+      },
+      // A hidden page keeps its session.
+      watch(listener) {
+        const ends = [onAway((isAway) => listener.away(isAway)), onReturn(() => listener.check())];
+        return () => ends.forEach((end2) => end2());
+      }
+    };
+    INPUT_EVENTS = ["pointerdown", "pointermove", "wheel", "keydown", "input", "click"];
+  }
+});
+
+// src/platform/node_files.ts
+function nodeFiles() {
+  const { process: process2 } = globalThis;
+  return process2?.getBuiltinModule?.("node:fs/promises");
+}
+var init_node_files = __esm({
+  "src/platform/node_files.ts"() {
+    "use strict";
+  }
+});
+
+// src/encryption/vault.ts
+function inFolder(folder) {
+  const files = () => {
+    const module = nodeFiles();
+    if (module === void 0) throw new TypeError("a folder as `keys` needs Node: pass a `store`");
+    return module;
+  };
+  const ifMissing = (error) => {
+    if (error.code !== "ENOENT") throw error;
+  };
+  const pathOf = (name) => `${folder}/${name}${FILE_ENDING}`;
+  return {
+    get: (name) => files().readFile(pathOf(name)).then((bytes2) => new Uint8Array(bytes2), ifMissing),
+    async set(name, value) {
+      if (value === void 0) return files().rm(pathOf(name), { force: true });
+      await files().mkdir(folder, { recursive: true, mode: 448 });
+      await files().writeFile(pathOf(`${name}.new`), value, { flush: true, mode: 384 });
+      await files().rename(pathOf(`${name}.new`), pathOf(name));
+    },
+    async names() {
+      const names = await files().readdir(folder).catch(ifMissing) ?? [];
+      return names.filter((name) => name.endsWith(FILE_ENDING)).map((name) => name.slice(0, -FILE_ENDING.length));
+    }
+  };
+}
+var LOCK_WAIT_MS, FILE_ENDING, inStore, nameOf, Vault;
+var init_vault = __esm({
+  "src/encryption/vault.ts"() {
+    "use strict";
+    init_errors();
+    init_browser2();
+    init_node_files();
+    LOCK_WAIT_MS = 3e4;
+    FILE_ENDING = ".key";
+    inStore = (store) => ({
+      get: (name) => store.secret(name),
+      set: (name, value) => store.keepSecret(name, value),
+      names: () => store.secretNames()
+    });
+    nameOf = (group, part) => `group.${group}.${part}`;
+    Vault = class {
+      #storage;
+      #channel;
+      /** The last work under each lock in this tab. */
+      #queues = /* @__PURE__ */ new Map();
+      #isClosed = false;
+      /** The options have one of the two. */
+      constructor({ keys, store }) {
+        this.#storage = typeof keys === "string" ? inFolder(keys) : keys ?? inStore(store);
+        this.#channel = store?.channel;
+      }
+      get(name) {
+        return this.#use((storage) => storage.get(name));
+      }
+      async set(name, value) {
+        await this.#use((storage) => storage.set(name, value));
+      }
+      /** For values that the client can do without: a damaged one counts as missing. */
+      async getJson(name) {
+        const text = new TextDecoder().decode(await this.get(name));
+        try {
+          return { ...JSON.parse(text) };
+        } catch {
+          return {};
+        }
+      }
+      setJson(name, value) {
+        return this.set(name, new TextEncoder().encode(JSON.stringify(value)));
+      }
+      async deleteConversations() {
+        const names = [...await this.#use((storage) => storage.names())];
+        for (const name of names) if (name.startsWith("group.")) await this.set(name, void 0);
+      }
+      /** Runs `work` while no other work of this name runs, in any tab. */
+      alone(name, work) {
+        const done2 = (this.#queues.get(name) ?? Promise.resolve()).then(() => this.#amongTabs(name, work));
+        const forget = () => this.#queues.get(name) === last && this.#queues.delete(name);
+        const last = done2.then(forget, forget);
+        this.#queues.set(name, last);
+        return done2;
+      }
+      /** The next client may already use the same storage. */
+      close() {
+        this.#isClosed = true;
+      }
+      async #amongTabs(name, work) {
+        const manager = this.#channel === void 0 ? void 0 : locks();
+        if (manager === void 0) return work();
+        let done2;
+        const run = () => {
+          done2 ??= work();
+          return done2;
+        };
+        for (const options of [{ signal: AbortSignal.timeout(LOCK_WAIT_MS) }, { steal: true }]) {
+          if (done2 === void 0) await manager.request(`${this.#channel} keys ${name}`, options, run).catch(() => {
+          });
+        }
+        return run();
+      }
+      async #use(work) {
+        if (this.#isClosed) throw closedError();
+        try {
+          return await work(this.#storage);
+        } catch (error) {
+          throw encryptionError("key_storage", `cannot read or store the keys: ${asError(error).message}`, true);
+        }
+      }
+    };
+  }
+});
+
+// src/encryption/keyring.ts
+function keyCheck(key) {
+  const hash = sha256.create().update(new TextEncoder().encode("folkmoot v1 key check")).update(key).digest();
+  return BigInt(`0x${hex(hash.subarray(0, 8))}`);
+}
+async function readCopies(context, group, from, to) {
+  const copies = [];
+  for (let at = BigInt(from); at <= to; ) {
+    const value = create(GetKeyCopiesSchema, { group: groupIdBytes(group), from: at, to: BigInt(to) });
+    const page = await ask(context, { case: "getKeyCopies", value }, "keyCopies");
+    copies.push(...page.copies);
+    if (page.next <= at) break;
+    at = page.next;
+  }
+  return copies;
+}
+var KEYS_OF_GROUP, GROUPS_IN_MEMORY, COPIES_PAGE, Keyring;
+var init_keyring = __esm({
+  "src/encryption/keyring.ts"() {
+    "use strict";
+    init_esm();
+    init_sha2();
+    init_utils();
+    init_keys_pb();
+    init_ids();
+    init_core();
+    init_host();
+    init_vault();
+    KEYS_OF_GROUP = 1e3;
+    GROUPS_IN_MEMORY = 200;
+    COPIES_PAGE = 50;
+    Keyring = class {
+      #context;
+      #device;
+      /** In hexadecimal, by group and number. */
+      #groups = /* @__PURE__ */ new Map();
+      constructor(context, device) {
+        this.#context = context;
+        this.#device = device;
+      }
+      /** `isDoubted`: it asks the node even for those that it has. After a restored backup, a number can have another key. */
+      async find(group, numbers, isDoubted) {
+        const known = await this.#keysOf(group);
+        const found = /* @__PURE__ */ new Map();
+        for (const number of isDoubted ? [] : numbers) {
+          const key = known.get(number);
+          if (key !== void 0) found.set(number, hexToBytes(key));
+        }
+        const missing = [...new Set(numbers)].filter((number) => !found.has(number)).sort((a, b) => a - b);
+        let isRefreshed = false;
+        try {
+          for (const from of missing) {
+            if (found.has(from)) continue;
+            const wanted = missing.filter((number) => number >= from && number < from + COPIES_PAGE);
+            const copies = await readCopies(this.#context, group, from, Math.max(...wanted));
+            for (const number of wanted) {
+              const copy = copies.find((one) => Number(one.number) === number);
+              let key = copy && await this.#open(group, copy);
+              if (copy !== void 0 && key === "before_keys" && !isRefreshed) {
+                await this.#device.refresh();
+                isRefreshed = true;
+                key = await this.#open(group, copy);
+              }
+              found.set(number, key ?? "before_keys");
+            }
+          }
+        } catch {
+          for (const number of missing) if (!found.has(number)) found.set(number, "key_pending");
+        }
+        if (missing.length > 0) await this.keep(group, found);
+        return found;
+      }
+      /** Returns whether one of them is new. */
+      async keep(group, keys) {
+        const known = await this.#keysOf(group);
+        let isNew = false;
+        for (const [number, key] of keys) {
+          if (typeof key === "string" || known.get(number) === hex(key)) continue;
+          remember2(known, number, hex(key), KEYS_OF_GROUP);
+          isNew = true;
+        }
+        if (!isNew) return false;
+        const { vault } = this.#context;
+        const name = nameOf(group, "keys");
+        const store = async () => {
+          const all = new Map([...await this.#stored(group), ...known]);
+          if (this.#device.state === "ready") await vault.setJson(name, Object.fromEntries([...all].slice(-KEYS_OF_GROUP)));
+        };
+        vault.alone(name, store).catch(() => {
+        });
+        return true;
+      }
+      forget() {
+        this.#groups.clear();
+      }
+      #keysOf(group) {
+        const keys = this.#groups.get(group) ?? this.#stored(group).catch(() => /* @__PURE__ */ new Map());
+        remember2(this.#groups, group, keys, GROUPS_IN_MEMORY);
+        return keys;
+      }
+      async #stored(group) {
+        const stored = Object.entries(await this.#context.vault.getJson(nameOf(group, "keys")));
+        return new Map(stored.flatMap(([number, key = ""]) => /^[0-9a-f]{64}$/.test(key) ? [[Number(number), key]] : []));
+      }
+      async #open(group, { number, copy, check }) {
+        const { core } = this.#context;
+        const input = { group: groupIdBytes(group), number: Number(number), copy };
+        const key = await core.call("openCopy", { ...input, own: await this.#device.own() }).catch(ifRefused);
+        if (key === void 0) return "before_keys";
+        return keyCheck(key) === check ? key : "bad_key";
+      }
+    };
+  }
+});
+
+// src/encryption/tree_update.ts
+async function readNotes({ vault }, group) {
+  const stored = await vault.getJson(nameOf(group, "notes"));
+  return { access: "waiting", waiting: [], unconfirmed: [], readers: [], changes: [], lastLeave: 0, ...stored };
+}
+function isChatOf(group, one, other) {
+  const [first, second] = hex(one) <= hex(other) ? [one, other] : [other, one];
+  const hasher = blake3.create({ context: new TextEncoder().encode("folkmoot v1 direct group") });
+  return sameBytes(group.subarray(5), hasher.update(first).update(second).digest().subarray(0, 11));
+}
+var STEPS_MAX, CONFLICTS_MAX, CHANGES_MAX, NONE, TreeUpdate;
+var init_tree_update = __esm({
+  "src/encryption/tree_update.ts"() {
+    "use strict";
+    init_esm();
+    init_blake3();
+    init_errors();
+    init_client_pb();
+    init_keys_pb();
+    init_group_lists();
+    init_ids();
+    init_core();
+    init_entries();
+    init_host();
+    init_keyring();
+    init_timers();
+    init_vault();
+    STEPS_MAX = 100;
+    CONFLICTS_MAX = 12;
+    CHANGES_MAX = 200;
+    NONE = new Uint8Array();
+    TreeUpdate = class {
+      /** The keys that it has learned, by number. */
+      keys = /* @__PURE__ */ new Map();
+      /** Of the users to let in. */
+      withoutKeys = /* @__PURE__ */ new Set();
+      /** The home has said something that forbids writing on with the old key. */
+      isKeyOld = false;
+      #context;
+      #device;
+      #group;
+      #id;
+      #notes;
+      #conversation = NONE;
+      #home = create(GroupKeysValueSchema);
+      #tree;
+      #copy = NONE;
+      #members = [];
+      #lists = /* @__PURE__ */ new Map();
+      #followed = /* @__PURE__ */ new Set();
+      #skipLog = false;
+      #conflicts = 0;
+      constructor(context, device, group, notes) {
+        this.#context = context;
+        this.#device = device;
+        this.#group = group;
+        this.#id = groupIdBytes(group);
+        this.#notes = notes;
+      }
+      async run({ letIn = [], restart = false }, lastLeave) {
+        await Promise.all([this.#load(), this.#readHome()]);
+        let restarts = restart;
+        for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
+          const { step } = await this.#next({ letIn: letIn.map(userIdBytes), restart: restarts });
+          switch (step.kind) {
+            case "needRekeys":
+              await this.#follow(step.value);
+              break;
+            case "needTree":
+              await this.#readHome(true);
+              break;
+            case "needDevices":
+              for (const list of await this.#device.lists(step.value)) this.#lists.set(hex(list.user), list);
+              break;
+            case "send":
+              if (await this.#race(this.#send(step.value))) restarts = false;
+              break;
+            case "waiting":
+              if (!this.#hasLeaves()) return this.#end({ access: "waiting" });
+              await this.#race(this.#giveUpLeaves());
+              break;
+            case "confirm":
+              return this.#end({ access: "unconfirmed", unconfirmed: step.value.map(userIdText) });
+            case "stuck":
+            case "alone":
+              return this.#end({ access: step.kind });
+            case "ready":
+              return this.#end({ access: "ready", lastLeave });
+          }
+        }
+        throw encryptionError("keys_busy", "the keys of this conversation keep changing: try again", true);
+      }
+      async #load() {
+        const { core, vault, log } = this.#context;
+        const stored = await vault.get(nameOf(this.#group, "state"));
+        const isWhole = stored !== void 0 && await core.call("describe", { conversation: stored }).catch(ifRefused);
+        if (stored !== void 0 && !isWhole) log("the stored state is damaged", this.#group);
+        this.#conversation = isWhole ? stored : await core.call("newConversation", { group: this.#id });
+      }
+      async #readHome(withTree = false) {
+        const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
+        const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+        this.#home = answer.value ?? create(GroupKeysValueSchema);
+        this.#tree = answer.tree;
+        this.isKeyOld ||= this.#home.leaving.length > 0;
+        const number = Number(this.#home.number);
+        const [copies] = await Promise.all([
+          number === 0 ? [] : readCopies(this.#context, this.#group, number, number),
+          this.#readMembers()
+        ]);
+        this.#copy = copies[0]?.copy ?? NONE;
+        const named = new Set([...this.#members, ...this.#home.leaving].map(hex));
+        if (this.#home.holders.every(({ user }) => named.has(hex(user)))) return;
+        this.isKeyOld = true;
+        if (this.#conflicts >= CONFLICTS_MAX)
+          throw encryptionError("keys_busy", "somebody has keys who is not in the list of members", true);
+        await backOff(this.#conflicts++);
+        await this.#readHome(withTree);
+      }
+      async #readMembers() {
+        const pages = await allPages((page) => {
+          const value = create(GetMembersSchema, { group: this.#id, page, limit: 500 });
+          return ask(this.#context, { case: "getMembers", value }, "members");
+        });
+        const listed = pages.flatMap(({ members }) => members).filter(({ value }) => value?.authority?.status === 1 /* MEMBER */);
+        const users = [...listed.map(({ user }) => user), ...this.#home.waiting];
+        this.#members = [...new Map(users.map((user) => [hex(user), user])).values()];
+        const me = needSession(this.#context).welcome.user;
+        if (isDirect(this.#group) && !users.every((user) => sameBytes(user, me) || isChatOf(this.#id, me, user))) {
+          throw protocolError("it names a third member of a direct chat");
+        }
+      }
+      async #next(wish) {
+        const { number, check, holders, leaving, seq } = this.#home;
+        const view = {
+          ...wish,
+          number: Number(number),
+          leaves: holders.flatMap(({ user, devices }) => devices.map((device) => ({ user, device }))),
+          leaving,
+          check,
+          copy: this.#copy,
+          members: this.#members,
+          direct: isDirect(this.#group),
+          info: this.#tree?.info ?? NONE,
+          tree: this.#tree?.tree ?? NONE,
+          lists: [...this.#lists.values()],
+          skipLog: this.#skipLog,
+          nowMs: needSession(this.#context).now()
+        };
+        const { conversation, key, value } = await this.#device.change(async (own) => {
+          const result2 = await this.#context.core.call("next", { own, conversation: this.#conversation, view });
+          await this.#noteChanges(result2.value.changes, seq);
+          return result2;
+        });
+        await this.#store(conversation, key);
+        for (const user of value.withoutKeys) this.withoutKeys.add(userIdText(user));
+        return value;
+      }
+      async #follow(after) {
+        const range = `${after} ${this.#home.number}`;
+        this.#skipLog = this.#followed.has(range);
+        if (this.#skipLog) return;
+        this.#followed.add(range);
+        const copies = await readCopies(this.#context, this.#group, after + 1, Number(this.#home.number));
+        const { entries } = await fetchEntries(
+          this.#context,
+          this.#group,
+          copies.map(({ seq }) => seq)
+        );
+        const rekeys = entries.map((entry) => ({ ...headerOf(entry), body: entry.body })).filter(({ kind }) => kind === 20 /* REKEY */);
+        let conversation = this.#conversation;
+        for (const { seq, body } of rekeys.sort((a, b) => Number(a.seq - b.seq))) {
+          const { number, commit, welcome, restart } = fromBinary(RekeyBodySchema, body);
+          const input = {
+            own: await this.#device.own(),
+            conversation,
+            commit: { number: Number(number), commit, welcome, restart }
+          };
+          const result2 = await this.#context.core.call("follow", input).catch(() => void 0);
+          if (result2 === void 0) break;
+          conversation = result2.conversation;
+          if (result2.key !== void 0) this.keys.set(result2.key.number, result2.key.key);
+          await this.#noteChanges(result2.changes, seq);
+        }
+        await this.#store(conversation, void 0);
+      }
+      async #send({ info, tree, copies, ...rekey }) {
+        const body = { ...rekey, number: BigInt(rekey.number), previousCheck: this.#home.check };
+        const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
+        const value = create(RekeySchema, {
+          group: this.#id,
+          clientMsgId,
+          body,
+          info,
+          tree,
+          copies: copies.map((copy) => ({ ...copy, history: BigInt(copy.history) }))
+        });
+        this.isKeyOld ||= rekey.removed.length > 0 || rekey.newHistoryKey;
+        await ask(this.#context, { case: "rekey", value }, "sent");
+        this.#context.log(
+          `made key ${rekey.number}: ${rekey.added.length} devices added, ${rekey.removed.length} removed`,
+          this.#group
+        );
+      }
+      #hasLeaves() {
+        const me = needSession(this.#context).welcome.user;
+        return this.#home.holders.some(({ user }) => sameBytes(user, me)) && !this.#home.leaving.some((user) => sameBytes(user, me));
+      }
+      /** They are from keys that the user has lost. While they stay, nobody sees that the user waits. */
+      async #giveUpLeaves() {
+        const value = create(GiveUpLeavesSchema, { group: this.#id, number: this.#home.number });
+        await ask(this.#context, { case: "giveUpLeaves", value }, "ok");
+      }
+      /** Returns false if another change was first. Either way, it reads the home again. */
+      async #race(request) {
+        const error = await request.then(() => void 0, asError);
+        if (error !== void 0 && error.code !== Code.Conflict) throw error;
+        if (error !== void 0) await backOff(this.#conflicts++);
+        this.#skipLog = false;
+        await this.#readHome();
+        return error === void 0;
+      }
+      async #store(conversation, key) {
+        await this.#device.own();
+        if (!sameBytes(conversation, this.#conversation))
+          await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
+        this.#conversation = conversation;
+        if (key !== void 0) this.keys.set(key.number, key.key);
+      }
+      /** Before the state is stored, which would not name them again. */
+      async #noteChanges(changes, seq) {
+        const added = changes.map(({ kind, user }) => ({ kind, user: userIdText(user), behind: Number(seq) }));
+        const all = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
+        await this.#note({ changes: [...all.values()].slice(-CHANGES_MAX) });
+      }
+      async #note(change) {
+        const notes = { ...this.#notes, ...change };
+        if (JSON.stringify(notes) !== JSON.stringify(this.#notes))
+          await this.#context.vault.setJson(nameOf(this.#group, "notes"), notes);
+        this.#notes = notes;
+      }
+      async #end(result2) {
+        const described = await this.#context.core.call("describe", { conversation: this.#conversation });
+        const readers = [...new Set(described.readers.map(({ user }) => userIdText(user)))];
+        await this.#note({ unconfirmed: [], waiting: this.#home.waiting.map(userIdText), readers, ...result2 });
+        return this.#notes;
+      }
+    };
+  }
+});
+
+// src/encryption/trees.ts
+function checkAccess({ access }) {
+  if (access === "no_keys") throw noKeys();
+  if (access !== "ready") throw encryptionError(access, OBSTACLES[access], true);
+}
+var LOOK_AFTER_MS, REKEY_WITHIN_MS, OBSTACLES, isUnreachable, Trees, withoutKeys;
+var init_trees = __esm({
+  "src/encryption/trees.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_keys_pb();
+    init_ids();
+    init_device();
+    init_host();
+    init_tree_update();
+    init_vault();
+    LOOK_AFTER_MS = 200;
+    REKEY_WITHIN_MS = 5e3;
+    OBSTACLES = {
+      waiting: "no member has let this user into the conversation yet",
+      unconfirmed: "a member's safety number has changed: compare it, or accept it",
+      alone: "the other person has no device with keys",
+      stuck: "the keys of this conversation are unusable: an admin has to restart them"
+    };
+    isUnreachable = ({ code }) => code === Code.Unavailable || code === Code.Deadline;
+    Trees = class {
+      #context;
+      #device;
+      #hooks;
+      /** The groups whose changes a session pushes. `isCurrent`: none has come since the last look. */
+      #active = /* @__PURE__ */ new Map();
+      #lastLeaves = /* @__PURE__ */ new Map();
+      /** The groups whose key is known to be unfit, until an update has succeeded. */
+      #oldKeys = /* @__PURE__ */ new Set();
+      constructor(context, device, hooks) {
+        this.#context = context;
+        this.#device = device;
+        this.#hooks = hooks;
+      }
+      activated(group) {
+        this.#active.set(group, { session: this.#context.host.session(), isCurrent: false });
+        this.changed(group);
+      }
+      deactivated(group) {
+        this.#active.delete(group);
+      }
+      sawLeave(group, seq) {
+        this.#lastLeaves.set(group, Math.max(seq, this.#lastLeaves.get(group) ?? 0));
+      }
+      /** The keys or the members of an open group may have changed. */
+      changed(group) {
+        const active = this.#active.get(group);
+        if (active === void 0) return;
+        active.isCurrent = false;
+        const { timers: timers2, host } = this.#context;
+        const update = async () => this.#active.has(group) && this.update(group);
+        timers2.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
+          if (!this.#active.has(group)) return;
+          const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+          const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+          const pause4 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
+          timers2.run(`update ${group}`, pause4, update);
+        });
+      }
+      allChanged() {
+        for (const group of this.#active.keys()) this.changed(group);
+      }
+      /** The home has refused the key. */
+      refused(group) {
+        this.#oldKeys.add(group);
+      }
+      async lastStatus(group) {
+        await this.#device.load();
+        return this.#statusOf(group, await readNotes(this.#context, group));
+      }
+      /** Rejects if a user to let in stays outside. */
+      update(group, wish = {}) {
+        return this.#context.vault.alone(group, () => this.#update(group, wish));
+      }
+      seal(group, header, content, keepMs) {
+        const { core, vault } = this.#context;
+        const seal = async () => {
+          const conversation = await vault.get(nameOf(group, "state")) ?? new Uint8Array();
+          return core.call("seal", { own: await this.#device.own(), conversation, header, content, keepMs });
+        };
+        return vault.alone(group, async () => {
+          await this.#beforeWriting(group);
+          return seal().catch(async (error) => {
+            if (!["not_ready", "damaged"].includes(asError(error).name)) throw error;
+            checkAccess(await this.#update(group, {}));
+            return seal();
+          });
+        });
+      }
+      /** The home would refuse an old key, but only after the message has reached its disk. */
+      async #beforeWriting(group) {
+        const { access, lastLeave } = await readNotes(this.#context, group);
+        const isUnfit = () => access !== "ready" || this.#oldKeys.has(group) || (this.#lastLeaves.get(group) ?? 0) > lastLeave;
+        const active = this.#active.get(group);
+        if (active?.isCurrent && active.session?.alive && !isUnfit()) return;
+        try {
+          checkAccess(await this.#update(group, {}));
+        } catch (error) {
+          if (isUnfit() || !isUnreachable(asError(error))) throw error;
+          this.changed(group);
+          if (active !== void 0) active.isCurrent = true;
+        }
+      }
+      async #update(group, wish) {
+        await this.#device.refreshOnce().catch((error) => {
+          if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
+        });
+        let notes = await readNotes(this.#context, group);
+        const update = new TreeUpdate(this.#context, this.#device, group, notes);
+        if (this.#device.state === "ready") notes = await this.#run(group, update, wish);
+        const status = this.#statusOf(group, notes);
+        this.#hooks.checked(status);
+        for (const user of wish.letIn ?? []) {
+          checkAccess(status);
+          if (update.withoutKeys.has(user)) throw withoutKeys(user);
+          if (status.waiting.includes(user))
+            throw encryptionError("no_room", `the conversation has no room for the devices of ${user}`);
+        }
+        return status;
+      }
+      async #run(group, update, wish) {
+        const active = this.#active.get(group) ?? { isCurrent: false };
+        active.isCurrent = true;
+        try {
+          const notes = await update.run(wish, this.#lastLeaves.get(group) ?? 0);
+          this.#oldKeys.delete(group);
+          return notes;
+        } catch (error) {
+          active.isCurrent = false;
+          if (update.isKeyOld) this.#oldKeys.add(group);
+          throw error;
+        } finally {
+          await this.#hooks.learned(group, update.keys);
+        }
+      }
+      #statusOf(group, { access, waiting, unconfirmed, readers, changes }) {
+        return {
+          group,
+          access: this.#device.state === "ready" ? access : "no_keys",
+          waiting,
+          unconfirmed,
+          readers,
+          changes
+        };
+      }
+    };
+    withoutKeys = (user) => encryptionError("without_keys", `${user} has no device with keys: use a normal conversation`);
+  }
+});
+
+// src/encryption/api.ts
+function encrypted(group) {
+  if (!isEncrypted(groupIdBytes(group)))
+    throw new FolkmootError(Code.Invalid, "invalid", "this conversation is not encrypted", false);
+  return group;
+}
+var Api;
+var init_api = __esm({
+  "src/encryption/api.ts"() {
+    "use strict";
+    init_esm();
+    init_wire();
+    init_emitter();
+    init_entry();
+    init_errors();
+    init_entry_pb();
+    init_ids();
+    init_view();
+    init_host();
+    init_trees();
+    Api = class extends Emitter {
+      keyEvents = [];
+      #context;
+      #device;
+      #trees;
+      #sweep;
+      #opener;
+      constructor(context, device, trees, sweep, opener) {
+        super();
+        this.#context = context;
+        this.#device = device;
+        this.#trees = trees;
+        this.#sweep = sweep;
+        this.#opener = opener;
+      }
+      emit(name, event) {
+        super.emit(name, event);
+      }
+      get state() {
+        return this.#device.state;
+      }
+      get problem() {
+        return this.#device.problem;
+      }
+      get mode() {
+        const mode = this.#context.host.session()?.welcome.encryption;
+        if (mode === void 0) return void 0;
+        return mode === 2 /* OFFER */ ? "offer" : mode === 3 /* DIRECT */ ? "direct" : "off";
+      }
+      get devices() {
+        return this.#device.devices;
+      }
+      get isRecoveryKeyUnsaved() {
+        return this.state === "ready" && this.#device.notes.isRecoveryKeyUnsaved === true;
+      }
+      get unfinished() {
+        return this.#sweep.unfinished;
+      }
+      async refresh() {
+        await this.#device.refresh();
+        return this.state;
+      }
+      setUp() {
+        return this.#createKeys(false);
+      }
+      newKeys() {
+        return this.#createKeys(true);
+      }
+      async newRecoveryKey() {
+        const made = await this.#device.write(async ({ own, about }) => {
+          return this.#unsaved(await this.#context.core.call("newRecoveryKey", { own, about }));
+        });
+        return made.recoveryKey;
+      }
+      async markRecoveryKeySaved() {
+        await this.#device.note(() => ({ isRecoveryKeyUnsaved: false }));
+        this.emit("change", void 0);
+      }
+      async recover(typed) {
+        await this.#device.write(async (input) => {
+          const { own, value } = await this.#context.core.call("recover", { ...input, typed });
+          return { own, write: value };
+        });
+      }
+      async requestLink() {
+        await this.#device.refreshOnce();
+        return (await this.#device.change((own) => this.#context.core.call("linkRequest", { own, about: this.#device.about }))).value;
+      }
+      async readLink(link2) {
+        const { user, name } = await this.#context.core.call("readLink", { link: link2 });
+        if (!sameBytes(user, needSession(this.#context).welcome.user))
+          throw encryptionError("other_user", "this link is from a device of another user");
+        return name;
+      }
+      async approveLink(link2) {
+        const { core } = this.#context;
+        await this.#device.write(async ({ own, about }) => ({
+          write: await core.call("approveLink", { own, link: link2, about })
+        }));
+        await this.markDevicesSeen([(await core.call("readLink", { link: link2 })).device]);
+      }
+      async markDevicesSeen(ids) {
+        await this.#device.note(({ newDevices = [] }) => ({
+          newDevices: newDevices.filter((id) => !ids.includes(BigInt(id)))
+        }));
+        this.emit("change", void 0);
+      }
+      async endDevice(device) {
+        await this.#device.write(async ({ own, about }) => ({
+          write: await this.#context.core.call("endDevice", { own, device, about })
+        }));
+        await this.#sweep.run();
+      }
+      async hasKeys(user) {
+        await this.#device.refreshOnce();
+        return this.#device.meet(userIdBytes(user));
+      }
+      async safetyNumber(user) {
+        if (this.#context.host.session() !== void 0) await this.hasKeys(user);
+        const contact = await this.#context.core.call("contact", {
+          own: await this.#device.own(),
+          user: userIdBytes(user)
+        });
+        return contact && { digits: contact.safetyNumber, compared: contact.compared, changed: contact.changed };
+      }
+      async setCompared(user, safetyNumber, compared) {
+        const input = { user: userIdBytes(user), safetyNumber, compared };
+        await this.#device.change(async (own) => ({ own: await this.#context.core.call("confirm", { ...input, own }) }));
+        this.#trees.allChanged();
+        this.#sweep.runInBackground();
+      }
+      async status(group) {
+        return this.#context.host.session() === void 0 ? this.#trees.lastStatus(encrypted(group)) : this.#trees.update(encrypted(group));
+      }
+      async letIn(group, users) {
+        const { readers } = await this.#trees.update(encrypted(group), { letIn: users });
+        const outsider = users.find((user) => !readers.includes(user));
+        if (outsider !== void 0) throw new FolkmootError(Code.NotFound, "not_found", `${outsider} is no member`, false);
+      }
+      async restart(group) {
+        checkAccess(await this.#trees.update(encrypted(group), { restart: true }));
+      }
+      async openNotification(group, { header, body }) {
+        try {
+          const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
+          await this.#opener.open(encrypted(group), [sealed]);
+          const entry = readEntry(sealed);
+          return entry.signer && messageOf(entry);
+        } catch {
+          return void 0;
+        }
+      }
+      async #createKeys(replace) {
+        const made = await this.#device.write(async (input) => {
+          const { own, value } = await this.#context.core.call("createKeys", { ...input, replace });
+          return this.#unsaved({ own, ...value });
+        });
+        return made.recoveryKey;
+      }
+      /** Before the node has a new recovery key: its answer may be lost, or the page closed. */
+      async #unsaved(made) {
+        await this.#device.note(() => ({ isRecoveryKeyUnsaved: true }));
+        return made;
+      }
+    };
+  }
+});
+
+// src/encryption/responses.ts
+function isEmoji(text) {
+  if (text.trim() === "" || /\p{Cc}|\p{Bidi_Control}/u.test(text) || new TextEncoder().encode(text).length > EMOJI_MAX)
+    return false;
+  return Intl.Segmenter === void 0 || [...new Intl.Segmenter().segment(text)].length === 1;
+}
+function sealEmoji(core, { key, message }, text) {
+  if (!isEmoji(text)) throw new FolkmootError(Code.Invalid, "invalid", "emoji: must be one emoji or letter", false);
+  return core.call("sealReaction", { key, message, text });
+}
+async function openEmoji(core, known, text) {
+  const emoji = known && await core.call("openReaction", { key: known.key, message: known.message, text }).catch(ifRefused);
+  return emoji !== void 0 && isEmoji(emoji) ? emoji : "";
+}
+function optionsIn(content) {
+  try {
+    return Math.min(fromBinary(ContentSchema, content).poll?.options.length ?? 0, POLL_OPTIONS_MAX);
+  } catch {
+    return 0;
+  }
+}
+async function pollOrder(core, known) {
+  if (known?.content === void 0) return [];
+  const { key, message } = known;
+  const ranked = Array.from({ length: optionsIn(known.content) }, async (_, option) => {
+    return { option, rank: await core.call("sealReaction", { key, message, text: `option ${option}` }) };
+  });
+  return (await Promise.all(ranked)).sort((a, b) => a.rank < b.rank ? -1 : 1).map(({ option }) => option);
+}
+async function openReactors(core, known, members) {
+  const order = await pollOrder(core, known);
+  for (const member of members) {
+    member.emoji = (await Promise.all(member.emoji.map((text) => openEmoji(core, known, text)))).filter(Boolean);
+    member.choices = member.choices.flatMap((position) => order[position] ?? []).sort((a, b) => a - b);
+  }
+}
+async function openResponses(core, known, { reactions, own }) {
+  if (own !== void 0) await openReactors(core, known, [own]);
+  if (reactions === void 0) return;
+  for (const count of reactions.counts) count.emoji = await openEmoji(core, known, count.emoji);
+  reactions.counts = reactions.counts.filter(({ emoji }) => emoji !== "");
+  const { poll } = reactions;
+  if (poll === void 0) return;
+  const order = await pollOrder(core, known);
+  poll.votes = order.map((_, option) => poll.votes[order.indexOf(option)] ?? 0n);
+}
+var EMOJI_MAX;
+var init_responses2 = __esm({
+  "src/encryption/responses.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_entry_pb();
+    init_limits();
+    init_core();
+    EMOJI_MAX = 64;
+  }
+});
+
+// src/encryption/inbound.ts
+var LINE_MAX, Inbound;
+var init_inbound = __esm({
+  "src/encryption/inbound.ts"() {
+    "use strict";
+    init_wire();
+    init_entry();
+    init_errors();
+    init_ids();
+    init_entries();
+    init_responses2();
+    LINE_MAX = 200;
+    Inbound = class {
+      /** A draft has come while this device could not open it. */
+      lacksDrafts = false;
+      #context;
+      #device;
+      #opener;
+      constructor(context, device, opener) {
+        this.#context = context;
+        this.#device = device;
+        this.#opener = opener;
+      }
+      /** `group` is that of the request or the push, if it is encrypted: a reply could name another one. */
+      async open(body, group) {
+        if (body.case === "groups") await Promise.all(body.value.groups.map((summary) => this.#openLastLine(summary)));
+        if (body.case === "own" || body.case === "ownChanged")
+          await Promise.all(body.value.groups.map((state) => this.#openDraft(state)));
+        if (body.case === "searchResults") body.value.hits = body.value.hits.filter((hit) => !isEncrypted(hit.group));
+        if (group === void 0) return;
+        switch (body.case) {
+          case "log":
+          case "deliver":
+          case "tentative":
+            await this.#opener.open(group, body.value.entries);
+            if (body.case === "tentative")
+              body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
+            return;
+          case "messages":
+            return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
+          case "responses":
+          case "responsesChanged": {
+            const answered = body.value.messages.filter(({ reactions, own }) => reactions ?? own);
+            const known = await this.#opener.messages(
+              group,
+              answered.map(({ seq }) => seq)
+            );
+            await Promise.all(answered.map((one) => openResponses(this.#context.core, known.get(one.seq), one)));
+            return;
+          }
+          case "settings":
+          case "profileChanged":
+            Object.assign((body.case === "settings" ? body.value.profile : body.value) ?? {}, {
+              topic: "",
+              announcement: ""
+            });
+        }
+      }
+      async #openLastLine({ group: id, last }) {
+        if (last === void 0 || !isEncrypted(id)) return;
+        const group = groupIdText(id);
+        last.text = "";
+        if (last.recalled || last.eraseAtMs === 1n) return;
+        if (last.entry === void 0) {
+          const found = await fetchEntries(this.#context, group, [last.seq]).catch(() => void 0);
+          [last.entry, last.change] = [found?.entries[0], found?.changes[0]];
+        }
+        const latest = last.change ?? last.entry;
+        if (latest === void 0) return;
+        await this.#opener.open(group, [latest]);
+        const { text, signer, header } = readEntry(latest);
+        if (signer !== void 0 && sameBytes(header.sender, last.sender))
+          last.text = [...text].slice(0, LINE_MAX).join("");
+      }
+      async #openDraft({ group, value }) {
+        if (value === void 0 || !isEncrypted(group)) return;
+        value.notices = [];
+        if (value.draft === "") return;
+        const open = async () => this.#context.core.call("openDraft", { own: await this.#device.own(), group, bytes: base64Decode(value.draft) });
+        try {
+          value.draft = new TextDecoder().decode(await open().catch(() => this.#device.refreshOnce().then(open)));
+        } catch (error) {
+          this.lacksDrafts ||= asError(error).temporary;
+          value.draft = "";
+        }
+      }
+    };
+  }
+});
+
+// src/encryption/opener.ts
+function sealedOf({ body }, { key, sender, clientMsgId, mentions, target, thread, replyTo }) {
+  if ([sender, clientMsgId, ...mentions].some((id) => id.length !== PLACED_LEN)) return void 0;
+  if ([key, target, thread, replyTo].some((number) => number > Number.MAX_SAFE_INTEGER)) return void 0;
+  try {
+    const { salt, box } = fromBinary(EncryptedBodySchema, body);
+    return { number: Number(key), check: 0n, salt, sealed: box };
+  } catch {
+    return void 0;
+  }
+}
+var MESSAGES_IN_MEMORY, SAMPLES, SAMPLED_GROUPS, RETRY_MS, COUNTED, Opener;
+var init_opener = __esm({
+  "src/encryption/opener.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_keys_pb();
+    init_ids();
+    init_limits();
+    init_opened();
+    init_entries();
+    init_host();
+    MESSAGES_IN_MEMORY = 5e3;
+    SAMPLES = 50;
+    SAMPLED_GROUPS = 2e3;
+    RETRY_MS = 1e3;
+    COUNTED = [
+      ["bad_key", 1 /* NO_KEY */],
+      ["damaged", 2 /* DAMAGED */],
+      ["forged", 3 /* SIGNATURE */]
+    ];
+    Opener = class {
+      #context;
+      #device;
+      #keyring;
+      #sawLeave;
+      /** By group and seq. */
+      #known = /* @__PURE__ */ new Map();
+      #counted = /* @__PURE__ */ new Map();
+      /** The senders whose devices this run has read. */
+      #met = /* @__PURE__ */ new Map();
+      #samples = /* @__PURE__ */ new Map();
+      constructor(context, device, keyring, sawLeave) {
+        this.#context = context;
+        this.#device = device;
+        this.#keyring = keyring;
+        this.#sawLeave = sawLeave;
+      }
+      /** Afterwards `readEntry` has their texts, or the reasons. */
+      async open(group, entries) {
+        const items = await this.#open(group, entries);
+        const canOpen = ({ reason }) => reason === "key_pending" || reason === "no_keys" && this.#device.state === "ready";
+        if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
+      }
+      /** The messages that this device can open, by seq. */
+      async messages(group, seqs2) {
+        const found = new Map(seqs2.map((seq) => [seq, this.#known.get(`${group} ${seq}`)]));
+        const missing = seqs2.filter((seq) => found.get(seq) === void 0);
+        await this.open(group, (await fetchEntries(this.#context, group, missing)).entries);
+        for (const seq of missing) found.set(seq, this.#known.get(`${group} ${seq}`));
+        return found;
+      }
+      /** The latest version of a message with its signature. Empty if this device cannot open it. */
+      async proof(group, seq) {
+        const { entries, changes } = await fetchEntries(this.#context, group, [seq]);
+        return (await this.#open(group, [...entries, ...changes])).at(-1)?.opened?.proof ?? new Uint8Array();
+      }
+      /** Lets the client read a group again if one of its closed entries has another result now. */
+      retry(group, ms = 0) {
+        const { timers: timers2, host } = this.#context;
+        const reasons = (entries) => entries.map((entry) => openings.get(entry)?.unreadable?.reason);
+        timers2.run(`open ${group}`, ms, async () => {
+          if (host.session() === void 0) return;
+          const entries = [...this.#samples.get(group)?.values() ?? []];
+          const before = reasons(entries);
+          this.#samples.delete(group);
+          await this.#open(group, entries);
+          const after = reasons(entries);
+          if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
+          if (after.includes("key_pending")) throw encryptionError("key_pending", "a key is still missing", true);
+        });
+      }
+      retryAll() {
+        for (const group of this.#samples.keys()) this.retry(group);
+      }
+      /** Forgets the messages of one group, or of all. */
+      forget(group = "") {
+        for (const name of this.#known.keys()) if (name.startsWith(group)) this.#known.delete(name);
+      }
+      async #open(group, entries) {
+        const items = [];
+        for (const entry of entries) {
+          const header = headerOf(entry);
+          if (header.kind === 4 /* LEAVE */ || header.kind === 10 /* BAN */) this.#sawLeave(group, Number(header.seq));
+          if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === 6 /* NOTICE */)) continue;
+          if (header.kind === 6 /* NOTICE */ || header.cipher !== 1 /* MLS */) {
+            openings.set(entry, { isHidden: true });
+            continue;
+          }
+          const sealed = sealedOf(entry, header);
+          items.push({ entry, header, sealed, reason: sealed === void 0 ? "damaged" : "key_pending" });
+        }
+        const wellFormed = items.filter(({ sealed }) => sealed !== void 0);
+        try {
+          await this.#attempt(group, wellFormed);
+          await this.#attempt(
+            group,
+            items.filter(({ code }) => code === "wrong_key"),
+            true
+          );
+          await this.#attempt(group, await this.#meetSenders(items.filter((item) => this.#hasUnknownSender(item))));
+        } catch (error) {
+          for (const item of wellFormed) item.reason = asError(error).name === "no_keys" ? "no_keys" : "key_pending";
+        }
+        for (const item of items) this.#record(group, item);
+        this.#count(
+          group,
+          items.filter(({ opened: opened2 }) => opened2 === void 0)
+        );
+        return items;
+      }
+      async #attempt(group, items, isKeyDoubted = false) {
+        if (items.length === 0) return;
+        await this.#device.own();
+        const keys = await this.#keyring.find(
+          group,
+          items.map(({ header }) => Number(header.key)),
+          isKeyDoubted
+        );
+        const id = groupIdBytes(group);
+        const tried = items.flatMap((item) => {
+          const { header, sealed } = item;
+          const key = keys.get(Number(header.key)) ?? "key_pending";
+          if (typeof key === "string") item.reason = key;
+          if (typeof key === "string" || sealed === void 0) return [];
+          return [{ item, message: { key, sealed, header: boundOf(id, header.sender, header.device, header) } }];
+        });
+        const messages = tried.map(({ message }) => message);
+        const results = await this.#context.core.call("open", { own: await this.#device.own(), messages });
+        for (const [at, { item, message }] of tried.entries()) {
+          const result2 = results[at];
+          item.key = message.key;
+          item.opened = result2?.kind === "opened" ? result2.value : void 0;
+          item.code = result2?.kind === "failed" ? result2.value : void 0;
+          item.reason = item.code === "forged" || item.code === "unknown_signer" ? "forged" : "damaged";
+        }
+      }
+      #hasUnknownSender({ code, opened: opened2, header }) {
+        return code === "unknown_signer" || opened2?.signer === "unconfirmed" && !this.#met.has(hex(header.sender));
+      }
+      /** Returns the items for whose sender the node has answered. */
+      async #meetSenders(items) {
+        const senders = new Map(items.map(({ header }) => [hex(header.sender), header.sender]));
+        await Promise.all([...senders].map(([name, user]) => this.#device.meet(user).catch(() => senders.delete(name))));
+        for (const name of senders.keys()) remember2(this.#met, name, true, MESSAGES_IN_MEMORY);
+        for (const item of items) item.reason = "key_pending";
+        return items.filter(({ header }) => senders.has(hex(header.sender)));
+      }
+      #record(group, { entry, header, opened: opened2, key, reason }) {
+        if (opened2 !== void 0 && key !== void 0) {
+          const { content, signer, keepMs } = opened2;
+          openings.set(entry, { content, signer, keepMs });
+          const known = {
+            key,
+            message: header.clientMsgId.slice(),
+            content: header.holds & HOLDS_POLL ? content : void 0
+          };
+          remember2(this.#known, `${group} ${header.seq}`, known, MESSAGES_IN_MEMORY);
+          return;
+        }
+        openings.set(entry, { unreadable: unreadable(reason) });
+        if (reason === "damaged" || reason === "forged") return;
+        const samples = this.#samples.get(group) ?? /* @__PURE__ */ new Map();
+        remember2(samples, `${header.key} ${hex(header.sender)}`, entry, SAMPLES);
+        remember2(this.#samples, group, samples, SAMPLED_GROUPS);
+      }
+      /** Tells the node's metric of the messages that this device should have read. */
+      #count(group, closed) {
+        for (const [name, reason] of COUNTED) {
+          const fresh = closed.filter((item) => item.reason === name && !this.#counted.has(`${group} ${item.header.seq}`));
+          if (fresh.length === 0) continue;
+          for (const { header } of fresh) remember2(this.#counted, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
+          this.#context.log(`${fresh.length} unreadable from entry ${fresh[0]?.header.seq} on: ${name}`, group);
+          const value = create(ReportUnreadableSchema, { reason, count: fresh.length });
+          ask(this.#context, { case: "reportUnreadable", value }, "ok").catch(() => {
+          });
+        }
+      }
+    };
+  }
+});
+
+// src/encryption/outbound.ts
+function withFilesAndPoll(send2) {
+  const { attachments, poll } = fromBinary(ContentSchema, send2.body);
+  if (attachments.some(
+    ({ key, thumbnail, thumbnailKey }) => key.length === 0 || thumbnail.length > 0 && thumbnailKey.length === 0
+  )) {
+    throw unavailable("a file that was uploaded without encryption");
+  }
+  const files = attachments.flatMap(({ object, thumbnail }) => thumbnail.length > 0 ? [object, thumbnail] : [object]);
+  if (poll === void 0) return { ...send2, files };
+  const { options, several, anonymous, closesAtMs } = poll;
+  return { ...send2, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
+}
+var WITHOUT_CONTENT, EVENTS, SEAL_TRIES, PROOF_MAX, unavailable, Outbound;
+var init_outbound = __esm({
+  "src/encryption/outbound.ts"() {
+    "use strict";
+    init_esm();
+    init_wire();
+    init_errors();
+    init_entry_pb();
+    init_keys_pb();
+    init_ids();
+    init_limits();
+    init_session();
+    init_entries();
+    init_host();
+    init_responses2();
+    init_timers();
+    init_tree_update();
+    init_trees();
+    WITHOUT_CONTENT = /* @__PURE__ */ new Set([
+      "history",
+      "getMessages",
+      "getResponses",
+      "markRead",
+      "markThread",
+      "getCursors",
+      "getReceipts",
+      "getReaders",
+      "getMembers",
+      "getGroup",
+      "getSettings",
+      "getProfile",
+      "getBan",
+      "digestRows",
+      "updateSelf",
+      "setGroupData",
+      "watchPresence",
+      "typing",
+      "endPoll",
+      "previewGroup",
+      "joinBy",
+      "changeInvite",
+      "getInvites",
+      "getBots",
+      "getNotes",
+      "getStickers",
+      "getScheduled",
+      "getGroupKeys",
+      "getKeyCopies",
+      "rekey",
+      "giveUpLeaves"
+    ]);
+    EVENTS = /* @__PURE__ */ new Set([
+      3 /* JOIN */,
+      4 /* LEAVE */,
+      5 /* RENAME */,
+      8 /* ROLE */,
+      9 /* MUTE */,
+      10 /* BAN */,
+      11 /* UNBAN */,
+      14 /* RECALL */,
+      15 /* DISSOLVE */,
+      17 /* SLOW */
+    ]);
+    SEAL_TRIES = 6;
+    PROOF_MAX = 65536;
+    unavailable = (what) => new FolkmootError(
+      Code.Forbidden,
+      "forbidden",
+      `${what} is not available in an encrypted conversation: the server could read it`,
+      false
+    );
+    Outbound = class {
+      #context;
+      #device;
+      #trees;
+      #opener;
+      /** The messages that a cut-off region holds, by client message id. `blocks`: no newer key may overtake it. */
+      #accepted = /* @__PURE__ */ new Map();
+      constructor(context, device, trees, opener) {
+        this.#context = context;
+        this.#device = device;
+        this.#trees = trees;
+        this.#opener = opener;
+      }
+      /** It never changes `request`, which its caller may repeat. */
+      async send(session, group, request) {
+        const { core } = this.#context;
+        const sendWith = (plain, fields) => session.forward({ ...plain, value: { ...plain.value, ...fields } });
+        switch (request.case) {
+          case "send":
+            return WRITTEN.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
+          case "reactTo":
+            return sendWith(request, {
+              emoji: await sealEmoji(core, await this.#message(group, request.value.seq), request.value.emoji)
+            });
+          case "voteIn": {
+            const order = await pollOrder(core, await this.#message(group, request.value.seq));
+            const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
+            if (choices.includes(-1))
+              throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
+            return sendWith(request, { choices });
+          }
+          case "getReactors": {
+            const { seq, emoji } = request.value;
+            const known = await this.#message(group, seq);
+            const reply = await sendWith(request, { emoji: emoji && await sealEmoji(core, known, emoji) });
+            await openReactors(core, known, replyOf(reply, "reactors").reactors);
+            return reply;
+          }
+          case "updateOwn": {
+            if (!request.value.draft) return session.forward(request);
+            const input = {
+              own: await this.#device.own(),
+              group: request.value.group,
+              bytes: new TextEncoder().encode(request.value.draft)
+            };
+            return sendWith(request, { draft: base64Encode(await core.call("sealDraft", input)) });
+          }
+          case "changeSettings":
+            if (request.value.change?.topic || request.value.change?.announcement)
+              throw unavailable("a topic or an announcement");
+            return session.forward(request);
+          case "answerApplicant":
+            return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
+          case "sendReport": {
+            const proof = request.value.quote && request.value.seq ? await this.#opener.proof(group, request.value.seq) : void 0;
+            return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
+          }
+          default:
+            if (!WITHOUT_CONTENT.has(request.case)) throw unavailable(`the request ${request.case}`);
+            return session.forward(request);
+        }
+      }
+      /** Creates a conversation with its first key. */
+      async create(session, request) {
+        if (request.case !== "createGroup" && request.case !== "openDirect")
+          throw unavailable(`the request ${request.case}`);
+        const { encryption, user: me } = session.welcome;
+        if (encryption === 0 /* UNSPECIFIED */)
+          throw encryptionError("not_supported", "not all nodes support encryption yet");
+        await this.#device.own();
+        const peer = request.case === "openDirect" ? request.value.peer : void 0;
+        if (peer !== void 0 && !await this.#device.meet(peer)) throw withoutKeys(userIdText(peer));
+        const reply = await session.forward(request);
+        const id = replyOf(reply, "groupCreated").group;
+        const group = groupIdText(id);
+        if (!isEncrypted(id) || isDirect(group) !== (peer !== void 0) || peer !== void 0 && !isChatOf(id, me, peer)) {
+          throw protocolError("it made another conversation than the encrypted one");
+        }
+        await this.#trees.update(group).catch((error) => this.#context.log(`no first key: ${asError(error).name}`, group));
+        return reply;
+      }
+      /** Takes the results of messages that a cut-off region had accepted. */
+      settled(group, results) {
+        for (const { clientMsgId, error } of results) {
+          if (this.#accepted.delete(hex(clientMsgId)) && error !== void 0) this.#trees.refused(group);
+        }
+      }
+      async #message(group, seq) {
+        await this.#device.own();
+        const known = (await this.#opener.messages(group, [seq])).get(seq);
+        if (known === void 0) throw FolkmootError.of(Code.TargetNotFound);
+        return known;
+      }
+      async #sendEvent(session, group, value) {
+        if (!EVENTS.has(value.kind)) throw unavailable("this kind of entry");
+        const request = { case: "send", value };
+        if (value.kind === 3 /* JOIN */ && value.subject.length > 0) return this.#add(session, group, value.subject, request);
+        const reply = await session.forward(request);
+        if (value.kind === 4 /* LEAVE */ || value.kind === 10 /* BAN */) this.#trees.refused(group);
+        return reply;
+      }
+      async #add(session, group, user, request) {
+        await this.#device.own();
+        if (!await this.#device.meet(user)) throw withoutKeys(userIdText(user));
+        const reply = await session.forward(request);
+        await this.#trees.update(group, { letIn: [userIdText(user)] });
+        return reply;
+      }
+      /** The home recognizes a repeated message by its id alone, so each attempt takes the newest key. */
+      async #sendMessage(session, group, plain) {
+        const send2 = withFilesAndPoll(plain);
+        const header = boundOf(send2.group, session.welcome.user, this.#context.host.device(), send2);
+        const id = hex(send2.clientMsgId);
+        for (let attempt2 = 0; ; attempt2++) {
+          const { number, check, salt, sealed } = await this.#trees.seal(group, header, send2.body, Number(send2.keepMs));
+          if (send2.kind !== 13 /* EDIT */ && !this.#accepted.has(id)) this.#keepOrder(group, number);
+          const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
+          const value = { ...send2, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
+          try {
+            const reply = await session.forward({ case: "send", value });
+            if (replyOf(reply, "sent").accepted)
+              remember2(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
+            else this.#accepted.delete(id);
+            return reply;
+          } catch (error) {
+            const { code } = asError(error);
+            if (code !== Code.RekeyFirst && code !== Code.OldKey) throw error;
+            this.#trees.refused(group);
+            if (attempt2 >= SEAL_TRIES) throw error;
+            if (attempt2 > 0) await backOff(attempt2);
+          }
+        }
+      }
+      /** The home may still refuse accepted messages for their key. After this error, the outbox asks for their results. */
+      #keepOrder(group, key) {
+        const earlier = [...this.#accepted.values()].filter((one) => one.blocks && one.group === group && one.key !== key);
+        for (const one of earlier) one.blocks = false;
+        if (earlier.length > 0)
+          throw encryptionError("earlier_first", "earlier messages wait for the conversation's home", true);
+      }
+    };
+  }
+});
+
+// src/search.ts
+function searchForm(text) {
+  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
+  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
+}
+function contains({ kind, text, attachments, poll, packet }, wanted) {
+  if (!WRITTEN2.has(kind)) return false;
+  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
+  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
+  return searchForm(parts.join("\n")).includes(wanted);
+}
+var OPTIONAL_MARKS, PLAIN_LETTERS, SPECIAL_LETTERS, WRITTEN2;
+var init_search = __esm({
+  "src/search.ts"() {
+    "use strict";
+    OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
+    PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
+    SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
+    WRITTEN2 = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+  }
+});
+
+// src/search_pages.ts
+function holdsIn({ signer, entry, attachments, text, poll }) {
+  if (signer === void 0) return entry.header.holds;
+  const others = (/https?:\/\//i.test(text) ? HOLDS.link : 0) | (poll ? HOLDS.poll : 0);
+  return attachments.reduce((bits2, { type }) => bits2 | (/^(image|video|audio)\//.test(type) ? HOLDS.media : HOLDS.file), others);
+}
+function hitsOf({ group, entry, change, similar, words }) {
+  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
+  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
+}
+async function searchStore(store, query, options, isAnswered) {
+  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
+  if (store === void 0 || page !== void 0 || mentionsMe === true) return [];
+  const holds = holdsOf(options);
+  const needsAll = group === void 0 && store.openEntries !== void 0;
+  const isEnough = () => options.signal?.aborted === true || isAnswered() && !needsAll;
+  const found = await store.search(query, { group, limit, isEnough, isAnswered });
+  return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
+}
+async function searchServer(client, query, options) {
+  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
+  const value = create(SearchSchema, {
+    query,
+    limit,
+    mentionsMe,
+    holds: holdsOf(options),
+    beforeMs: BigInt(Math.ceil(before)),
+    afterMs: BigInt(Math.floor(after)),
+    group: group === void 0 ? new Uint8Array() : groupIdBytes(group),
+    sender: sender === void 0 ? new Uint8Array() : userIdBytes(sender),
+    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
+    utcOffsetMinutes: -(/* @__PURE__ */ new Date()).getTimezoneOffset()
+  });
+  return client.request({ case: "search", value }, "searchResults");
+}
+async function search(client, query, options) {
+  let isAnswered = false;
+  const [local, answer] = await Promise.all([
+    searchStore(client.store, query, options, () => isAnswered).then((hits2) => {
+      if (hits2.length > 0) options.onLocal?.(hits2);
+      return hits2;
+    }),
+    options.onDevice === true ? void 0 : searchServer(client, query, options).then((results) => {
+      isAnswered = results.incompleteRegions.length === 0;
+      return results;
+    }, (thrown) => {
+      isAnswered = options.page !== void 0 || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code);
+      if (isAnswered) throw thrown;
+      return void 0;
+    })
+  ]);
+  if (answer === void 0) return { hits: local, next: void 0, incompleteRegions: [], isLocal: true };
+  const found = answer.hits.flatMap(hitsOf);
+  const next = answer.next.length === 0 ? void 0 : hex(answer.next);
+  const last = found.at(-1);
+  const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
+  const isNew = ({ group, seq, time }) => (time > oldest || options.group === void 0 && isEncrypted(group)) && !found.some((hit) => hit.group === group && hit.seq === seq);
+  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
+  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
+}
+var HOLDS, REFUSALS, holdsOf;
+var init_search_pages = __esm({
+  "src/search_pages.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_search_pb();
+    init_ids();
+    init_messages();
+    init_search();
+    HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
+    REFUSALS = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
+    holdsOf = ({ has = [] }) => has.reduce((bits2, what) => bits2 | HOLDS[what], 0);
+  }
+});
+
+// src/encryption/search.ts
+function parse(search2, me) {
+  const words = [];
+  const tests = [];
+  let { holds, mentionsMe } = search2;
+  for (const part of searchForm(search2.query).match(/(?:[^\s"]|"[^"]*")+/g) ?? []) {
+    const word = part.replaceAll('"', "");
+    const [, filter, value = ""] = /^(from|has|before|after):(.+)$/.exec(word) ?? [];
+    const day = Date.parse(`${value}T00:00:00`);
+    if (word === "mentions:me") mentionsMe = true;
+    else if (filter === "from")
+      tests.push(({ nick, sender }) => value === "me" ? sender === me : searchForm(nick).includes(value));
+    else if (filter === "has" && Object.hasOwn(HOLDS, value)) holds |= HOLDS[value];
+    else if (filter === "before" && day >= 0) tests.push(({ time }) => time < day);
+    else if (filter === "after" && day >= 0) tests.push(({ time }) => time >= day + DAY_MS);
+    else words.push(word);
+  }
+  if (holds !== 0) tests.push((message) => (holdsIn(message) & holds) !== 0);
+  if (mentionsMe) tests.push(({ mentions }) => mentions.includes(me));
+  if (search2.sender.length > 0) tests.push(({ sender }) => sender === userIdText(search2.sender));
+  tests.push(({ time }) => time > search2.afterMs && time < (search2.beforeMs || Infinity));
+  tests.push(
+    (message) => message.signer !== void 0 && !message.recalled && words.every((word) => contains(message, word))
+  );
+  return { words, matches: (message) => tests.every((test) => test(message)) };
+}
+async function searchLog(context, opener, search2) {
+  const group = groupIdText(search2.group);
+  const { words, matches } = parse(search2, userIdText(needSession(context).welcome.user));
+  const limit = Math.min(search2.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
+  let before = Number(new TextDecoder().decode(search2.page));
+  if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
+  const hits = [];
+  for (let pages = 0; pages < LOG_PAGES && hits.length < limit && before !== 1; pages++) {
+    const value = create(HistorySchema, {
+      group: search2.group,
+      before: BigInt(before),
+      limit: LARGE_PAGE,
+      backward: true
+    });
+    const page = await ask(context, { case: "history", value }, "log");
+    await opener.open(group, page.entries);
+    const entries = page.entries.map(readEntry);
+    if (entries.some(({ unreadable: unreadable2 }) => unreadable2 && unreadable2.next !== "ask_sender"))
+      throw FolkmootError.of(Code.Unavailable);
+    before = entries[0]?.seq ?? 1;
+    const candidates = entries.filter((entry) => entry.kind === "edit" || matches(messageOf(entry))).reverse();
+    const current2 = await fetchEntries(
+      context,
+      group,
+      candidates.map(({ header }) => header.target || header.seq)
+    );
+    await opener.open(group, [...current2.entries, ...current2.changes]);
+    const originals = new Map(current2.entries.map((entry) => [headerOf(entry).seq, entry]));
+    const changes = new Map(current2.changes.map((entry) => [headerOf(entry).target, entry]));
+    for (const { seq, header } of candidates) {
+      const [entry, change] = [originals, changes].map((bySeq) => bySeq.get(header.target || header.seq));
+      const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
+      if (!message || (message.edited ?? message.seq) !== seq || !matches(message) || context.host.hides(group, message.seq))
+        continue;
+      if (hits.push(create(SearchHitSchema, { group: search2.group, entry, change, words })) < limit) continue;
+      before = seq;
+      break;
+    }
+  }
+  return create(SearchResultsSchema, { hits, next: new TextEncoder().encode(before > 1 ? `${before}` : "") });
+}
+var LOG_PAGES, DAY_MS, invalid;
+var init_search2 = __esm({
+  "src/encryption/search.ts"() {
+    "use strict";
+    init_esm();
+    init_entry();
+    init_errors();
+    init_client_pb();
+    init_search_pb();
+    init_ids();
+    init_limits();
+    init_messages();
+    init_search();
+    init_search_pages();
+    init_view();
+    init_entries();
+    init_host();
+    LOG_PAGES = 4;
+    DAY_MS = 864e5;
+    invalid = (why) => new FolkmootError(Code.Invalid, "invalid", why, false);
+  }
+});
+
+// src/encryption/sweep.ts
+var OVER, Sweep;
+var init_sweep = __esm({
+  "src/encryption/sweep.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_group_lists();
+    init_ids();
+    init_host();
+    OVER = [Code.NotFound, Code.Banned, Code.Dissolved];
+    Sweep = class {
+      unfinished = [];
+      #context;
+      #device;
+      #trees;
+      #changed;
+      /** The conversations that earlier attempts have finished. */
+      #done = { generation: "", groups: /* @__PURE__ */ new Set() };
+      constructor(context, device, trees, changed2) {
+        this.#context = context;
+        this.#device = device;
+        this.#trees = trees;
+        this.#changed = changed2;
+      }
+      get #isDue() {
+        return this.#device.state === "ready" && this.#device.notes.finished !== this.#device.generation;
+      }
+      runInBackground() {
+        const { host, timers: timers2 } = this.#context;
+        if (this.#isDue && host.leads() && !host.options.visit) timers2.run("rekey all", 0, () => this.run());
+      }
+      /** Rejects with `unfinished` if some conversations are left. */
+      run() {
+        return this.#context.vault.alone("sweep", async () => {
+          await this.#device.refreshOnce();
+          while (this.#isDue) await this.#updateAll(this.#device.generation);
+          this.#show([]);
+        });
+      }
+      async #updateAll(generation) {
+        if (this.#done.generation !== generation) this.#done = { generation, groups: /* @__PURE__ */ new Set() };
+        this.#show((await this.#latestFirst()).filter((group) => !this.#done.groups.has(group)));
+        let obstacle = "";
+        for (const group of this.unfinished) {
+          const result2 = await this.#trees.update(group).then(
+            ({ access }) => ["ready", "waiting", "alone"].includes(access) ? void 0 : access,
+            (error) => OVER.includes(asError(error).code) ? void 0 : asError(error).message
+          );
+          obstacle = result2 ?? obstacle;
+          if (result2 !== void 0) continue;
+          this.#done.groups.add(group);
+          this.#show(this.unfinished.filter((one) => one !== group));
+        }
+        if (this.unfinished.length > 0) {
+          throw encryptionError(
+            "unfinished",
+            `${this.unfinished.length} conversations have no new key yet: ${obstacle}`,
+            true
+          );
+        }
+        await this.#device.note(() => ({ finished: generation }));
+        this.#done.groups.clear();
+      }
+      async #latestFirst() {
+        const pages = await allPages(
+          (page) => ask(this.#context, { case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups")
+        );
+        return pages.flatMap(({ groups }) => groups).filter(({ group }) => isEncrypted(group)).sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n))).map(({ group }) => groupIdText(group));
+      }
+      #show(unfinished) {
+        this.unfinished = unfinished;
+        this.#changed();
+      }
+    };
+  }
+});
+
+// src/encryption/engine.ts
+var engine_exports = {};
+__export(engine_exports, {
+  Engine: () => Engine
+});
+function encryptedGroupOf({ value }) {
+  const { group } = value;
+  return group !== void 0 && isEncrypted(group) ? groupIdText(group) : void 0;
+}
+var KEY_EVENTS_MAX, RENEW_EVERY_MS, Engine;
+var init_engine = __esm({
+  "src/encryption/engine.ts"() {
+    "use strict";
+    init_errors();
+    init_ids();
+    init_moderator_notice();
+    init_session();
+    init_api();
+    init_core();
+    init_device();
+    init_inbound();
+    init_keyring();
+    init_opener();
+    init_outbound();
+    init_search2();
+    init_sweep();
+    init_timers();
+    init_trees();
+    init_vault();
+    KEY_EVENTS_MAX = 200;
+    RENEW_EVERY_MS = 864e5;
+    Engine = class {
+      encryption;
+      #context;
+      #device;
+      #keyring;
+      #opener;
+      #trees;
+      #sweep;
+      #inbound;
+      #outbound;
+      /** The state and generation for which the open conversations were last looked at. */
+      #seen = "";
+      constructor(host) {
+        if (host.options.encryption === void 0) throw noEncryption();
+        const context = {
+          host,
+          core: new Core(host.options.encryption),
+          vault: new Vault(host.options),
+          timers: new Timers((name, error) => context.log(`cannot ${name}: ${error.message}`)),
+          log: (what, group) => {
+            this.encryption.keyEvents = [...this.encryption.keyEvents, { time: Date.now(), group, what }].slice(
+              -KEY_EVENTS_MAX
+            );
+          }
+        };
+        const device = new Device(context, (before) => this.#deviceChanged(before));
+        this.#context = context;
+        this.#device = device;
+        this.#keyring = new Keyring(context, device);
+        this.#opener = new Opener(context, device, this.#keyring, (group, seq) => this.#trees.sawLeave(group, seq));
+        this.#trees = new Trees(context, device, {
+          learned: async (group, keys) => {
+            if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
+          },
+          checked: (status) => {
+            if (status.access === "ready" || status.access === "unconfirmed") host.gotKeys(status.group, false);
+            this.encryption.emit("status", status);
+          }
+        });
+        this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", void 0));
+        this.#inbound = new Inbound(context, device, this.#opener);
+        this.#outbound = new Outbound(context, device, this.#trees, this.#opener);
+        this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener);
+        context.timers.run("load the keys", 0, () => device.load());
+      }
+      storedDevice() {
+        return this.#device.storedId();
+      }
+      /** A session has begun. */
+      attach() {
+        this.#refreshAfter(0);
+        this.#opener.retryAll();
+      }
+      activated(group, isResumed) {
+        if (!isEncrypted(group)) return;
+        if (!isResumed) this.#opener.forget(group);
+        this.#trees.activated(group);
+      }
+      deactivated(group) {
+        this.#trees.deactivated(group);
+      }
+      /** Takes a push at once, however long those before it take to open. */
+      heard(body) {
+        if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
+        if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
+        const group = groupIdText(body.value.group);
+        this.#trees.changed(group);
+        if (!isSelfGroup(group)) return;
+        this.#device.doubt();
+        this.#trees.allChanged();
+        this.#refreshAfter(0);
+      }
+      open(group, entries) {
+        return this.#opener.open(group, entries);
+      }
+      openBody(body) {
+        return this.#inbound.open(body, encryptedGroupOf(body));
+      }
+      async request(session, request) {
+        const group = encryptedGroupOf(request);
+        if (group === void 0 && isForEncrypted(request)) return this.#outbound.create(session, request);
+        if (group !== void 0 && request.case === "search") {
+          return { case: "searchResults", value: await searchLog(this.#context, this.#opener, request.value) };
+        }
+        const reply = await (group === void 0 ? session.forward(request) : this.#outbound.send(session, group, request));
+        await this.#inbound.open(reply, group);
+        return reply;
+      }
+      close() {
+        const { timers: timers2, core, vault } = this.#context;
+        for (const part of [timers2, core, vault]) part.close();
+      }
+      #refreshAfter(ms) {
+        this.#context.timers.run("check the devices", ms, async () => {
+          if (ms > 0) this.#device.doubt();
+          await this.#device.refreshOnce();
+          this.#sweep.runInBackground();
+          this.#refreshAfter(RENEW_EVERY_MS);
+        });
+      }
+      #deviceChanged(before) {
+        const { state, generation, problem } = this.#device;
+        if (state === "ended") for (const part of [this.#keyring, this.#opener]) part.forget();
+        const isUnlocked = before !== "ready" && before !== "loading";
+        if (state === "ready" && problem === void 0 && (isUnlocked || this.#inbound.lacksDrafts)) {
+          this.#inbound.lacksDrafts = false;
+          this.#context.host.readLists();
+        }
+        if (this.#seen !== `${state} ${generation}`) {
+          this.#seen = `${state} ${generation}`;
+          this.#opener.retryAll();
+          this.#trees.allChanged();
+          this.#sweep.runInBackground();
+        }
+        this.encryption.emit("change", void 0);
+      }
+    };
+  }
+});
+
+// src/encryption/places.ts
+async function read(file) {
+  if (file.size > READ_MAX)
+    throw new FolkmootError(Code.TooLarge, "too_large", "the file is too large to remove its place", false);
+  return new Uint8Array(await file.arrayBuffer());
+}
+function find2(bytes2, text, from) {
+  const [first, second] = [text.charCodeAt(0), text.charCodeAt(1)];
+  for (let at = bytes2.indexOf(first, from); at >= 0; at = bytes2.indexOf(first, at + 1)) {
+    if (bytes2[at + 1] === second && textAt(bytes2, at, text.length) === text) return at;
+  }
+  return -1;
+}
+function eraseGps(tiff) {
+  const [view, isLittle] = [viewOf(tiff), tiff[0] === 73];
+  const short = (at) => at + 2 <= tiff.length ? view.getUint16(at, isLittle) : 0;
+  const long = (at) => at + 4 <= tiff.length ? view.getUint32(at, isLittle) : 0;
+  const fieldsAt = (at) => Array.from({ length: Math.min(short(at), 512) }, (_, index) => at + 2 + 12 * index);
+  const pointer = fieldsAt(long(4)).find((field) => short(field) === GPS_TAG);
+  const directory = pointer === void 0 ? 0 : long(pointer + 8);
+  if (directory < 8) return;
+  const fields = fieldsAt(directory);
+  for (const field of fields) {
+    const length = (VALUE_BYTES[short(field + 2)] ?? 0) * long(field + 4);
+    if (length > 4 && length <= 1024) tiff.fill(0, long(field + 8), long(field + 8) + length);
+  }
+  tiff.fill(0, directory, directory + 2 + 12 * fields.length);
+}
+function cleanPicture(bytes2) {
+  for (const mark of ["II*\0", "MM\0*"]) {
+    for (let at = find2(bytes2, mark, 0); at >= 0; at = find2(bytes2, mark, at + 1)) {
+      const isExif = at === 0 || /exif/i.test(textAt(bytes2, Math.max(0, at - 8), 8)) || ["\b\0\0\0", "\0\0\0\b"].includes(textAt(bytes2, at + 4, 4));
+      if (isExif) eraseGps(bytes2.subarray(at));
+    }
+  }
+  for (let at = find2(bytes2, "<rdf:RDF", 0); at >= 0; at = find2(bytes2, "<rdf:RDF", at + 1)) {
+    const ends = [find2(bytes2, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes2.indexOf(255, at), bytes2.indexOf(0, at)];
+    bytes2.fill(32, at, Math.min(...ends.filter((end2) => end2 > at)));
+  }
+  for (let at = find2(bytes2, "moov", 4); at >= 0; at = find2(bytes2, "moov", at + 1)) {
+    if (textAt(bytes2, at + 8, 4) === "mvhd") cleanBoxes(bytes2.subarray(at - 4));
+  }
+  return bytes2;
+}
+function cleanPng(bytes2) {
+  const parts = [bytes2.subarray(0, 8)];
+  for (let at = 8; at + 12 <= bytes2.length; ) {
+    const end2 = at + 12 + viewOf(bytes2).getUint32(at);
+    if (!["eXIf", "tEXt", "iTXt", "zTXt"].includes(textAt(bytes2, at + 4, 4))) parts.push(bytes2.subarray(at, end2));
+    at = end2;
+  }
+  return new Blob(parts);
+}
+function cleanBoxes(bytes2, depth = 0) {
+  for (let at = 0; at + 8 <= bytes2.length; ) {
+    const [size, name] = [viewOf(bytes2).getUint32(at) || bytes2.length - at, textAt(bytes2, at + 4, 4)];
+    if (size < 8) break;
+    if ((name === "moov" || name === "trak") && depth < 2) cleanBoxes(bytes2.subarray(at + 8, at + size), depth + 1);
+    if (["udta", "meta", "uuid"].includes(name))
+      bytes2.fill(0, at + 8, at + size).set(new TextEncoder().encode("free"), at + 4);
+    at += size;
+  }
+  return bytes2;
+}
+async function cleanVideo(file) {
+  const parts = [];
+  let at = 0;
+  while (at + 16 <= file.size && parts.length < BOXES_MAX) {
+    const head = await read(file.slice(at, at + 16));
+    const short = viewOf(head).getUint32(0);
+    const size = short === 1 ? Number(viewOf(head).getBigUint64(8)) : short || file.size - at;
+    if (size < 8) break;
+    const box = file.slice(at, at + size);
+    parts.push(["moov", "udta", "meta", "uuid"].includes(textAt(head, 4, 4)) ? cleanBoxes(await read(box)) : box);
+    at += box.size;
+  }
+  return new Blob([...parts, file.slice(at)]);
+}
+async function withoutPlaces(file) {
+  const start = textAt(await read(file.slice(0, 12)), 0, 12);
+  if (start.startsWith("PNG\r\n")) return cleanPng(await read(file));
+  if (/^(\xff\xd8\xff|RIFF.{4}WEBP|.{4}ftyp(hei|hev|mif|msf|avi))/s.test(start))
+    return new Blob([cleanPicture(await read(file))]);
+  return /^.{4}ftyp(iso|mp4|qt|M4|3g|avc|XAVC|MSNV|dash)/s.test(start) ? cleanVideo(file) : file;
+}
+var READ_MAX, BOXES_MAX, GPS_TAG, VALUE_BYTES, textAt, viewOf;
+var init_places = __esm({
+  "src/encryption/places.ts"() {
+    "use strict";
+    init_errors();
+    READ_MAX = 256 * 1024 * 1024;
+    BOXES_MAX = 1e4;
+    GPS_TAG = 34853;
+    VALUE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8];
+    textAt = (bytes2, at, length) => String.fromCharCode(...bytes2.subarray(at, at + length));
+    viewOf = (bytes2) => new DataView(bytes2.buffer, bytes2.byteOffset, bytes2.length);
+  }
+});
+
+// src/encryption/files.ts
+var files_exports = {};
+__export(files_exports, {
+  addressOf: () => addressOf,
+  openFile: () => openFile,
+  sealFile: () => sealFile,
+  transform: () => transform
+});
+async function transform(way, secret, file) {
+  const key = await crypto.subtle.importKey("raw", secret, "AES-GCM", false, [way]);
+  const size = way === "encrypt" ? PIECE : PIECE + TAG;
+  const count = Math.max(1, Math.ceil(file.size / size));
+  const hashes = new Uint8Array(32 * count);
+  const parts = [];
+  for (let first = 0; first < count; first += BATCH) {
+    const bytes2 = new Uint8Array(await file.slice(first * size, (first + BATCH) * size).arrayBuffer());
+    const pieces = Array.from({ length: Math.min(BATCH, count - first) }, async (_, at) => {
+      const [index, input, iv] = [first + at, bytes2.subarray(at * size, (at + 1) * size), new Uint8Array(12)];
+      new DataView(iv.buffer).setBigUint64(3, BigInt(index));
+      iv[11] = Number(index === count - 1);
+      const output = await crypto.subtle[way]({ name: "AES-GCM", iv }, key, input);
+      hashes.set(new Uint8Array(await crypto.subtle.digest("SHA-256", way === "encrypt" ? output : input)), 32 * index);
+      return output;
+    });
+    parts.push(new Blob(await Promise.all(pieces)));
+  }
+  return [new Blob(parts), new Uint8Array(await crypto.subtle.digest("SHA-256", hashes))];
+}
+async function measure(file) {
+  const picture = await globalThis.createImageBitmap?.(file).catch(() => void 0);
+  if (picture === void 0) return {};
+  const { width, height } = picture;
+  try {
+    const scale = PREVIEW_PIXELS / Math.max(width, height);
+    if (scale >= 1) return { width, height };
+    const canvas = new OffscreenCanvas(Math.max(1, Math.round(width * scale)), Math.max(1, Math.round(height * scale)));
+    const pen = canvas.getContext("2d");
+    pen.fillStyle = "white";
+    pen.fillRect(0, 0, canvas.width, canvas.height);
+    pen.drawImage(picture, 0, 0, canvas.width, canvas.height);
+    return { width, height, preview: await canvas.convertToBlob({ type: "image/jpeg", quality: 0.8 }) };
+  } catch {
+    return { width, height };
+  } finally {
+    picture.close();
+  }
+}
+async function sealFile(original, name, claimedType) {
+  const type = claimedType.split(";")[0] || "application/octet-stream";
+  const plain = await withoutPlaces(original);
+  const key = randomBytes(32);
+  const [file, hash] = await transform("encrypt", key, plain);
+  const { width, height, preview } = await (type.startsWith("image/") ? measure(plain) : void 0) ?? {};
+  const unknown = { thumbhash: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
+  const described = { ...unknown, name, type, size: plain.size, width, height };
+  return { file, preview, attachment: (id) => ({ ...described, object: withSecret(id, { key, hash, type }) }) };
+}
+async function openFile(sealed, object) {
+  const { key, hash, type } = splitSecret(object);
+  const opened2 = await transform("decrypt", key, sealed).catch(() => void 0);
+  if (opened2 === void 0 || !sameBytes(opened2[1], hash))
+    throw encryptionError("damaged", "this is not the file that was sent: ask for it again");
+  return new Blob([opened2[0]], { type: SAFE_TYPE.test(type) ? type : "application/octet-stream" });
+}
+function addressOf(object, read2) {
+  const known = addresses.get(object);
+  clearTimeout(known?.timer);
+  const url = known?.url ?? read2().then((file) => URL.createObjectURL(file));
+  const free = () => {
+    clearTimeout(timer);
+    addresses.delete(object);
+    url.then((address) => URL.revokeObjectURL(address)).catch(() => {
+    });
+  };
+  const timer = setTimeout(free, MEDIA_KEY_MS);
+  timer.unref?.();
+  addresses.set(object, { url, timer });
+  url.catch(free);
+  return url;
+}
+var PIECE, TAG, BATCH, PREVIEW_PIXELS, SAFE_TYPE, addresses;
+var init_files = __esm({
+  "src/encryption/files.ts"() {
+    "use strict";
+    init_errors();
+    init_file_secret();
+    init_ids();
+    init_limits();
+    init_places();
+    PIECE = 65536;
+    TAG = 16;
+    BATCH = 64;
+    PREVIEW_PIXELS = 640;
+    SAFE_TYPE = /^(image\/(jpeg|png|gif|webp|avif|heic)|(audio|video)\/[a-z0-9.-]+)$/;
+    addresses = /* @__PURE__ */ new Map();
+  }
+});
+
 // src/posts.ts
 function checkPost({ text = "", attach: attachments = [], poll }) {
   if (text === "" && attachments.length === 0 && poll === void 0) {
@@ -6145,7 +9809,7 @@ function extrasOf(post) {
   };
 }
 async function forwardedCopies(message, media, to, author) {
-  if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+  if (message === void 0 || message.recalled || message.unreadable) throw FolkmootError.of(Code.TargetNotFound);
   if (message.packet ?? message.disappears) {
     throw new TypeError("a red packet or a disappearing message cannot be forwarded");
   }
@@ -6154,16 +9818,9 @@ async function forwardedCopies(message, media, to, author) {
   if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
   const name = forwarded > 0 ? message.forwardedFrom : author;
   const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
-  const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail ? [object, thumbnail] : [object]);
   return Promise.all(
     to.map(async (group) => {
-      const copies = files.length === 0 ? void 0 : await media.copyTo(group.id, files);
-      const copied = (id) => copies?.get(id) ?? id;
-      const attachments = message.attachments.map((one) => ({
-        ...one,
-        object: copied(one.object),
-        thumbnail: one.thumbnail && copied(one.thumbnail)
-      }));
+      const attachments = await media.copyTo(group.id, message.attachments);
       const post = {
         text,
         attach: attachments,
@@ -6197,7 +9854,7 @@ function encode(group, item) {
     group,
     clientMsgId: item.clientMsgId ?? new Uint8Array(),
     kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
-    body: toBinary(ContentSchema, contentOf(item.text, item)),
+    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
     mentions: item.mentions.map(userIdBytes),
     mentionsAll: item.mentionsAll ?? false,
     keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
@@ -6460,54 +10117,6 @@ var init_expiry = __esm({
   }
 });
 
-// src/group_lists.ts
-async function allPages(read) {
-  const pages = [];
-  while (pages.length < LIST_PAGES) {
-    const page = await read(pages.at(-1)?.next ?? new Uint8Array());
-    pages.push(page);
-    if (page.next.length === 0) return pages;
-  }
-  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
-}
-async function readUnread(server) {
-  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
-  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
-}
-async function readUnreadCounts(server) {
-  const { groups, unknown } = await readUnread(server);
-  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
-}
-async function readGroups(server) {
-  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
-  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
-}
-var countsOf;
-var init_group_lists = __esm({
-  "src/group_lists.ts"() {
-    "use strict";
-    init_esm();
-    init_errors();
-    init_client_pb();
-    init_ids();
-    init_limits();
-    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
-  }
-});
-
-// scripts/without-ws.mjs
-var without_ws_exports = {};
-__export(without_ws_exports, {
-  WebSocket: () => WebSocket
-});
-var WebSocket;
-var init_without_ws = __esm({
-  "scripts/without-ws.mjs"() {
-    "use strict";
-    ({ WebSocket } = globalThis);
-  }
-});
-
 // src/inbox.ts
 var inbox_exports = {};
 __export(inbox_exports, {
@@ -6559,7 +10168,7 @@ async function readInbox(sources, conversations) {
     const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));
-    const read = async (inbox) => {
+    const read2 = async (inbox) => {
       try {
         items.push(...await itemsOf(sources, inbox));
       } catch (error) {
@@ -6567,7 +10176,7 @@ async function readInbox(sources, conversations) {
         if (asError(error).temporary) unknown.push(groupIdText(inbox.group));
       }
     };
-    for (const part of inParts(answer.groups, PARALLEL_GROUPS2)) await Promise.all(part.map(read));
+    for (const part of inParts(answer.groups, PARALLEL_GROUPS2)) await Promise.all(part.map(read2));
   }
   const timeOf = ({ message, first }) => (message ?? first)?.time ?? 0;
   return { items: items.sort((a, b) => timeOf(b) - timeOf(a) || b.seq - a.seq), unknown };
@@ -6622,7 +10231,7 @@ async function persist(host, work, signal) {
   }
 }
 var retryPause;
-var init_host = __esm({
+var init_host2 = __esm({
   "src/incoming/host.ts"() {
     "use strict";
     init_backoff();
@@ -6697,7 +10306,7 @@ var init_message2 = __esm({
     init_messages();
     init_posts();
     init_view();
-    init_host();
+    init_host2();
     init_rules();
     isWritten = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
     Delivery = class {
@@ -6800,16 +10409,15 @@ var init_message2 = __esm({
 });
 
 // src/incoming/positions.ts
-function parse2(text, place) {
+function parse3(text, place) {
   try {
     return JSON.parse(text);
   } catch {
     throw new TypeError(`${place} is damaged: delete it to read its group from the start`);
   }
 }
-function inFolder(folder) {
-  const { process: process2 } = globalThis;
-  const files = process2?.getBuiltinModule?.("node:fs/promises");
+function inFolder2(folder) {
+  const files = nodeFiles();
   if (files === void 0) throw new TypeError("a folder as `positions` needs Node: pass { load, save } or a `store`");
   return {
     async load() {
@@ -6817,19 +10425,19 @@ function inFolder(folder) {
       await files.access(folder, files.constants.W_OK);
       const positions = /* @__PURE__ */ new Map();
       for (const name of await files.readdir(folder)) {
-        if (!name.endsWith(FILE_ENDING) || name.startsWith(".")) continue;
+        if (!name.endsWith(FILE_ENDING2) || name.startsWith(".")) continue;
         const path = `${folder}/${name}`;
-        positions.set(name.slice(0, -FILE_ENDING.length), parse2(await files.readFile(path, "utf8"), path));
+        positions.set(name.slice(0, -FILE_ENDING2.length), parse3(await files.readFile(path, "utf8"), path));
       }
       return positions;
     },
     async save(group, position) {
       await files.writeFile(`${folder}/${group}.new`, JSON.stringify(position), { flush: true });
-      await files.rename(`${folder}/${group}.new`, `${folder}/${group}${FILE_ENDING}`);
+      await files.rename(`${folder}/${group}.new`, `${folder}/${group}${FILE_ENDING2}`);
     }
   };
 }
-function inStore(store) {
+function inStore2(store) {
   async function run(work) {
     let done2;
     await store.change(async (db) => {
@@ -6842,16 +10450,17 @@ function inStore(store) {
     async load() {
       const rows = await run((db) => db.values(STORE_PREFIX));
       const text = new TextDecoder();
-      return rows.map(([key, bytes2]) => [key.slice(STORE_PREFIX.length), parse2(text.decode(bytes2), key)]);
+      return rows.map(([key, bytes2]) => [key.slice(STORE_PREFIX.length), parse3(text.decode(bytes2), key)]);
     },
     save: (group, position) => run((db) => db.setValue(STORE_PREFIX + group, new TextEncoder().encode(JSON.stringify(position))))
   };
 }
-var FILE_ENDING, STORE_PREFIX, isPosition, SavedPositions;
+var FILE_ENDING2, STORE_PREFIX, isPosition, SavedPositions;
 var init_positions = __esm({
   "src/incoming/positions.ts"() {
     "use strict";
-    FILE_ENDING = ".json";
+    init_node_files();
+    FILE_ENDING2 = ".json";
     STORE_PREFIX = "position ";
     isPosition = (value) => Number.isSafeInteger(value?.seq) && /^\d+ ([0-9a-f]{64})? ([0-9a-f]{16})?$/.test(`${value?.seq} ${value?.chain} ${value?.hlc}`);
     SavedPositions = class _SavedPositions {
@@ -6862,7 +10471,7 @@ var init_positions = __esm({
       }
       /** Without a place in the options, they are only in memory. */
       static async load({ positions, store }, user) {
-        const place = typeof positions === "string" ? inFolder(`${positions}/${user}`) : positions ?? (store && inStore(store));
+        const place = typeof positions === "string" ? inFolder2(`${positions}/${user}`) : positions ?? (store && inStore2(store));
         const saved = new _SavedPositions(place);
         const loaded = place === void 0 ? [] : await place.load();
         if (loaded?.[Symbol.iterator] === void 0) {
@@ -6900,7 +10509,7 @@ var init_reader = __esm({
     init_ids();
     init_limits();
     init_timeline();
-    init_host();
+    init_host2();
     init_rules();
     isRefusal = ({ code }) => [Code.NotFound, Code.Forbidden, Code.Banned].some((one) => one === code);
     Reader = class {
@@ -7163,6 +10772,8 @@ var init_reader = __esm({
         const entries = await verifyOlder(batchOf(slice), async () => {
         });
         const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
+        const delay = step.messages.find(({ unreadable: unreadable2 }) => unreadable2 && unreadable2.next !== "ask_sender")?.unreadable;
+        if (delay !== void 0) throw encryptionError(delay.reason, "this device does not have their key yet", true);
         group.newest = Math.max(group.newest, Number(head.seq));
         const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
         return { ...step, group, from, ownIds };
@@ -7678,11 +11289,11 @@ var EdgeFinder = class {
     return find(session, values);
   }
 };
-async function shortest(session, node, measure) {
+async function shortest(session, node, measure2) {
   let ms = Infinity;
   for (let turn = 0; turn < MEASUREMENTS; turn++) {
     if (!session.alive) throw await session.ended;
-    ms = Math.min(ms, await measure());
+    ms = Math.min(ms, await measure2());
   }
   return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
@@ -8065,6 +11676,7 @@ var MarkedCounts = class {
 };
 
 // src/conversations.ts
+init_opened();
 init_own_values();
 
 // src/settings.ts
@@ -8127,6 +11739,7 @@ var CURSOR_LAG_MS = 3e3;
 var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
 function knownOf2(summary) {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
+  const unreadable2 = last?.entry && openings.get(last.change ?? last.entry)?.unreadable;
   return {
     shown: {
       group: groupIdText(summary.group),
@@ -8145,13 +11758,15 @@ function knownOf2(summary) {
       threads: summary.threads,
       threadMentions: summary.threadMentions,
       headSeq: head && Number(head.seq),
+      ...isEncrypted(summary.group) && { waits: summary.waits },
       last: last && {
         seq: Number(last.seq),
         sender: userText2(last.sender),
         nick: last.nick,
         time: hlcMillis(last.hlc),
         text: last.text,
-        recalled: last.recalled
+        recalled: last.recalled,
+        ...unreadable2 && { unreadable: unreadable2 }
       }
     },
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
@@ -8162,8 +11777,8 @@ function knownOf2(summary) {
 }
 function conversationOf({ shown: shown2, count, time, editMentions = 0 }, own, cursor, unsent) {
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown2;
-  const [kept, read] = [own.get(group), cursor?.count ?? 0];
-  const unread = Math.min(shown2.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
+  const [kept, read2] = [own.get(group), cursor?.count ?? 0];
+  const unread = Math.min(shown2.unread, Math.max(0, count - read2 - hiddenUnread(kept, read2)));
   const hasReadAll = cursor !== void 0 && cursor.seq >= (shown2.headSeq ?? 0);
   const mentions = Math.min(unread, shown2.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
   const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : void 0;
@@ -8214,6 +11829,7 @@ var Conversations = class extends Emitter {
   #allStale = true;
   #running = false;
   #loaded = false;
+  #withheld = 0;
   #answered;
   #expiry;
   /** `Folkmoot` makes it. */
@@ -8231,6 +11847,10 @@ var Conversations = class extends Emitter {
   /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
   get loaded() {
     return this.#loaded;
+  }
+  /** Number of encrypted conversations that the list lacks, because this client has no `encryption`. 0 until a server has answered. */
+  get withheld() {
+    return this.#withheld;
   }
   /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
   replaced(group) {
@@ -8354,12 +11974,14 @@ var Conversations = class extends Emitter {
     this.#allStale = false;
     this.#stale.clear();
     const gone = new Set(this.#groups.keys());
+    let withheld = 0;
     try {
       let page = new Uint8Array();
       for (let pages = 0; pages < LIST_PAGES; pages++) {
         const answer = await this.#ask(session, page, []);
         this.#update(answer.groups, this.#groups);
         for (const { group } of answer.groups) gone.delete(groupIdText(group));
+        withheld += answer.withheld;
         page = answer.next;
         if (page.length === 0) break;
       }
@@ -8367,7 +11989,8 @@ var Conversations = class extends Emitter {
       this.#allStale = true;
       throw error;
     }
-    if (gone.size === 0 && this.#loaded) return;
+    if (gone.size === 0 && this.#loaded && withheld === this.#withheld) return;
+    this.#withheld = withheld;
     this.#loaded = true;
     for (const group of gone) this.#groups.delete(group);
     this.#show();
@@ -8613,6 +12236,76 @@ async function transmit(session, change) {
 // src/client.ts
 init_emitter();
 init_errors();
+
+// src/gate.ts
+init_errors();
+init_ids();
+init_session();
+var LISTS = /* @__PURE__ */ new Set(["listGroups", "getOwn", "search"]);
+var WAITING_PUSHES = 2e3;
+var Gate = class {
+  #host;
+  #engine;
+  /** The last waiting push of each group. */
+  #pushes = /* @__PURE__ */ new Map();
+  #waitingPushes = 0;
+  constructor(host) {
+    this.#host = host;
+    const { store, keys } = host.options;
+    if ((store ?? keys) === void 0) throw new TypeError("`encryption` needs a `store` or `keys` to keep its keys");
+    if (store !== void 0) store.openEntries = async (group, entries) => (await this.engine()).open(group, entries);
+  }
+  engine() {
+    this.#engine ??= Promise.resolve().then(() => (init_engine(), engine_exports)).then(
+      ({ Engine: Engine2 }) => new Engine2(this.#host),
+      (error) => {
+        this.#engine = void 0;
+        throw encryptionError("not_loaded", `cannot load the encryption: ${asError(error).message}`, true);
+      }
+    );
+    return this.#engine;
+  }
+  /** The id of the device that the stored keys belong to. If they cannot be read, their first use says why. */
+  storedDevice() {
+    return this.engine().then((engine) => engine.storedDevice()).catch(() => void 0);
+  }
+  /** Passes news on, in the order of the calls. */
+  tell(news) {
+    this.engine().then(news, this.#host.report);
+  }
+  request(session, request) {
+    if (!LISTS.has(request.case) && !isForEncrypted(request)) return void 0;
+    return this.engine().then((engine) => engine.request(session, request));
+  }
+  /** Calls `deliver` when the push is open. Those of one group keep their order. */
+  push(body, deliver) {
+    const { group } = body.value;
+    const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));
+    const isSealed = isOwn || group !== void 0 && isEncrypted(group);
+    if (isSealed || body.case === "keysChanged" || body.case === "gap") this.tell((engine) => engine.heard(body));
+    if (isSealed) this.#openInOrder(group === void 0 ? "" : groupIdText(group), body, deliver);
+    else deliver();
+  }
+  #openInOrder(group, body, deliver) {
+    const session = this.#host.session();
+    if (++this.#waitingPushes > WAITING_PUSHES) session?.end(disconnected("too many messages wait for their keys"));
+    const isCurrent = () => session?.alive !== false;
+    const open = async () => {
+      try {
+        if (isCurrent()) await (await this.engine()).openBody(body);
+        if (isCurrent()) deliver();
+      } catch (error) {
+        this.#host.report(asError(error));
+      }
+      this.#waitingPushes--;
+      if (this.#pushes.get(group) === opened2) this.#pushes.delete(group);
+    };
+    const opened2 = (this.#pushes.get(group) ?? Promise.resolve()).then(open);
+    this.#pushes.set(group, opened2);
+  }
+};
+
+// src/client.ts
 init_client_pb();
 init_entry_pb();
 
@@ -8673,6 +12366,7 @@ init_errors();
 init_client_pb();
 init_entry_pb();
 init_messages();
+init_opened();
 var PAUSES_MS = [0, 100, 400, 1500];
 async function editText(...edit) {
   for (const pauseMs of PAUSES_MS) {
@@ -8693,7 +12387,8 @@ async function editOnce(session, group, seq, text, { preview: newPreview, ...men
   if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {
     throw FolkmootError.of(Code.TargetNotFound);
   }
-  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, latest.body);
+  if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
+  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
   const words = fallback ? inWords(message.attachments) : text;
@@ -8704,13 +12399,13 @@ async function editOnce(session, group, seq, text, { preview: newPreview, ...men
 
 // src/group.ts
 init_emitter();
-init_entry();
 init_errors();
 init_client_pb();
 init_ids();
 init_limits();
 
 // src/media.ts
+init_ids();
 init_limits();
 
 // src/media_http.ts
@@ -8821,6 +12516,7 @@ async function transferRequest(access, path, request) {
 init_backoff();
 init_emitter();
 init_errors();
+init_ids();
 init_limits();
 var TUS = { "tus-resumable": "1.0.0" };
 function base64(text) {
@@ -8835,7 +12531,10 @@ var Upload = class _Upload extends Emitter {
   done;
   #access;
   #group;
+  /** What the server gets. */
   #file;
+  #isEncrypted;
+  #sealed;
   #options;
   #resolve;
   #reject;
@@ -8857,7 +12556,8 @@ var Upload = class _Upload extends Emitter {
     this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
     this.type = options.type ?? file.type;
     this.size = file.size;
-    this.#path = options.begun;
+    this.#isEncrypted = isEncrypted(group) && options.isGroupPicture !== true;
+    this.#path = this.#isEncrypted ? void 0 : options.begun;
     this.done = new Promise((resolve, reject) => [this.#resolve, this.#reject] = [resolve, reject]);
     this.done.catch(() => {
     });
@@ -8948,13 +12648,15 @@ var Upload = class _Upload extends Emitter {
   }
   /** Sends what the server does not have yet. Rejects when the connection breaks. */
   async #attempt(signal) {
+    if (this.#isEncrypted && this.#sealed === void 0) await this.#encrypt();
+    const { size } = this.#file;
     const path = this.#path ?? await this.#create(signal);
     const state = await this.#request(path, { method: "HEAD", signal, mayMiss: true });
-    let offset = state.status === 404 ? this.size : Number(state.header("upload-offset"));
+    let offset = state.status === 404 ? size : Number(state.header("upload-offset"));
     this.#progress(offset);
-    while (offset < this.size) {
+    while (offset < size) {
       const from = offset;
-      const length = Math.min(this.#piece, this.size - from);
+      const length = Math.min(this.#piece, size - from);
       const response = await this.#request(path, {
         method: "PATCH",
         signal,
@@ -8975,11 +12677,18 @@ var Upload = class _Upload extends Emitter {
       this.#path = void 0;
       return this.#attempt(signal);
     }
-    return this.#described(attachmentOfJson(finished.text));
+    const stored = attachmentOfJson(finished.text);
+    return this.#described(this.#sealed?.attachment(stored.object) ?? stored);
+  }
+  async #encrypt() {
+    this.#sealed = await (await Promise.resolve().then(() => (init_files(), files_exports))).sealFile(this.#file, this.name, this.type);
+    this.#file = this.#sealed.file;
+    const { preview } = this.#sealed;
+    if (preview !== void 0 && this.#state !== "cancelled") this.#preview ??= new _Upload(this.#access, this.#group, preview, { name: "preview" });
   }
   async #create(signal) {
-    const metadata = `filename ${base64(this.name)},filetype ${base64(this.type)}`;
-    const headers = { "upload-length": String(this.size), "upload-metadata": metadata };
+    const metadata = this.#isEncrypted ? `filetype ${base64("application/octet-stream")}` : `filename ${base64(this.name)},filetype ${base64(this.type)}`;
+    const headers = { "upload-length": String(this.#file.size), "upload-metadata": metadata };
     const created = await this.#request(`/${this.#group}`, { method: "POST", headers, signal });
     const id = created.header("location")?.split("/").at(-1) ?? "";
     this.#path = `/uploads/${id}`;
@@ -9053,24 +12762,34 @@ var Media = class {
   }
   /**
    * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-   * for at least half an hour, and only while this user is a member.
+   * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
    */
   async url(object) {
+    if (object.includes("#")) return (await Promise.resolve().then(() => (init_files(), files_exports))).addressOf(object, () => this.read(object));
     const { base, key } = await this.#keys.get();
     return `${base}/${this.#group}/${object}?key=${key}`;
   }
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object, signal) {
-    const { file } = await transferRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
-    return file;
+    const [id] = object.split("#");
+    const file = (await transferRequest(this.#keys.access, `/${this.#group}/${id}`, { method: "GET", signal })).file;
+    return id === object ? file : (await Promise.resolve().then(() => (init_files(), files_exports))).openFile(file, object);
   }
-  /** @internal Copies files for messages in another group. Returns the new ids by the old ones. */
-  async copyTo(group, objects) {
+  /** @internal Copies files for a message in another group. */
+  async copyTo(group, files) {
+    if (files.length === 0) return [];
+    if (isEncrypted(group) || isEncrypted(this.#group)) return Promise.all(files.map((file) => this.#uploadAgain(group, file)));
+    const objects = files.flatMap(({ object, thumbnail }) => thumbnail ? [object, thumbnail] : [object]);
     const body = JSON.stringify({ from: this.#group, objects });
     const headers = { "content-type": "application/json" };
     const answer = await mediaRequest(this.#keys.access, `/${group}/copies`, { method: "POST", headers, body });
     const copies = JSON.parse(answer.text);
-    return new Map(objects.map((object, at) => [object, copies[at] ?? ""]));
+    const copied = (id) => copies[objects.indexOf(id)] ?? "";
+    return files.map((file) => ({ ...file, object: copied(file.object), thumbnail: file.thumbnail && copied(file.thumbnail) }));
+  }
+  async #uploadAgain(group, file) {
+    const preview = file.thumbnail === void 0 ? void 0 : await this.read(file.thumbnail);
+    return new Upload(this.#keys.access, group, await this.read(file.object), { ...file, preview }).done;
   }
 };
 
@@ -9276,14 +12995,14 @@ async function readMembers(session, group, roster) {
   const before = new Map(roster.members);
   const listed = /* @__PURE__ */ new Set();
   let page = new Uint8Array();
-  for (let read = 0; read < MEMBERS_MAX; ) {
+  for (let read2 = 0; read2 < MEMBERS_MAX; ) {
     const value = create(GetMembersSchema, { group, page, limit: 500 });
     const answer = await session.request({ case: "getMembers", value }, "members");
     for (const { user, value: value2 } of answer.members) {
       listed.add(userIdText(user));
       roster.member(userIdText(user), value2);
     }
-    read += Math.max(1, answer.members.length);
+    read2 += Math.max(1, answer.members.length);
     page = answer.next;
     if (page.length === 0) return roster.gone(before, listed);
   }
@@ -9676,7 +13395,11 @@ var Outbox = class {
   }
   #settle(item, result2) {
     if (typeof result2 === "number") this.#commit(item, result2);
-    else this.#fail(item, result2);
+    else if (result2.code !== Code.RekeyFirst && result2.code !== Code.OldKey) this.#fail(item, result2);
+    else {
+      item.became = void 0;
+      this.again();
+    }
   }
   #commit(item, seq) {
     item.state = "committed";
@@ -9717,6 +13440,7 @@ var Outbox = class {
           if (item.state !== "sending") continue;
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return;
+          if (error.name === "earlier_first") this.again();
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {
             item.delayedBy = error;
             this.#hooks.changed();
@@ -10003,6 +13727,9 @@ var ResponseRequests = class {
           } else if (error.temporary) {
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
             await new Promise((resolve) => setTimeout(resolve, wait));
+          } else if (error.code === Code.TooLarge && range.from < range.to) {
+            const middle = Math.floor((range.from + range.to) / 2);
+            this.#ranges = this.#ranges.flatMap((one) => one === range ? [{ ...one, from: middle + 1 }, { ...one, to: middle }] : [one]);
           } else if (error.code === Code.UnknownRequest) {
             this.#session = void 0;
           } else {
@@ -10022,6 +13749,7 @@ init_own_values();
 // src/sync.ts
 init_esm();
 init_backoff();
+init_entry();
 init_errors();
 init_client_pb();
 init_limits();
@@ -10035,6 +13763,7 @@ function pause3() {
 // src/sync.ts
 init_timeline();
 init_view();
+var WAITING = 2 ** 52;
 var Sync = class {
   timeline;
   #group;
@@ -10072,6 +13801,28 @@ var Sync = class {
   /** Whether the timeline includes the oldest entry that this user can read. */
   get complete() {
     return this.timeline.started && this.timeline.first <= Math.max(1, this.#visibleFrom, this.#floor + 1);
+  }
+  get waitsForKeys() {
+    return this.#visibleFrom >= WAITING;
+  }
+  /** Begins the timeline with the newest entries of the store. Returns false if they are damaged. */
+  restore(entries) {
+    const [first] = entries;
+    if (first === void 0 || this.timeline.started) return true;
+    try {
+      const from = readEntry(first).seq;
+      this.#hooks.appended(this.timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
+      void this.fill();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+  /** Begins the timeline again with the newest page. */
+  readAgain() {
+    const { tip } = this.timeline;
+    this.#reset();
+    this.#want(tip);
   }
   /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
   async attach(session, activated) {
@@ -10111,6 +13862,7 @@ var Sync = class {
     this.#visibleFrom = Number(activated.visibleFrom);
     this.#keepFor = Number(activated.keepMs);
     this.#see(activated.head);
+    this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
   }
   /** Stops using the session, which has ended. */
@@ -10119,6 +13871,7 @@ var Sync = class {
   }
   /** Takes pushed entries. */
   deliver(push) {
+    if (this.waitsForKeys) return;
     const batch = {
       from: Number(push.covers?.from ?? 0n),
       to: Number(push.covers?.to ?? 0n),
@@ -10216,6 +13969,7 @@ var Sync = class {
     this.#hooks.head(head);
   }
   #want(seq) {
+    if (this.waitsForKeys) return;
     this.#target = Math.max(this.#target, seq);
     if (!this.#fetching) void this.#catchUp();
   }
@@ -10303,13 +14057,13 @@ var Sync = class {
     this.#hooks.appended(entries);
     if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session);
   }
-  async #history(session, ask) {
+  async #history(session, ask2) {
     const value = create(HistorySchema, {
       group: this.#group,
-      after: BigInt(ask.after ?? 0),
-      before: BigInt(ask.before ?? 0),
-      limit: ask.limit,
-      backward: ask.backward ?? false
+      after: BigInt(ask2.after ?? 0),
+      before: BigInt(ask2.before ?? 0),
+      limit: ask2.limit,
+      backward: ask2.backward ?? false
     });
     const slice = await session.request({ case: "history", value }, "log");
     this.#see(slice.head);
@@ -10380,8 +14134,8 @@ var keyOf2 = (group, root) => `${group} ${root}`;
 function merge(earlier, later) {
   return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
 }
-var parse = (text) => JSON.parse(text);
-var mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
+var parse2 = (text) => JSON.parse(text);
+var mergeTexts = (earlier, later) => JSON.stringify(merge(parse2(earlier), parse2(later)));
 var ThreadMarks = class {
   #store;
   #random;
@@ -10402,7 +14156,7 @@ var ThreadMarks = class {
   /** Takes over the marks of earlier visits. */
   async restore() {
     for (const text of await this.#store?.waiting("threadMark") ?? []) {
-      const mark = parse(text);
+      const mark = parse2(text);
       this.#setWaiting(merge(mark, this.#waiting.get(keyOf2(mark.group, mark.root)) ?? mark));
     }
   }
@@ -10423,18 +14177,18 @@ var ThreadMarks = class {
   apply(group, state) {
     const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
     const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf2(group, one)) ?? 0);
-    const read = Math.max(Number(state.read), ...marked);
+    const read2 = Math.max(Number(state.read), ...marked);
     const isFollowed = this.#waiting.get(keyOf2(group, root))?.follow ?? !state.off;
-    const unread = isFollowed && read < last ? state.unread : 0;
-    const mention = unread > 0 && named > read ? named : void 0;
-    return { root, isFollowed, read, unread, mention, lastReply: last || void 0 };
+    const unread = isFollowed && read2 < last ? state.unread : 0;
+    const mention = unread > 0 && named > read2 ? named : void 0;
+    return { root, isFollowed, read: read2, unread, mention, lastReply: last || void 0 };
   }
   /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
   asking(group) {
     const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
     return () => {
-      for (const [key, read] of accepted) {
-        if (this.#read.get(key) === read && !this.#waiting.has(key)) this.#read.delete(key);
+      for (const [key, read2] of accepted) {
+        if (this.#read.get(key) === read2 && !this.#waiting.has(key)) this.#read.delete(key);
       }
     };
   }
@@ -10467,10 +14221,10 @@ var ThreadMarks = class {
   }
   #setWaiting(mark) {
     const key = keyOf2(mark.group, mark.root);
-    const read = Math.max(mark.read, this.#read.get(key) ?? 0);
+    const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
     this.#waiting.set(key, mark);
     this.#read.delete(key);
-    this.#read.set(key, read);
+    this.#read.set(key, read2);
     for (const oldest of this.#read.keys()) {
       if (this.#read.size <= THREAD_MARKS_MAX) break;
       this.#read.delete(oldest);
@@ -10492,7 +14246,7 @@ var ThreadMarks = class {
     if (own === void 0) return;
     const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
     if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
-    if (latest !== void 0) return this.#setWaiting(parse(latest));
+    if (latest !== void 0) return this.#setWaiting(parse2(latest));
     this.#settle(key);
     this.#accepted(own.group);
   }
@@ -10509,9 +14263,9 @@ var ThreadMarks = class {
       if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
       const mark = this.#waiting.get(key);
       if (mark === void 0) continue;
-      const { group, root, read, follow } = mark;
+      const { group, root, read: read2, follow } = mark;
       try {
-        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read) };
+        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
         const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
         await session.request({ case: "markThread", value }, "ok");
         if (this.#waiting.get(key) === mark) this.#settle(key);
@@ -10581,11 +14335,11 @@ var Threads = class extends Emitter {
   async follow(root, on = true) {
     await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on);
   }
-  async #mark(root, read, follow) {
-    if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
+  async #mark(root, read2, follow) {
+    if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read2) || read2 < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
-    const accepted = this.#marks.add({ group: this.#group, root, read, follow });
+    const accepted = this.#marks.add({ group: this.#group, root, read: read2, follow });
     this.#show();
     try {
       await accepted;
@@ -10664,23 +14418,23 @@ var UnreadCount = class {
   }
   /** The messages between two running counts, without the expired ones, those that the user has deleted, and the recalled ones in `entries`. */
   between(cursor, head, entries, kept) {
-    const read = Math.max(cursor, this.#floor);
-    const inputs = [read, entries[0], entries.at(-1), kept];
+    const read2 = Math.max(cursor, this.#floor);
+    const inputs = [read2, entries[0], entries.at(-1), kept];
     if (inputs.some((input, at) => input !== this.#inputs[at])) {
       this.#inputs = inputs;
-      for (const [seq, count] of this.#expired) if (count <= read) this.#expired.delete(seq);
-      const gone = /* @__PURE__ */ new Set([...this.#expired.keys(), ...recalledSeqs(read, entries)]);
+      for (const [seq, count] of this.#expired) if (count <= read2) this.#expired.delete(seq);
+      const gone = /* @__PURE__ */ new Set([...this.#expired.keys(), ...recalledSeqs(read2, entries)]);
       this.#gone = [...gone].filter((seq) => !isHidden2(kept, seq)).length;
     }
-    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#gone);
+    return Math.max(0, head - read2 - hiddenUnread(kept, read2) - this.#gone);
   }
 };
-function recalledSeqs(read, entries) {
+function recalledSeqs(read2, entries) {
   const targets = /* @__PURE__ */ new Set();
   const recalled = [];
   for (let at = entries.length - 1; ; at--) {
     const entry = entries[at];
-    if (entry === void 0 || entry.count <= read) return recalled;
+    if (entry === void 0 || entry.count <= read2) return recalled;
     if (entry.kind === "recall") targets.add(Number(entry.header.target));
     if (!entry.erased && !targets.has(entry.seq)) continue;
     if (entry.header.countable && entry.header.hlcInEventId) recalled.push(entry.seq);
@@ -10770,6 +14524,7 @@ var Group = class extends Emitter {
         this.#forgetHistory();
         options.replaced();
       },
+      activated: options.activated,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
@@ -10876,8 +14631,8 @@ var Group = class extends Emitter {
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread() {
     const own = this.me === void 0 ? void 0 : this.#roster.cursors.get(this.me);
-    const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
+    const read2 = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
+    return this.#unread.between(read2, this.#head.count, this.entries, this.#own.get(this.id));
   }
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
   get draft() {
@@ -11174,16 +14929,7 @@ var Group = class extends Emitter {
   async #restore() {
     if (this.#store === void 0) return;
     await this.#store.open();
-    const entries = await this.#store.page(this.id, void 0, FIRST_PAGE);
-    const [first] = entries;
-    if (first === void 0 || this.#timeline.started) return;
-    try {
-      const from = readEntry(first).seq;
-      this.#appended(this.#timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
-      void this.#sync.fill();
-    } catch {
-      void this.#store.forget(this.id);
-    }
+    if (!this.#sync.restore(await this.#store.page(this.id, void 0, FIRST_PAGE))) void this.#store.forget(this.id);
   }
   /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
   #forgetHistory() {
@@ -11207,6 +14953,11 @@ var Group = class extends Emitter {
     this.#outside = false;
     void this.attach(this.#session);
     return true;
+  }
+  /** @internal The user has been let in, or messages of the timeline can be opened now. */
+  gotKeys(readsAgain) {
+    if (this.#sync.waitsForKeys && this.#session !== void 0) void this.attach(this.#session);
+    if (readsAgain) this.#sync.readAgain();
   }
   /** @internal */
   report(error) {
@@ -11349,14 +15100,14 @@ var Group = class extends Emitter {
   #appended(entries) {
     let members = false;
     let told = false;
-    let read = false;
+    let read2 = false;
     for (const entry of entries) {
       told = this.#tentative.committed(entry) || told;
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
-        read = this.#roster.cursor(entry.sender, entry) || read;
+        read2 = this.#roster.cursor(entry.sender, entry) || read2;
       }
     }
     const last = entries.at(-1);
@@ -11374,7 +15125,7 @@ var Group = class extends Emitter {
     if (told) this.emit("tentative", this.tentative);
     this.emit("head", this.#head);
     if (members) this.emit("members", this.#roster.members);
-    if (read) this.emit("cursors", this.#roster.cursors);
+    if (read2) this.emit("cursors", this.#roster.cursors);
   }
   #sawHead(head) {
     if (Number(head.seq) <= this.#head.seq) return;
@@ -11386,391 +15137,7 @@ var Group = class extends Emitter {
 // src/client.ts
 init_group_lists();
 init_ids();
-
-// node_modules/fflate/esm/browser.js
-var u82 = Uint8Array;
-var u16 = Uint16Array;
-var i32 = Int32Array;
-var fleb = new u82([
-  0,
-  0,
-  0,
-  0,
-  0,
-  0,
-  0,
-  0,
-  1,
-  1,
-  1,
-  1,
-  2,
-  2,
-  2,
-  2,
-  3,
-  3,
-  3,
-  3,
-  4,
-  4,
-  4,
-  4,
-  5,
-  5,
-  5,
-  5,
-  0,
-  /* unused */
-  0,
-  0,
-  /* impossible */
-  0
-]);
-var fdeb = new u82([
-  0,
-  0,
-  0,
-  0,
-  1,
-  1,
-  2,
-  2,
-  3,
-  3,
-  4,
-  4,
-  5,
-  5,
-  6,
-  6,
-  7,
-  7,
-  8,
-  8,
-  9,
-  9,
-  10,
-  10,
-  11,
-  11,
-  12,
-  12,
-  13,
-  13,
-  /* unused */
-  0,
-  0
-]);
-var clim = new u82([16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15]);
-var freb = function(eb, start) {
-  var b = new u16(31);
-  for (var i2 = 0; i2 < 31; ++i2) {
-    b[i2] = start += 1 << eb[i2 - 1];
-  }
-  var r = new i32(b[30]);
-  for (var i2 = 1; i2 < 30; ++i2) {
-    for (var j = b[i2]; j < b[i2 + 1]; ++j) {
-      r[j] = j - b[i2] << 5 | i2;
-    }
-  }
-  return { b, r };
-};
-var _a = freb(fleb, 2);
-var fl = _a.b;
-var revfl = _a.r;
-fl[28] = 258, revfl[258] = 28;
-var _b = freb(fdeb, 0);
-var fd = _b.b;
-var revfd = _b.r;
-var rev = new u16(32768);
-for (i = 0; i < 32768; ++i) {
-  x = (i & 43690) >> 1 | (i & 21845) << 1;
-  x = (x & 52428) >> 2 | (x & 13107) << 2;
-  x = (x & 61680) >> 4 | (x & 3855) << 4;
-  rev[i] = ((x & 65280) >> 8 | (x & 255) << 8) >> 1;
-}
-var x;
-var i;
-var hMap = (function(cd, mb, r) {
-  var s = cd.length;
-  var i2 = 0;
-  var l = new u16(mb);
-  for (; i2 < s; ++i2) {
-    if (cd[i2])
-      ++l[cd[i2] - 1];
-  }
-  var le = new u16(mb);
-  for (i2 = 1; i2 < mb; ++i2) {
-    le[i2] = le[i2 - 1] + l[i2 - 1] << 1;
-  }
-  var co;
-  if (r) {
-    co = new u16(1 << mb);
-    var rvb = 15 - mb;
-    for (i2 = 0; i2 < s; ++i2) {
-      if (cd[i2]) {
-        var sv = i2 << 4 | cd[i2];
-        var r_1 = mb - cd[i2];
-        var v = le[cd[i2] - 1]++ << r_1;
-        for (var m = v | (1 << r_1) - 1; v <= m; ++v) {
-          co[rev[v] >> rvb] = sv;
-        }
-      }
-    }
-  } else {
-    co = new u16(s);
-    for (i2 = 0; i2 < s; ++i2) {
-      if (cd[i2]) {
-        co[i2] = rev[le[cd[i2] - 1]++] >> 15 - cd[i2];
-      }
-    }
-  }
-  return co;
-});
-var flt = new u82(288);
-for (i = 0; i < 144; ++i)
-  flt[i] = 8;
-var i;
-for (i = 144; i < 256; ++i)
-  flt[i] = 9;
-var i;
-for (i = 256; i < 280; ++i)
-  flt[i] = 7;
-var i;
-for (i = 280; i < 288; ++i)
-  flt[i] = 8;
-var i;
-var fdt = new u82(32);
-for (i = 0; i < 32; ++i)
-  fdt[i] = 5;
-var i;
-var flrm = /* @__PURE__ */ hMap(flt, 9, 1);
-var fdrm = /* @__PURE__ */ hMap(fdt, 5, 1);
-var max = function(a) {
-  var m = a[0];
-  for (var i2 = 1; i2 < a.length; ++i2) {
-    if (a[i2] > m)
-      m = a[i2];
-  }
-  return m;
-};
-var bits = function(d, p, m) {
-  var o = p / 8 | 0;
-  return (d[o] | d[o + 1] << 8) >> (p & 7) & m;
-};
-var bits16 = function(d, p) {
-  var o = p / 8 | 0;
-  return (d[o] | d[o + 1] << 8 | d[o + 2] << 16) >> (p & 7);
-};
-var shft = function(p) {
-  return (p + 7) / 8 | 0;
-};
-var slc = function(v, s, e) {
-  if (s == null || s < 0)
-    s = 0;
-  if (e == null || e > v.length)
-    e = v.length;
-  return new u82(v.subarray(s, e));
-};
-var ec = [
-  "unexpected EOF",
-  "invalid block type",
-  "invalid length/literal",
-  "invalid distance",
-  "stream finished",
-  "no stream handler",
-  ,
-  // determined by compression function
-  "no callback",
-  "invalid UTF-8 data",
-  "invalid extra field",
-  "date not in range 1980-2099",
-  "filename too long",
-  "stream finishing",
-  "invalid zip data",
-  // determined by unknown compression method
-  "comment too long"
-];
-var err = function(ind, msg, nt) {
-  var e = new Error(msg || ec[ind]);
-  e.code = ind;
-  if (Error.captureStackTrace)
-    Error.captureStackTrace(e, err);
-  if (!nt)
-    throw e;
-  return e;
-};
-var inflt = function(dat, st, buf, dict) {
-  var sl = dat.length, dl = dict ? dict.length : 0, tbts = sl * 8;
-  var noBuf = !buf, fst = st.i;
-  var resize = noBuf || fst != 2;
-  var final = st.f || 0, pos = st.p || 0, bt = st.b || 0, lm = st.l, dm = st.d, lbt = st.m, dbt = st.n;
-  if (!sl || final && !lm)
-    return noBuf ? new u82(0) : buf.subarray(0, st.b || 0);
-  if (noBuf)
-    buf = new u82(sl * 3);
-  var cbuf = function(l2) {
-    var bl = buf.length;
-    if (l2 > bl) {
-      var nbuf = new u82(Math.max(bl * 2, l2));
-      nbuf.set(buf);
-      buf = nbuf;
-    }
-  };
-  do {
-    if (!lm) {
-      final = bits(dat, pos, 1);
-      var type = bits(dat, pos + 1, 3);
-      pos += 3;
-      if (!type) {
-        var s = shft(pos) + 4, l = dat[s - 4] | dat[s - 3] << 8, t = s + l;
-        if (t > sl) {
-          if (fst)
-            err(0);
-          break;
-        }
-        if (resize)
-          cbuf(bt + l);
-        buf.set(dat.subarray(s, Math.min(t, s + buf.length - bt)), bt);
-        st.b = bt += l, st.p = pos = t * 8, st.f = final;
-        continue;
-      } else if (type == 1)
-        lm = flrm, dm = fdrm, lbt = 9, dbt = 5;
-      else if (type == 2) {
-        var hLit = bits(dat, pos, 31) + 257, hcLen = bits(dat, pos + 10, 15) + 4;
-        var tl = hLit + bits(dat, pos + 5, 31) + 1;
-        pos += 14;
-        var ldt = new u82(tl);
-        var clt = new u82(19);
-        for (var i2 = 0; i2 < hcLen; ++i2) {
-          clt[clim[i2]] = bits(dat, pos + i2 * 3, 7);
-        }
-        pos += hcLen * 3;
-        var clb = max(clt), clbmsk = (1 << clb) - 1;
-        var clm = hMap(clt, clb, 1);
-        for (var i2 = 0; i2 < tl; ) {
-          var r = clm[bits(dat, pos, clbmsk)];
-          pos += r & 15;
-          var s = r >> 4;
-          if (s < 16) {
-            ldt[i2++] = s;
-          } else {
-            var c = 0, n = 0;
-            if (s == 16)
-              n = 3 + bits(dat, pos, 3), pos += 2, c = ldt[i2 - 1];
-            else if (s == 17)
-              n = 3 + bits(dat, pos, 7), pos += 3;
-            else if (s == 18)
-              n = 11 + bits(dat, pos, 127), pos += 7;
-            while (n--)
-              ldt[i2++] = c;
-          }
-        }
-        var lt = ldt.subarray(0, hLit), dt = ldt.subarray(hLit);
-        lbt = max(lt);
-        dbt = max(dt);
-        lm = hMap(lt, lbt, 1);
-        dm = hMap(dt, dbt, 1);
-      } else
-        err(1);
-      if (pos > tbts) {
-        if (fst)
-          err(0);
-        break;
-      }
-    }
-    if (resize)
-      cbuf(bt + 131072);
-    var lms = (1 << lbt) - 1, dms = (1 << dbt) - 1;
-    var lpos = pos;
-    for (; ; lpos = pos) {
-      var c = lm[bits16(dat, pos) & lms], sym = c >> 4;
-      pos += c & 15;
-      if (pos > tbts) {
-        if (fst)
-          err(0);
-        break;
-      }
-      if (!c)
-        err(2);
-      if (sym < 256)
-        buf[bt++] = sym;
-      else if (sym == 256) {
-        lpos = pos, lm = null;
-        break;
-      } else {
-        var add = sym - 254;
-        if (sym > 264) {
-          var i2 = sym - 257, b = fleb[i2];
-          add = bits(dat, pos, (1 << b) - 1) + fl[i2];
-          pos += b;
-        }
-        var d = dm[bits16(dat, pos) & dms], dsym = d >> 4;
-        if (!d)
-          err(3);
-        pos += d & 15;
-        var dt = fd[dsym];
-        if (dsym > 3) {
-          var b = fdeb[dsym];
-          dt += bits16(dat, pos) & (1 << b) - 1, pos += b;
-        }
-        if (pos > tbts) {
-          if (fst)
-            err(0);
-          break;
-        }
-        if (resize)
-          cbuf(bt + 131072);
-        var end2 = bt + add;
-        if (bt < dt) {
-          var shift = dl - dt, dend = Math.min(dt, end2);
-          if (shift + bt < 0)
-            err(3);
-          for (; bt < dend; ++bt)
-            buf[bt] = dict[shift + bt];
-        }
-        for (; bt < end2; ++bt)
-          buf[bt] = buf[bt - dt];
-      }
-    }
-    st.l = lm, st.p = lpos, st.b = bt, st.f = final;
-    if (lm)
-      final = 1, st.m = lbt, st.d = dm, st.n = dbt;
-  } while (!final && (resize || bt < buf.length));
-  return bt != buf.length && noBuf ? slc(buf, 0, bt) : buf.subarray(0, bt);
-};
-var et = /* @__PURE__ */ new u82(0);
-var zls = function(d, dict) {
-  if ((d[0] & 15) != 8 || d[0] >> 4 > 7 || (d[0] << 8 | d[1]) % 31)
-    err(6, "invalid zlib data");
-  if ((d[1] >> 5 & 1) == +!dict)
-    err(6, "invalid zlib data: " + (d[1] & 32 ? "need" : "unexpected") + " dictionary");
-  return (d[1] >> 3 & 4) + 2;
-};
-function unzlibSync(data, opts) {
-  return inflt(data.subarray(zls(data, opts && opts.dictionary), -4), { i: 2 }, opts && opts.out, opts && opts.dictionary);
-}
-var td = typeof TextDecoder != "undefined" && /* @__PURE__ */ new TextDecoder();
-var tds = 0;
-try {
-  td.decode(et, { stream: true });
-  tds = 1;
-} catch (e) {
-}
-
-// src/inflate_native.ts
-init_limits();
-function canInflate() {
-  return true;
-}
-async function inflate(deflated) {
-  const frame = unzlibSync(deflated, { out: new Uint8Array(FRAME_MAX + 1) });
-  if (frame.length > FRAME_MAX) throw new RangeError("it sent a compressed answer that is too large");
-  return frame.slice();
-}
-
-// src/client.ts
+init_inflate_native();
 init_limits();
 init_link_preview();
 
@@ -12057,6 +15424,9 @@ var Own = class {
         if (error.code === Code.NotFound) {
           this.#values.forget(group);
           void this.#keepDraft(group);
+        } else if (error.code === LocalCode.Encryption) {
+          this.#saveAfter(6 * LIST_RETRY_MS);
+          continue;
         } else {
           return this.#saveAfter(Math.max(error.retryAfterMs, error.temporary ? LIST_RETRY_MS : 6 * LIST_RETRY_MS));
         }
@@ -12220,92 +15590,8 @@ var People = class {
   }
 };
 
-// src/platform/browser.ts
-init_errors();
-init_limits();
-var browserPlatform = {
-  carriers: ["websocket", "webtransport", "http"],
-  get values() {
-    return globalThis.localStorage;
-  },
-  // Node has a WebSocket from version 22 on.
-  webSocket: async () => globalThis.WebSocket ?? packageSocket(),
-  fillRandom(bytes2) {
-    if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
-    crypto.getRandomValues(bytes2);
-  },
-  // A hidden page keeps its session.
-  watch(listener) {
-    const ends = [onAway((isAway) => listener.away(isAway)), onReturn(() => listener.check())];
-    return () => ends.forEach((end2) => end2());
-  }
-};
-async function packageSocket() {
-  try {
-    const { WebSocket: WebSocket2 } = await Promise.resolve().then(() => (init_without_ws(), without_ws_exports));
-    return WebSocket2;
-  } catch {
-    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
-    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
-  }
-}
-function onReturn(check) {
-  const platform = globalThis;
-  const page = platform.document;
-  const ended = new AbortController();
-  const { signal } = ended;
-  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
-  platform.addEventListener?.("online", check, { signal });
-  return () => ended.abort();
-}
-var INPUT_EVENTS = ["pointerdown", "pointermove", "wheel", "keydown", "input", "click"];
-function onAway(report) {
-  const page = globalThis.document;
-  if (page?.addEventListener === void 0) return () => {
-  };
-  let lastInput = Date.now();
-  let lastPointer = "";
-  const check = () => report(page.visibilityState === "hidden" || Math.abs(Date.now() - lastInput) >= AWAY_MS);
-  const noteInput = (event) => {
-    if (event.type === "pointermove") {
-      const pointer = `${event.screenX} ${event.screenY}`;
-      if (pointer === lastPointer) return;
-      lastPointer = pointer;
-    }
-    lastInput = Date.now();
-    check();
-  };
-  const names = [...INPUT_EVENTS, "visibilitychange"];
-  for (const name of names) page.addEventListener(name, noteInput, { capture: true, passive: true });
-  const timer = setInterval(check, AWAY_CHECK_MS);
-  check();
-  return () => {
-    clearInterval(timer);
-    for (const name of names) page.removeEventListener(name, noteInput, { capture: true });
-  };
-}
-function onFreeze(freeze, resume) {
-  const page = globalThis.document;
-  const ended = new AbortController();
-  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
-  page?.addEventListener?.("resume", resume, { signal: ended.signal });
-  return () => ended.abort();
-}
-function locks() {
-  return globalThis.navigator?.locks;
-}
-function liveAs(name) {
-  let release = () => {
-  };
-  const released = new Promise((resolve) => release = resolve);
-  locks()?.request(name, () => released).catch(() => {
-  });
-  return release;
-}
-async function livingTabs() {
-  const state = await locks()?.query();
-  return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
+// src/client.ts
+init_browser2();
 
 // src/push.ts
 init_esm();
@@ -12387,7 +15673,7 @@ init_ids();
 init_limits();
 init_moderator_notice();
 var REPORT_TEXT_MAX = 300;
-var invalid = (why) => new FolkmootError(Code.Invalid, "invalid", why, false);
+var invalid2 = (why) => new FolkmootError(Code.Invalid, "invalid", why, false);
 function checkLength(text) {
   if ([...text].length <= REPORT_TEXT_MAX) return;
   throw new FolkmootError(Code.TooLarge, "too_large", `the text can have ${REPORT_TEXT_MAX} characters`, false);
@@ -12395,7 +15681,7 @@ function checkLength(text) {
 function targetToWire(target) {
   if (!("group" in target)) return { user: userIdBytes(target.user) };
   const { group, seq = 0, quote = "", withContext = false } = target;
-  if ("seq" in target && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid("a message is named by its seq");
+  if ("seq" in target && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid2("a message is named by its seq");
   const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
   return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, withContext };
 }
@@ -12413,7 +15699,7 @@ var Reports = class extends Emitter {
    */
   async send(target, reason, text = "") {
     const number = REPORT_REASONS.indexOf(reason) + 1;
-    if (number === 0) throw invalid(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
+    if (number === 0) throw invalid2(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
     checkLength(text);
     const value = create(SendReportSchema, { ...targetToWire(target), reason: number, text });
     await this.#session().request({ case: "sendReport", value }, "ok");
@@ -12428,7 +15714,7 @@ var Reports = class extends Emitter {
   }
   /** Objects to a decision with at most 300 characters, so that moderators look again. It needs `mayAnswer`, and ends it. */
   async answer(id, text) {
-    if (text.trim() === "") throw invalid("an answer needs a text");
+    if (text.trim() === "") throw invalid2("an answer needs a text");
     checkLength(text);
     await this.#answer(id, text);
   }
@@ -12445,358 +15731,9 @@ var Reports = class extends Emitter {
   }
 };
 
-// src/search_pages.ts
-init_esm();
-init_errors();
-init_search_pb();
-init_ids();
-init_messages();
-
-// src/search.ts
-var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
-var PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
-var SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
-function searchForm(text) {
-  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
-  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
-}
-var WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
-function contains({ kind, text, attachments, poll, packet }, wanted) {
-  if (!WRITTEN.has(kind)) return false;
-  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
-  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
-  return searchForm(parts.join("\n")).includes(wanted);
-}
-
-// src/search_pages.ts
-var HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
-var REFUSALS = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
-var holdsOf = ({ has = [] }) => has.reduce((bits2, what) => bits2 | HOLDS[what], 0);
-function hitsOf({ group, entry, change, similar, words }) {
-  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
-  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
-}
-async function searchStore(store, query, options, isEnough) {
-  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
-  if (store === void 0 || page !== void 0 || mentionsMe === true) return [];
-  const holds = holdsOf(options);
-  const found = await store.search(query, { group, limit, isEnough });
-  return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (message.entry.header.holds & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
-}
-async function searchServer(client, query, options) {
-  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
-  const value = create(SearchSchema, {
-    query,
-    limit,
-    mentionsMe,
-    holds: holdsOf(options),
-    beforeMs: BigInt(Math.ceil(before)),
-    afterMs: BigInt(Math.floor(after)),
-    group: group === void 0 ? new Uint8Array() : groupIdBytes(group),
-    sender: sender === void 0 ? new Uint8Array() : userIdBytes(sender),
-    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
-    utcOffsetMinutes: -(/* @__PURE__ */ new Date()).getTimezoneOffset()
-  });
-  return client.request({ case: "search", value }, "searchResults");
-}
-async function search(client, query, options) {
-  let isAnswered = false;
-  const [local, answer] = await Promise.all([
-    searchStore(client.store, query, options, () => isAnswered || options.signal?.aborted === true).then((hits2) => {
-      if (hits2.length > 0) options.onLocal?.(hits2);
-      return hits2;
-    }),
-    searchServer(client, query, options).then((results) => {
-      isAnswered = results.incompleteRegions.length === 0;
-      return results;
-    }, (thrown) => {
-      isAnswered = options.page !== void 0 || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code);
-      if (isAnswered) throw thrown;
-      return void 0;
-    })
-  ]);
-  if (answer === void 0) return { hits: local, next: void 0, incompleteRegions: [], isLocal: true };
-  const found = answer.hits.flatMap(hitsOf);
-  const next = answer.next.length === 0 ? void 0 : hex(answer.next);
-  const last = found.at(-1);
-  const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
-  const isNew = ({ group, seq, time }) => time > oldest && !found.some((hit) => hit.group === group && hit.seq === seq);
-  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
-  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
-}
-
-// src/session.ts
-init_esm();
-init_errors();
-init_client_pb();
-init_ids();
-init_limits();
-function closeError(close, text) {
-  if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
-  const [, number, reason = ""] = /^(\d+) ?(.*)$/s.exec(text) ?? [];
-  const known = FolkmootError.of(number === void 0 ? close - 4e3 : Number(number));
-  return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
-}
-var isArrayBuffer = (data) => Object.prototype.toString.call(data) === "[object ArrayBuffer]";
-var Session = class _Session {
-  /** Resolves with the reason when the connection has ended. */
-  ended;
-  #socket;
-  #hooks;
-  #open = /* @__PURE__ */ new Map();
-  /** The frames of those that wait until the server has answered others. */
-  #unsent = /* @__PURE__ */ new Map();
-  #nextId = 1n;
-  #dead;
-  #finish;
-  #welcome;
-  #stamp = 0n;
-  /** Milliseconds that the clock of this device is behind. */
-  #clockError = 0;
-  #heartbeat;
-  #closing;
-  /** What has arrived behind an answer that is being inflated. */
-  #waiting;
-  /** What the server was told last. */
-  #isAway = false;
-  #awayRetry;
-  /** The nodes to which the server sent this client when it ended the session. */
-  others = [];
-  constructor(socket, hooks) {
-    this.#socket = socket;
-    this.#hooks = hooks;
-    this.ended = new Promise((resolve) => this.#finish = resolve);
-    socket.binaryType = "arraybuffer";
-    socket.onmessage = (event) => this.#inOrder(() => this.#receive(event.data));
-    let reason = "";
-    socket.onerror = (event) => reason = event.message ?? "";
-    socket.onclose = (event) => this.#inOrder(() => this.#end(this.#closing ?? closeError(event.code, event.reason || reason)));
-  }
-  /** Connects and does the handshake. Rejects with a FolkmootError. */
-  static async open(WebSocket2, url, hello, hooks, deadlineMs = CONNECT_DEADLINE_MS) {
-    let session;
-    try {
-      session = new _Session(new WebSocket2(url), hooks);
-    } catch (error) {
-      throw disconnected(asError(error).message);
-    }
-    hooks.opening?.(session);
-    const late = setTimeout(() => session.end(deadlineError()), deadlineMs);
-    try {
-      await new Promise((resolve, reject) => {
-        session.#socket.onopen = () => session.alive ? resolve() : session.#socket.close(1e3);
-        void session.ended.then(reject);
-      });
-      const value = hello();
-      session.#isAway = value.away;
-      const welcome = await session.request({ case: "hello", value }, "welcome");
-      session.#welcome = welcome;
-      session.#takeStamp(welcome.stamp);
-      session.#beat(welcome.heartbeatMs || HEARTBEAT_MS);
-      return session;
-    } catch (error) {
-      session.end(asError(error));
-      throw asError(error);
-    } finally {
-      clearTimeout(late);
-    }
-  }
-  /** The server's greeting. */
-  get welcome() {
-    if (this.#welcome === void 0) throw new TypeError("the session has no Welcome yet");
-    return this.#welcome;
-  }
-  /** The latest stamp of the server: new client message ids begin with it. */
-  get stamp() {
-    return this.#stamp;
-  }
-  /** The time in milliseconds since 1970, also on a device with a wrong clock. */
-  now() {
-    return Date.now() + this.#clockError;
-  }
-  /** Whether the connection is still open. */
-  get alive() {
-    return this.#dead === void 0;
-  }
-  /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
-  request(request, expect, deadlineMs) {
-    return this.#request(request, expect, deadlineMs);
-  }
-  /** Sends a request for somebody else. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
-  forward(request) {
-    return this.#request(request, void 0);
-  }
-  /** Tells the server not to send the entries of these groups any more. */
-  async deactivate(groups) {
-    const requests = [];
-    for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
-      const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
-      requests.push(this.request({ case: "deactivate", value }, "ok"));
-    }
-    await Promise.all(requests).catch(() => {
-    });
-  }
-  /** Tells the server whether the user has turned away, unless it knows this. */
-  setAway(isAway) {
-    if (isAway === this.#isAway) return;
-    this.#isAway = isAway;
-    this.#reportAway();
-  }
-  #reportAway() {
-    this.request({ case: "setAway", value: { $typeName: "folkmoot.v1.SetAway", away: this.#isAway } }, "ok").catch((error) => {
-      if (!this.alive || !asError(error).temporary) return;
-      clearTimeout(this.#awayRetry);
-      this.#awayRetry = setTimeout(() => this.#reportAway(), AWAY_RETRY_MS);
-    });
-  }
-  #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
-    return new Promise((resolve, reject) => {
-      if (this.#dead !== void 0) return reject(this.#dead);
-      const isPing = request.case === "ping";
-      if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
-      const id = this.#nextId++;
-      const bytes2 = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
-      if (bytes2.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
-        return reject(FolkmootError.of(Code.FrameTooLarge));
-      }
-      const timer = setTimeout(() => {
-        this.#forget(id);
-        reject(deadlineError());
-      }, deadlineMs);
-      this.#open.set(id, { expect, resolve, reject, timer });
-      if (isPing) this.#send(bytes2);
-      else this.#unsent.set(id, bytes2);
-      this.#sendUnsent();
-    });
-  }
-  #forget(id) {
-    this.#open.delete(id);
-    this.#unsent.delete(id);
-    this.#sendUnsent();
-  }
-  #sendUnsent() {
-    for (const [id, bytes2] of this.#unsent) {
-      if (this.#open.size - this.#unsent.size >= OPEN_REQUESTS) return;
-      this.#unsent.delete(id);
-      this.#send(bytes2);
-    }
-  }
-  /** Tells the server that the client disconnects, and ends the connection. */
-  goodbye() {
-    if (this.#dead === void 0) {
-      const request = { case: "goodbye", value: { $typeName: "folkmoot.v1.Goodbye" } };
-      this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { id: this.#nextId++, request })));
-    }
-    this.end(disconnected("goodbye"));
-  }
-  /** Ends the connection. Open requests fail with `why`. */
-  end(why) {
-    this.#end(why);
-    try {
-      this.#socket.close(1e3);
-    } catch {
-    }
-  }
-  #send(bytes2) {
-    try {
-      this.#socket.send(bytes2);
-    } catch (error) {
-      this.end(disconnected(asError(error).message));
-    }
-  }
-  #end(why) {
-    if (this.#dead !== void 0) return;
-    this.#dead = why;
-    clearInterval(this.#heartbeat);
-    clearTimeout(this.#awayRetry);
-    for (const open of this.#open.values()) {
-      clearTimeout(open.timer);
-      open.reject(why);
-    }
-    this.#open.clear();
-    this.#unsent.clear();
-    this.#finish(why);
-  }
-  /** Checks whether the connection still works, without waiting for the next heartbeat. */
-  check() {
-    this.#ping(CHECK_DEADLINE_MS);
-  }
-  #takeStamp(stamp) {
-    if (stamp <= this.#stamp) return;
-    this.#stamp = stamp;
-    const error = hlcMillis(stamp) - Date.now();
-    this.#clockError = Math.abs(error) > CLOCK_ERROR_MS ? error : 0;
-  }
-  #beat(every) {
-    if (this.alive) this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
-  }
-  #ping(deadlineMs) {
-    this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
-      (pong) => this.#takeStamp(pong.stamp),
-      (error) => this.end(disconnected(asError(error).message))
-    );
-  }
-  #inOrder(step) {
-    if (this.#waiting === void 0) step();
-    else this.#waiting.push(step);
-  }
-  #receive(data) {
-    if (this.#dead !== void 0) return;
-    let frame;
-    try {
-      if (!isArrayBuffer(data)) throw new TypeError("it sent a message that is not binary");
-      frame = fromBinary(ServerFrameSchema, new Uint8Array(data));
-    } catch (error) {
-      return this.end(protocolError(asError(error).message));
-    }
-    if (frame.body.case === "deflated") void this.#inflate(frame.body.value);
-    else this.#handle(frame);
-  }
-  async #inflate(deflated) {
-    const waiting = this.#waiting = [];
-    try {
-      const frame = fromBinary(ServerFrameSchema, await inflate(deflated));
-      if (this.alive) this.#handle(frame);
-    } catch (error) {
-      this.end(protocolError(asError(error).message));
-    }
-    this.#waiting = void 0;
-    for (const step of waiting) this.#inOrder(step);
-  }
-  #handle(frame) {
-    const body = frame.body;
-    if (frame.id === 0n) return this.#push(body);
-    const open = this.#open.get(frame.id);
-    if (open === void 0) return;
-    this.#forget(frame.id);
-    clearTimeout(open.timer);
-    if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
-    else if (open.expect === void 0) open.resolve(body);
-    else if (body.case === open.expect) open.resolve(body.value);
-    else open.reject(protocolError(`it answered with ${body.case ?? "nothing"} instead of ${open.expect}`));
-  }
-  #push(body) {
-    switch (body.case) {
-      case void 0:
-        return;
-      // a newer server can send more kinds
-      case "closing":
-        this.others = body.value.edges?.edges ?? [];
-        this.#closing = new FolkmootError(
-          body.value.code,
-          FolkmootError.of(body.value.code).name,
-          body.value.reason || "the edge is closing",
-          FolkmootError.of(body.value.code).temporary,
-          Number(body.value.retryAfterMs)
-        );
-        return;
-      case "error":
-        return this.end(FolkmootError.fromWire(body.value));
-      default:
-        this.#hooks.push(body);
-    }
-  }
-};
+// src/client.ts
+init_search_pages();
+init_session();
 
 // src/tabs.ts
 init_esm();
@@ -12805,6 +15742,7 @@ init_client_pb();
 init_ids();
 
 // src/lead.ts
+init_browser2();
 var Lead = class {
   #name;
   #changed;
@@ -13073,6 +16011,24 @@ var TabSocket = class {
   }
 };
 
+// src/token.ts
+init_errors();
+init_limits();
+async function newToken(token) {
+  if (typeof token === "string") return token;
+  let timer;
+  const late = new Promise((_, reject) => {
+    timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
+  });
+  try {
+    return await Promise.race([token(), late]);
+  } catch (thrown) {
+    throw new FolkmootError(LocalCode.Disconnected, "no_token", `cannot get a token: ${asError(thrown).message}`, true);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 // src/client.ts
 var SETTLED_MS = 5e3;
 var TOKEN_TRIES = 5;
@@ -13099,6 +16055,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #kept;
   #threadMarks;
   #deferred;
+  #gate;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   #storeOpened;
   #device;
@@ -13131,6 +16088,17 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", this.edges = edges));
     this.#device = options.device ?? (options.positions === void 0 ? newDevice() : BOT_DEVICE);
+    this.#gate = options.encryption && new Gate({
+      options,
+      platform: this.#platform,
+      session: () => this.#session,
+      device: () => this.#device,
+      leads: () => this.#tabs?.leads !== false,
+      report: (error) => this.emit("error", error),
+      readLists: () => (this.#kept.readAgain(), this.people.contacts.readAgain()),
+      hides: (group, seq) => this.hides(group, seq),
+      gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), readsAgain && this.#conversations?.touch(id))
+    });
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
     this.push = new Push(() => this.#need());
     this.#kept = new Own(options.store, (group, hidden) => {
@@ -13248,6 +16216,11 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
     return readInbox2({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
   }
+  /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
+  async encryption() {
+    if (this.#gate === void 0) throw noEncryption();
+    return (await this.#gate.engine()).encryption;
+  }
   /** @internal Whether the user has deleted this message for themselves. */
   hides(group, seq) {
     return isHidden2(this.#kept.get(group), seq);
@@ -13298,14 +16271,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
         set: (own) => this.#conversations?.set(id, own),
         replaced: () => this.#replaced(id),
         threadMarks: this.#threadMarks,
-        deferred: this.#deferred
+        deferred: this.#deferred,
+        activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed))
       }, (options = {}) => this.#incoming(options, id));
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
-      const opened = group;
-      for (const event of ["entries", "older"]) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
+      const opened2 = group;
+      for (const event of ["entries", "older"]) group.on(event, (entries) => this.#deferred.findCancelled(id, opened2.me, entries));
       this.#groups.set(id, group);
       if (this.#session !== void 0) void group.attach(this.#session);
       const stopped = this.#stopped();
@@ -13327,6 +16301,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const group = this.#groups.get(id);
     if (group === void 0) return;
     this.#groups.delete(id);
+    this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
     if (this.#tabs?.uses(id) === true) return;
@@ -13348,10 +16323,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const made = await session.request({ case: "createGroup", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
-  async openDirect(user, { threadsApart = false } = {}) {
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+  async openDirect(user, { threadsApart = false, encrypted: encrypted2 = false } = {}) {
     const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, clientMsgId: newClientMsgId(session.stamp) });
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, encrypted: encrypted2, clientMsgId: newClientMsgId(session.stamp) });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
@@ -13491,22 +16466,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#wake?.();
   }
   async #token() {
-    return this.#lastToken = await this.#newToken();
-  }
-  async #newToken() {
-    const { token } = this.#options;
-    if (typeof token === "string") return token;
-    let timer;
-    const late = new Promise((_, reject) => {
-      timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
-    });
-    try {
-      return await Promise.race([token(), late]);
-    } catch (thrown) {
-      throw new FolkmootError(LocalCode.Disconnected, "no_token", `cannot get a token: ${asError(thrown).message}`, true);
-    } finally {
-      clearTimeout(timer);
-    }
+    return this.#lastToken = await newToken(this.#options.token);
   }
   #hello(token) {
     return create(HelloSchema, {
@@ -13521,7 +16481,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
         "threads",
         "blanks",
         ...this.#edges.follows ? ["edges"] : [],
-        ...canInflate() ? ["deflate"] : []
+        ...canInflate() ? ["deflate"] : [],
+        ...this.#gate ? ["encrypted"] : []
       ],
       token,
       device: this.#device,
@@ -13540,7 +16501,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return void 0;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { push: (body) => this.#push(body), opening: (session) => this.#opening = session };
+      const hooks = { gate: this.#gate, push: (body) => this.#push(body), opening: (session) => this.#opening = session };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
@@ -13652,6 +16613,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Opens the store, and takes over the messages that were not sent before. */
   async #openStore() {
     const { store, device, visit } = this.#options;
+    if (device === void 0 && store === void 0 && this.#gate) this.#device = await this.#gate.storedDevice() ?? this.#device;
     if (store === void 0) return;
     store.beginClient();
     await store.open();
@@ -13660,7 +16622,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (device === void 0 && known !== void 0) this.#device = known;
     else await store.rememberDevice(this.#device);
     if (store.channel !== void 0 && visit !== true && "BroadcastChannel" in globalThis) {
-      this.#tabs = await Tabs.join(store.channel, {
+      this.#tabs = await Tabs.join(this.#gate ? `${store.channel} encrypted` : store.channel, {
         session: () => this.#session,
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow(),
@@ -13694,6 +16656,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#error = void 0;
     this.#reportAway();
     if (welcome.changed !== void 0) this.#changedSince = welcome.changed.changedSince;
+    this.#gate?.tell((engine) => engine.attach());
     this.#set("online");
     this.emit("welcome", welcome);
     const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
@@ -13716,6 +16679,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (body.case === "bumps") return body.value.bumps.forEach((value) => this.#push({ case: "bump", value }));
     this.#background.checkTime();
     this.#tabs?.push(body);
+    if (this.#gate === void 0) this.#takePush(body);
+    else this.#gate.push(body, () => this.#takePush(body));
+  }
+  #takePush(body) {
     if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
@@ -13752,6 +16719,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #set(state) {
     if (this.#state === state) return;
     this.#state = state;
+    if (state === "closed" || state === "refused") this.#gate?.tell((engine) => engine.close());
     this.emit("state", state);
   }
   #sleep(ms) {
@@ -14655,6 +17623,7 @@ function openPush(key, sealed) {
 // src/store/browser.ts
 init_ids();
 init_limits();
+init_browser2();
 
 // src/store/store.ts
 init_esm();
@@ -14665,6 +17634,7 @@ init_entry_pb();
 init_ids();
 init_limits();
 init_own_values();
+init_search();
 init_view();
 
 // src/store/database.ts
@@ -14672,6 +17642,7 @@ init_errors();
 init_limits();
 
 // src/store/tables.ts
+var SECRET = "secret ";
 var Unusable = class extends Error {
 };
 
@@ -14853,7 +17824,7 @@ var Database = class {
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var NOTE = "note ";
-var WAITING = { threadMark: "thread mark ", deferred: "deferred " };
+var WAITING2 = { threadMark: "thread mark ", deferred: "deferred " };
 var IV = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -14870,6 +17841,8 @@ async function rememberHandover(db, id) {
   for (const { key, number } of known) if (number <= next - HANDOVERS_MAX) await db.setValue(key, void 0);
 }
 var Store = class {
+  /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
+  openEntries;
   #limits;
   #database;
   #rawKey;
@@ -14934,8 +17907,8 @@ var Store = class {
     }
     const check = await db.value("key");
     if (check === void 0) await db.setValue("key", await this.#seal(KEY_CHECK));
-    const opened = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
-    if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
+    const opened2 = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
+    if (opened2 === void 0 || !sameBytes(opened2, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
     await this.#checkOwner(db);
     if ((await db.values("expiry ")).length > 0) {
       await Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireStore: expireStore2 }) => expireStore2(this, db, (row) => this.#withoutText(row))).catch(() => {
@@ -14997,7 +17970,7 @@ var Store = class {
       const end2 = before ?? await db.lastSeq(group) + 1;
       const rows = await db.entries(group, end2 - limit, end2 - 1);
       const gap = rows.findLastIndex((row, at) => row.seq !== end2 - rows.length + at);
-      return Promise.all(rows.slice(gap + 1).map((row) => this.#sealedEntry(row)));
+      return this.#openedEntries(group, rows.slice(gap + 1));
     }, []);
   }
   /** @internal Deletes the entries of a group, and the reactions to them. */
@@ -15011,6 +17984,39 @@ var Store = class {
   /** @internal Runs a write of `expiry.ts`. */
   change(run) {
     return this.#database.write({ run: (db) => run(db, (row) => this.#withoutText(row)) });
+  }
+  /** @internal Reads keys. It rejects, because a store that fails must not count as empty. */
+  async secret(name) {
+    const found = await this.#database.read(async (db) => {
+      const kept = await db.value(SECRET + name);
+      return kept && this.#unseal(kept);
+    }, null);
+    if (found === null) throw new Error(this.problem);
+    return found;
+  }
+  /** @internal */
+  async secretNames() {
+    const rows = await this.#database.read((db) => db.values(SECRET), null);
+    if (rows === null) throw new Error(this.problem);
+    return rows.map(([key]) => key.slice(SECRET.length));
+  }
+  /** @internal Writes keys, or rejects. The write is not repeated: another tab may have newer ones by then. */
+  async keepSecret(name, bytes2) {
+    let isKept = false;
+    const run = async (db) => {
+      await db.setValue(SECRET + name, bytes2 && await this.#seal(bytes2));
+      isKept = true;
+    };
+    await this.#database.write({ isOnlyCopy: true, run });
+    if (!isKept) throw new Error(this.problem);
+  }
+  /** @internal Writes the latest value of these keys again if the system deletes the database. */
+  holdSecret(name, latest) {
+    const run = async (db) => {
+      const bytes2 = latest();
+      if (bytes2 !== void 0 && await db.value(SECRET + name) === void 0) await db.setValue(SECRET + name, await this.#seal(bytes2));
+    };
+    this.#database.holds({ name: SECRET + name, isOnlyCopy: true, run });
   }
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
   keepResponses(group, responses) {
@@ -15061,7 +18067,7 @@ var Store = class {
   }
   /** @internal Keeps a change that the server does not have. It replaces that of any tab under this key, or adds to it. */
   keepWaiting(kind, key, change, addition) {
-    const name = WAITING[kind] + key;
+    const name = WAITING2[kind] + key;
     const write = this.#textWrite(name, change);
     if (addition === void 0) return this.#writeAlone(write);
     this.#database.recover();
@@ -15075,7 +18081,7 @@ var Store = class {
   }
   /** @internal Deletes it, unless another tab has changed it. Without `change`, it deletes that of any tab. */
   deleteWaiting(kind, key, change) {
-    const name = WAITING[kind] + key;
+    const name = WAITING2[kind] + key;
     const deletion = this.#textWrite(name, void 0);
     const run = async (db) => {
       if (change === void 0 || this.problem !== void 0 || await this.#textIn(db, name) === change) await deletion.run(db);
@@ -15086,11 +18092,11 @@ var Store = class {
   async latestWaiting(kind, key, own) {
     this.#database.recover();
     await this.written;
-    return this.problem === void 0 ? this.#database.read((db) => this.#textIn(db, WAITING[kind] + key), own) : own;
+    return this.problem === void 0 ? this.#database.read((db) => this.#textIn(db, WAITING2[kind] + key), own) : own;
   }
   /** @internal */
   waiting(kind) {
-    return this.#heldTexts(WAITING[kind]);
+    return this.#heldTexts(WAITING2[kind]);
   }
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key, text) {
@@ -15153,9 +18159,10 @@ var Store = class {
   }
   /**
    * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
-   * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far.
+   * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
+   * does, it looks only into encrypted conversations.
    */
-  async search(text, { group, limit = 50, isEnough } = {}) {
+  async search(text, { group, limit = 50, isEnough, isAnswered } = {}) {
     const wanted = searchForm(text).trim();
     const found = /* @__PURE__ */ new Map();
     if (wanted === "") return [];
@@ -15166,9 +18173,8 @@ var Store = class {
       let before;
       for (; ; ) {
         const rows = await db.newest(before, STORE_SCAN);
-        for (const row of rows) {
-          if (group !== void 0 && row.group !== group || isDeleted(row.group, row.target ?? row.seq)) continue;
-          if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
+        const isWanted = (row) => (group ?? row.group) === row.group && !isDeleted(row.group, row.target ?? row.seq) && (isEncrypted(row.group) || before === void 0 || isAnswered?.() !== true);
+        for (const row of await this.#containing(rows.filter(isWanted), wanted)) {
           const message = await this.#message(db, row.group, row.target ?? row.seq);
           if (message !== void 0 && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
         }
@@ -15181,14 +18187,22 @@ var Store = class {
   close() {
     this.#database.end("the application closed the store");
   }
+  /** The rows with this text. Those of one group are opened together. */
+  async #containing(rows, wanted) {
+    const found = /* @__PURE__ */ new Set();
+    for (const group of new Set(rows.map((row) => row.group))) {
+      const some2 = rows.filter((row) => row.group === group);
+      for (const [at, sealed] of (await this.#openedEntries(group, some2)).entries()) if (contains(readEntry(sealed), wanted)) found.add(some2[at]);
+    }
+    return rows.filter((row) => found.has(row));
+  }
   /** Reads a message, and its edits and recalls. */
   async #versions(db, group, seq) {
     return (await Promise.all([db.entries(group, seq, seq), db.changes(group, seq, seq)])).flat();
   }
   /** A message with its edits. */
   async #message(db, group, seq) {
-    const entries = [];
-    for (const row of await this.#versions(db, group, seq)) entries.push(readEntry(await this.#sealedEntry(row)));
+    const entries = (await this.#openedEntries(group, await this.#versions(db, group, seq))).map(readEntry);
     const view = new View();
     view.append(entries, 0);
     return view.get(seq);
@@ -15225,6 +18239,12 @@ var Store = class {
     const row = { group, seq, time, bytes: bytes2 };
     if (kind !== "edit" && kind !== "recall") return row;
     return { ...row, target: Number(header.target), recalls: kind === "recall" };
+  }
+  /** Returns none of an encrypted conversation if nothing can check them. */
+  async #openedEntries(group, rows) {
+    const entries = await Promise.all(rows.map((row) => this.#sealedEntry(row)));
+    if (!isEncrypted(group)) return entries;
+    return this.openEntries?.(group, entries).then(() => entries, () => []) ?? [];
   }
   async #sealedEntry(row) {
     return fromBinary(SealedEntrySchema, await this.#unseal(row.bytes));
@@ -15264,7 +18284,7 @@ var Store = class {
     const run = async (db) => {
       await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
+    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING2), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
   }
   async #textIn(db, key) {
     const kept = await db.value(key);
@@ -15361,9 +18381,9 @@ async function openDatabase(name, events) {
   return db;
 }
 function tablesOf(db, lockOf) {
-  const read = (name) => db.transaction(name).objectStore(name);
-  const write = async (name, work) => {
-    const transaction = db.transaction(name, "readwrite");
+  const read2 = (name) => db.transaction(name).objectStore(name);
+  const write = async (name, work, durability = "default") => {
+    const transaction = db.transaction(name, "readwrite", { durability });
     const [outcome2] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
     return outcome2;
   };
@@ -15374,26 +18394,26 @@ function tablesOf(db, lockOf) {
       if (known === void 0) table.put(instance, INSTANCE);
       return instance;
     }),
-    value: (key) => result(read("state").get(key)),
-    setValue: (key, value) => write("state", (table) => void (value === void 0 ? table.delete(key) : table.put(value, key))),
+    value: (key) => result(read2("state").get(key)),
+    setValue: (key, value) => write("state", (table) => void (value === void 0 ? table.delete(key) : table.put(value, key)), key.startsWith(SECRET) ? "strict" : "default"),
     async values(prefix) {
-      const [table, range] = [read("state"), IDBKeyRange.bound(prefix, `${prefix}￿`)];
+      const [table, range] = [read2("state"), IDBKeyRange.bound(prefix, `${prefix}￿`)];
       const [keys, values] = await Promise.all([result(table.getAllKeys(range)), result(table.getAll(range))]);
       return values.map((value, at) => [String(keys[at]), value]);
     },
-    entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
-    changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    entries: (group, from, to) => result(read2("entries").getAll(seqs(group, from, to))),
+    changes: (group, from, to) => result(read2("entries").index("target").getAll(seqs(group, from, to))),
     async firstSeq(group) {
-      const cursor = await result(read("entries").openKeyCursor(seqs(group)));
+      const cursor = await result(read2("entries").openKeyCursor(seqs(group)));
       return cursor?.primaryKey?.[1] ?? 0;
     },
     async lastSeq(group) {
-      const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
+      const cursor = await result(read2("entries").openKeyCursor(seqs(group), "prev"));
       return cursor?.primaryKey?.[1] ?? 0;
     },
     newest: (before, count) => new Promise((resolve, reject) => {
       const rows = [];
-      const request = read("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
+      const request = read2("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
       request.onerror = () => reject(request.error);
       request.onsuccess = () => {
         const cursor = request.result;
@@ -15404,7 +18424,7 @@ function tablesOf(db, lockOf) {
       };
     }),
     async size() {
-      const index = read("entries").index("time");
+      const index = read2("entries").index("time");
       const [count, sample] = await Promise.all([result(index.count()), result(index.getAll(null, STORE_SCAN))]);
       return sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length) * count;
     },
@@ -15423,7 +18443,7 @@ function tablesOf(db, lockOf) {
       for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
       return true;
     }),
-    messages: () => result(read("outbox").getAll()),
+    messages: () => result(read2("outbox").getAll()),
     putMessage: (row) => write("outbox", async (table) => {
       const known = await result(table.get(row.id));
       table.put({ ...row, order: known?.order ?? row.order });
@@ -15788,6 +18808,7 @@ init_esm();
 init_emitter();
 init_notes_pb();
 init_ids();
+init_browser2();
 
 // src/notes/draft.ts
 init_errors();
@@ -16430,9 +19451,9 @@ init_stickers_pb();
 init_ids();
 init_limits();
 var stickerPost = ({ name, file }) => ({ text: `:${name}:`, kind: STICKER_KIND, attach: [file] });
-async function copySticker({ name, isEmoji, file }, from, to) {
-  const copies = await from.media.copyTo(to.id, [file.object]);
-  return { name, isEmoji, file: { ...file, object: copies.get(file.object) ?? "", thumbnail: void 0 } };
+async function copySticker({ name, isEmoji: isEmoji2, file }, from, to) {
+  const [copy = file] = await from.media.copyTo(to.id, [{ ...file, thumbnail: void 0 }]);
+  return { name, isEmoji: isEmoji2, file: copy };
 }
 var Stickers = class {
   #client;
@@ -16449,9 +19470,9 @@ var Stickers = class {
    * Adds a picture that this user has uploaded with `group.media`: at most 1 MiB, and 1,024 pixels on each side. A group can
    * have 200. Rejects with `already_exists` if the name is taken.
    */
-  async add({ name, isEmoji, file }) {
+  async add({ name, isEmoji: isEmoji2, file }) {
     const { object, type, size, width, height } = toWire(file);
-    const value = create(AddStickerSchema, { group: this.#group, sticker: { name, emoji: isEmoji, object, type, size, width, height } });
+    const value = create(AddStickerSchema, { group: this.#group, sticker: { name, emoji: isEmoji2, object, type, size, width, height } });
     await this.#client.request({ case: "addSticker", value }, "ok");
   }
   /** Members remove their own ones, and admins all. Messages with the sticker keep it. */

@@ -4,7 +4,7 @@ import type { LinkPreview } from "./link_preview.js";
 import { type NewPoll } from "./polls.js";
 /** A file of a message. `group.media` reads it. */
 export interface Attachment {
-    /** Id of the file. */
+    /** Id of the file. In an encrypted conversation it also has the key, like `thumbnail`: keep it as secret as the file. */
     readonly object: string;
     /** Media type according to the content, such as `image/jpeg`. */
     readonly type: string;
@@ -46,7 +46,9 @@ export declare const NO_EXTRAS: Extras & {
     readonly data: undefined;
 };
 export declare function attachmentOf(wire: WireAttachment): Attachment;
+/** The same for an attachment in an encrypted message. */
+export declare function encryptedAttachmentOf(wire: WireAttachment): Attachment;
 export declare function toWire(attachment: Attachment): WireAttachment;
 /** Says in words what a message without text contains. */
 export declare function inWords(attachments: readonly Attachment[]): string;
-export declare function contentOf(text: string, { attachments, forwarded, forwardedFrom, poll, preview, contentKind, data }: Extras): Content;
+export declare function contentOf(text: string, { attachments, forwarded, forwardedFrom, poll, preview, contentKind, data }: Extras, isEncrypted?: boolean): Content;

@@ -1,6 +1,7 @@
 import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.js";
 import { Conversations } from "./conversations.js";
 import { Emitter } from "./emitter.js";
+import type { Encryption } from "./encryption/types.js";
 import { FolkmootError } from "./errors.js";
 import { type EdgeInfo, type Groups, type Unread, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import { Group } from "./group.js";
@@ -57,6 +58,8 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
      * some others of the latest conversations. Call it again when the counts in `conversations` change.
      */
     inbox(): Promise<InboxPage>;
+    /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
+    encryption(): Promise<Encryption>;
     /**
      * Gives each new message of others, from all groups: at least once, and in the order of its group. It opens no group.
      * A message is finished when the loop asks for the next one. The client needs `positions` or a `store` to remember
@@ -69,8 +72,8 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
     closeGroup(id: string): void;
     /** Creates a group, with this user as its owner, and opens it. */
     createGroup(wanted: NewGroup): Promise<Group>;
-    /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
-    openDirect(user: string, { threadsApart }?: Pick<NewGroup, "threadsApart">): Promise<Group>;
+    /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+    openDirect(user: string, { threadsApart, encrypted }?: Pick<NewGroup, "threadsApart" | "encrypted">): Promise<Group>;
     /** Finds the people nearby who typed the same four digits, to enter one group with them. */
     meet(digits: string, place: Place): Promise<Meeting>;
     /** Joins an open group, and opens it. Existing members can call it too. */

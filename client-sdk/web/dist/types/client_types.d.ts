@@ -1,6 +1,7 @@
 /** What a client takes and reports. */
 import type { Carrier } from "./carriers.js";
 import type { ClusterName } from "./edges.js";
+import type { EncryptionModule, KeyStorage } from "./encryption/types.js";
 import type { FolkmootError } from "./errors.js";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import type { Notes } from "./gen/folkmoot/v1/notes_pb.js";
@@ -26,6 +27,12 @@ export interface ConnectOptions {
     store?: Store;
     /** For bots: where `incoming` keeps its positions, instead of in `store`. In Node, the path of a folder will do. */
     positions?: string | Positions;
+    /** Gives the client encrypted conversations: `() => import("@folkmoot/client/encryption")`. It needs `store` or `keys`. */
+    encryption?: () => Promise<EncryptionModule>;
+    /** Where this device keeps its keys, instead of in `store`. In Node, the path of a folder will do: one for each user and process. */
+    keys?: string | KeyStorage;
+    /** What the user's other devices with keys call this one, such as "Firefox on Windows". Default: `client`. */
+    deviceName?: string;
     /** The system on which the client runs. In React Native, pass `nativePlatform(…)`. Default: a browser or Node. */
     platform?: Platform;
     /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, a fixed id with `positions`, or a random one. */
@@ -62,6 +69,8 @@ export interface NewGroup {
     historyFromJoin?: boolean;
     /** Replies in threads are unread only for those who follow the thread, and not in the group: see `group.threads`. */
     threadsApart?: boolean;
+    /** Only the devices of its members can read it, for ever. It has at most 200 members. See `client.encryption`. */
+    encrypted?: boolean;
     /** Home region of the group. Default: the region of the connected node. */
     region?: string;
 }

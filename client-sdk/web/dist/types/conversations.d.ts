@@ -1,5 +1,6 @@
 import { type AppData } from "./app_data.js";
 import { Emitter } from "./emitter.js";
+import { type Unreadable } from "./opened.js";
 import type { Own } from "./own.js";
 import type { Session } from "./session.js";
 import { type OwnSettings } from "./settings.js";
@@ -29,6 +30,8 @@ export interface Conversation extends OwnSettings {
     readonly unsent?: Unsent;
     /** Number of users who have asked to join, if this user is an admin. */
     readonly applicants: number;
+    /** It is encrypted, and no member has let this user in yet. */
+    readonly waits?: boolean | undefined;
     /** The newest message. */
     readonly last: LastLine | undefined;
     /** Seq of the newest entry of any kind; undefined if the server has not named it. */
@@ -60,6 +63,7 @@ export interface LastLine {
     /** The beginning of the current text; empty if the message was recalled. */
     readonly text: string;
     readonly recalled: boolean;
+    readonly unreadable?: Unreadable | undefined;
 }
 export type ConversationsEvents = {
     /** The list changed, or is loaded now: it is a new array. */
@@ -73,5 +77,7 @@ export declare class Conversations extends Emitter<ConversationsEvents> {
     get list(): readonly Conversation[];
     /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
     get loaded(): boolean;
+    /** Number of encrypted conversations that the list lacks, because this client has no `encryption`. 0 until a server has answered. */
+    get withheld(): number;
 }
 export {};

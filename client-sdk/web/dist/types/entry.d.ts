@@ -3,6 +3,7 @@ import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import { type SettingsChange } from "./group_settings.js";
 import { type LinkPreview } from "./link_preview.js";
+import { type Signer, type Unreadable } from "./opened.js";
 import { type Packet } from "./packets.js";
 import { type NewPoll } from "./polls.js";
 /** Length of a chain value, in bytes. */
@@ -20,7 +21,7 @@ export declare function blanked({ header: whole, chain }: SealedEntry): SealedEn
 /** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
 export declare function follows(sealed: SealedEntry, previous: Uint8Array): boolean;
 /** The kind of an entry, named as in `folkmoot log --json`. */
-export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";
+export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "rekey" | "unknown";
 /** One decoded entry of a group's log. */
 export interface Entry {
     readonly seq: number;
@@ -60,6 +61,10 @@ export interface Entry {
     readonly bannedUntil?: number | undefined;
     /** In an entry of the kind "slow": the time between two messages of a member, in milliseconds; 0 ends slow mode. */
     readonly slowMode?: number | undefined;
+    /** It is encrypted, and this device cannot open it. */
+    readonly unreadable?: Unreadable | undefined;
+    /** Of an encrypted entry that this device has opened. */
+    readonly signer?: Signer | undefined;
     /** The content was erased; only its hash remains. */
     readonly erased: boolean;
     /** Ids of the mentioned users. */

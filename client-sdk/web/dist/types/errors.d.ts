@@ -7,6 +7,7 @@ export declare const LocalCode: {
     readonly QueueFull: 3;
     readonly Protocol: 4;
     readonly Chain: 5;
+    readonly Encryption: 6;
 };
 /** An error of the protocol or of this client. */
 export declare class FolkmootError extends Error {
@@ -25,6 +26,8 @@ export declare class FolkmootError extends Error {
 export declare const disconnected: (why: string) => FolkmootError;
 export declare const closedError: (what?: string) => FolkmootError;
 export declare const protocolError: (what: string) => FolkmootError;
+export declare const encryptionError: (name: string, message: string, temporary?: boolean) => FolkmootError;
+export declare const noEncryption: () => FolkmootError;
 export declare const deadlineError: () => FolkmootError;
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
 export declare const canSucceedLater: (error: FolkmootError) => boolean;

@@ -10,6 +10,7 @@ export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.js";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
+export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, } from "./encryption/types.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
 export { Group } from "./group.js";
@@ -28,6 +29,7 @@ export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.js";
 export type { ThreadPage, ThreadQuery } from "./messages.js";
 export type { BanPage, Moderation } from "./moderation.js";
 export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.js";
+export type { Signer, Unreadable } from "./opened.js";
 export type { Outgoing, SendState } from "./outbox.js";
 export type { NewPacket, Packet } from "./packets.js";
 export type { Notice } from "./own_values.js";

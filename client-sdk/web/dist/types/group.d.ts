@@ -1,7 +1,7 @@
 import { type AppData } from "./app_data.js";
 import { Bots, type SlashCommand } from "./bots.js";
 import { Emitter } from "./emitter.js";
-import { type Entry } from "./entry.js";
+import type { Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
 import { type GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";

@@ -115,4 +115,6 @@ export interface GroupOptions {
     set: (own: OwnSettings) => void;
     /** Called when the server has another history of this group than the client. */
     replaced: () => void;
+    /** Called when the server begins to send the group. */
+    activated: (isResumed: boolean) => void;
 }

@@ -20,7 +20,7 @@ export declare class Media {
     upload(file: FileData, options?: UploadOptions): Upload;
     /**
      * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-     * for at least half an hour, and only while this user is a member.
+     * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
      */
     url(object: string): Promise<string>;
     /** Reads a file: `object` or `thumbnail` of an attachment. */

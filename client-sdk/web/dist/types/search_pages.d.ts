@@ -14,6 +14,8 @@ export interface SearchOptions {
     readonly after?: number | undefined;
     /** Only messages that mention this user by name. */
     readonly mentionsMe?: boolean | undefined;
+    /** Asks no server, and searches only the store. A search in one encrypted `group` never sends its words anyway. */
+    readonly onDevice?: boolean | undefined;
     /** Number of hits in a page, at most 100. Default: 50. */
     readonly limit?: number | undefined;
     /** `next` of the previous page. */
@@ -48,5 +50,13 @@ interface Searcher {
     readonly store: Store | undefined;
     request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
 }
+export declare const HOLDS: {
+    readonly media: 1;
+    readonly file: 2;
+    readonly link: 4;
+    readonly poll: 8;
+};
+/** What a message contains. The header of an encrypted one cannot say it. */
+export declare function holdsIn({ signer, entry, attachments, text, poll }: Message): number;
 export declare function search(client: Searcher, query: string, options: SearchOptions): Promise<SearchPage>;
 export {};

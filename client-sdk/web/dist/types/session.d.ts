@@ -31,7 +31,17 @@ export type Reply<K extends ReplyCase> = Extract<Body, {
 }>["value"];
 /** Returns the error of a close frame. Servers close with 4000 plus an error code, and the text `<code> <reason>`. */
 export declare function closeError(close: number, text: string): FolkmootError;
+/** Throws if the server has answered with something else. */
+export declare function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K>;
+/** Whether a request names an encrypted conversation, or makes one. */
+export declare function isForEncrypted({ value }: Request): boolean;
+export interface SessionGate {
+    /** Encrypts a request, sends it with `forward`, and opens its reply. Undefined: it needs none of this. */
+    request(session: Session, request: Request): Promise<PushBody> | undefined;
+}
 export interface SessionHooks {
+    /** Without it, no request for an encrypted conversation leaves. */
+    readonly gate?: SessionGate | undefined;
     /** Called for each message that the server sends without a request. */
     push(body: Body): void;
     /** Called before the handshake, so that the caller can end it. */
@@ -56,7 +66,7 @@ export declare class Session {
     get alive(): boolean;
     /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
     request<K extends ReplyCase>(request: Request, expect: K, deadlineMs?: number): Promise<Reply<K>>;
-    /** Sends a request for somebody else. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
+    /** Sends a request that has passed the gate of this tab or another one. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
     forward(request: Request): Promise<PushBody>;
     /** Tells the server not to send the entries of these groups any more. */
     deactivate(groups: Uint8Array[]): Promise<void>;

@@ -19,8 +19,10 @@ export interface UploadOptions {
     readonly duration?: number;
     /** Loudness of a sound over time, from 0 to 255. At most 64 values. */
     readonly waveform?: Uint8Array;
-    /** The `address` of an upload of the same file that an earlier visit began: it continues there. */
+    /** The `address` of an upload of the same file that an earlier visit began: it continues there. An encrypted one begins again. */
     readonly begun?: string;
+    /** It is for `group.set({ picture })`. The server sees the picture of an encrypted group too. */
+    readonly isGroupPicture?: boolean;
 }
 /** `waiting`: the connection is lost, and the upload continues by itself. */
 export type UploadState = "sending" | "waiting" | "paused" | "done" | "failed" | "cancelled";

@@ -4,6 +4,7 @@ import { type Attachment } from "./attachments.js";
 import { Emitter } from "./emitter.js";
 import type { Entry, EntryKind } from "./entry.js";
 import type { LinkPreview } from "./link_preview.js";
+import type { Signer, Unreadable } from "./opened.js";
 import type { Outgoing } from "./outbox.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
@@ -42,6 +43,10 @@ export interface Message {
     /** Seq of the latest edit. */
     readonly edited: number | undefined;
     readonly recalled: boolean;
+    /** It is encrypted, and this device cannot open it or its latest edit. Show a line that says why. */
+    readonly unreadable?: Unreadable | undefined;
+    /** Of an encrypted message. Mark it unless this is `current`. */
+    readonly signer?: Signer | undefined;
     /** When the timer of the message ends, in milliseconds since 1970. The period of the group may end earlier. */
     readonly disappears?: number | undefined;
     /** Seq of the message that this one answers. Read that message with `get`: it may have changed. */

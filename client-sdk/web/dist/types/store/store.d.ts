@@ -26,12 +26,14 @@ export declare abstract class Store {
     hasTaken(handoverId: string): Promise<boolean>;
     /**
      * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
-     * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far.
+     * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
+     * does, it looks only into encrypted conversations.
      */
-    search(text: string, { group, limit, isEnough }?: {
+    search(text: string, { group, limit, isEnough, isAnswered }?: {
         group?: string | undefined;
         limit?: number;
         isEnough?: () => boolean;
+        isAnswered?: () => boolean;
     }): Promise<(Message & {
         readonly group: string;
     })[]>;

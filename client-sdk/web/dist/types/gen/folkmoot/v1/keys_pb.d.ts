@@ -594,7 +594,7 @@ export type SetDevices = Message<"folkmoot.v1.SetDevices"> & {
      */
     replaces: bigint;
     /**
-     * the home sets `change`, `session` and `written_ms`
+     * the home sets `change`, `written_ms`, and the sessions that it knows
      *
      * @generated from field: folkmoot.v1.DevicesValue devices = 2;
      */

@@ -1,0 +1,3 @@
+import type { KeysPort } from "./types.js";
+/** The client calls this. Pages get a worker; Node and other workers use their own thread. */
+export declare function startKeys(): Promise<KeysPort>;

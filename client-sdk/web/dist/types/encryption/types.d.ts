@@ -1,0 +1,144 @@
+/** What applications see of the encryption. */
+import type { FolkmootError } from "../errors.js";
+import type { Message } from "../view.js";
+/** The module `@folkmoot/client/encryption`. */
+export interface EncryptionModule {
+    startKeys(): Promise<KeysPort>;
+}
+/** The running WebAssembly. A call rejects with an error that has a `code` if the keys refuse it. */
+export interface KeysPort {
+    call(name: string, input: unknown): Promise<unknown>;
+    close(): void;
+}
+/** Keeps the secrets of one device. A call that fails must throw or reject: "nothing" means that the keys are lost. */
+export interface KeyStorage {
+    get(name: string): Uint8Array | undefined | Promise<Uint8Array | undefined>;
+    /** Replaces the whole value or nothing of it, durably. Undefined deletes it. */
+    set(name: string, value: Uint8Array | undefined): unknown;
+    names(): Iterable<string> | Promise<Iterable<string>>;
+}
+/**
+ * - `loading`: not known yet; `problem` may say why.
+ * - `none`: the user has no keys. Call `setUp`.
+ * - `locked`: the user has keys, and this device does not. Call `requestLink`, `recover` or `newKeys`.
+ * - `forgotten`: the same, and this device has lost them, as when a browser deletes its data.
+ * - `ended`: the same, because the user has ended this device.
+ * - `ready`: this device reads and writes.
+ */
+export type EncryptionState = "loading" | "none" | "locked" | "forgotten" | "ended" | "ready";
+/** A device that has the user's keys. */
+export interface KeyDevice {
+    readonly id: bigint;
+    readonly name: string;
+    readonly isThis: boolean;
+    /** It was added elsewhere. Tell the user, then call `markDevicesSeen`. */
+    readonly isNew: boolean;
+    /** Its session in the list of an account, if a server has named one. */
+    readonly session: bigint | undefined;
+    /** In milliseconds since 1970. A device in use renews its keys each month. */
+    readonly renewedAt: number;
+}
+export interface Safety {
+    /** 12 groups of 5 digits. Both people see the same ones. */
+    readonly digits: string;
+    readonly compared: boolean;
+    /** The two had compared other digits. Nothing is sent to this person before `setCompared`. */
+    readonly changed: boolean;
+}
+/** A change of those who can read, for a line in the conversation. `intruder`: somebody entered without being let in. */
+export interface KeyChange {
+    readonly kind: "joined" | "left" | "newDevice" | "newKeys" | "intruder";
+    readonly user: string;
+    /** Seq of the entry after which it belongs. */
+    readonly behind: number;
+}
+export interface ConversationKeys {
+    readonly group: string;
+    /**
+     * Unless it is `ready`, new messages wait in the outbox, and their `delayedBy` has this name.
+     * - `no_keys`: see `Encryption.state`.
+     * - `waiting`: a member has to let this user in.
+     * - `unconfirmed`: see that field.
+     * - `alone`: the other person of a direct chat has no device with keys.
+     * - `stuck`: the keys are unusable until an admin calls `restart`.
+     */
+    readonly access: "ready" | "no_keys" | "waiting" | "unconfirmed" | "alone" | "stuck";
+    /** Ids of the members who read nothing new until somebody calls `letIn`. */
+    readonly waiting: readonly string[];
+    /** Ids of the members whose compared digits have changed. */
+    readonly unconfirmed: readonly string[];
+    /** Ids of the users who have the current key, by this device's own account. */
+    readonly readers: readonly string[];
+    /** The last 200 that this device has seen, oldest first. */
+    readonly changes: readonly KeyChange[];
+}
+/** For a report of a problem. It has no keys and no texts. */
+export interface KeyEvent {
+    readonly time: number;
+    readonly group: string | undefined;
+    readonly what: string;
+}
+export type EncryptionEvents = {
+    /** A field of `Encryption` may have another value. */
+    change: undefined;
+    /** The keys of a conversation were checked: when it is opened, and after each change while it is open. */
+    status: ConversationKeys;
+};
+/** Calls that change something need a connection. All reject with a `FolkmootError`. */
+export interface Encryption {
+    readonly state: EncryptionState;
+    /** Why the keys could not be loaded or checked. The client tries again. */
+    readonly problem: FolkmootError | undefined;
+    /** Whether new conversations can be encrypted. `direct`: preselect it for direct chats. Undefined while disconnected. */
+    readonly mode: "off" | "offer" | "direct" | undefined;
+    readonly devices: readonly KeyDevice[];
+    /** This device has made a recovery key, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
+    readonly isRecoveryKeyUnsaved: boolean;
+    /** Ids of the conversations that still need a new key after a change of the devices. */
+    readonly unfinished: readonly string[];
+    /** The last 200 of this run. */
+    readonly keyEvents: readonly KeyEvent[];
+    on<K extends keyof EncryptionEvents>(name: K, listener: (event: EncryptionEvents[K]) => void): () => void;
+    /** Asks the server, and returns `state`. */
+    refresh(): Promise<EncryptionState>;
+    /** Makes the user's first keys. Returns the recovery key, which nothing stores. */
+    setUp(): Promise<string>;
+    /** Replaces the recovery key. */
+    newRecoveryKey(): Promise<string>;
+    markRecoveryKeySaved(): Promise<void>;
+    /** Unlocks this device. Case, spaces and look-alike letters do not matter. */
+    recover(recoveryKey: string): Promise<void>;
+    /**
+     * Replaces the user's keys, ends all other devices, and returns a new recovery key. Unless this device is `ready`,
+     * earlier messages stay unreadable, and the user waits to be let into each group again.
+     */
+    newKeys(): Promise<string>;
+    /** On a new device: returns a text to put at the end of an address, for a QR code. Once it is approved, `state` is `ready`. */
+    requestLink(): Promise<string>;
+    /** On an old device: returns the name of the new one. Always ask the user before `approveLink`. */
+    readLink(link: string): Promise<string>;
+    approveLink(link: string): Promise<void>;
+    markDevicesSeen(ids: readonly bigint[]): Promise<void>;
+    /**
+     * Resolves when the device can read no new message in any conversation. After the error `unfinished`, the client goes
+     * on by itself. A device that ends itself deletes its keys, and leaves the conversations to the user's other devices.
+     */
+    endDevice(id: bigint): Promise<void>;
+    /** Whether this user can be in an encrypted conversation. */
+    hasKeys(user: string): Promise<boolean>;
+    /** Undefined if this device has never seen keys of that user. */
+    safetyNumber(user: string): Promise<Safety | undefined>;
+    /** `digits` are those on the screen. With either value, it accepts changed keys. */
+    setCompared(user: string, digits: string, compared: boolean): Promise<void>;
+    /** Brings the keys of a conversation up to date. Without a connection, it returns what was last known. */
+    status(group: string): Promise<ConversationKeys>;
+    /** Lets waiting members read from now on. */
+    letIn(group: string, users: readonly string[]): Promise<void>;
+    /** Gives a conversation all new keys. For admins, both sides of a direct chat, and anybody if no other member has keys. */
+    restart(group: string): Promise<void>;
+    /** Opens the field `encrypted` of a Web Push notification. Undefined: show its `body`. */
+    openNotification(group: string, encrypted: {
+        header: string;
+        body: string;
+    }): Promise<Message | undefined>;
+}

@@ -1,0 +1,1 @@
+function r(){let{process:e}=globalThis;return e?.getBuiltinModule?.("node:fs/promises")}export{r as a};

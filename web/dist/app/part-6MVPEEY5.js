@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-URWAMR6K.js";import"./part-OSG3UA7S.js";import"./part-GRI7XTMK.js";import"./part-543AGIFW.js";import"./part-AMMNDGXC.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

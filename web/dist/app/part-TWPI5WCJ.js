@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-NIJ4JYYS.js";import"./part-NAAUTCQP.js";import"./part-G2YDX7XM.js";import"./part-4DIDMZ3C.js";import"./part-AMMNDGXC.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-HSAI57Y6.js";import"./part-DGI4E4GY.js";import"./part-XLBCGJRA.js";import"./part-2Y2LVPQD.js";import"./part-GY5473SR.js";import"./part-EWA2SEZA.js";import"./part-4DIDMZ3C.js";import"./part-AMMNDGXC.js";export{r as Members,o as roleName};
