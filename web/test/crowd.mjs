@@ -1,7 +1,8 @@
 // The page with a large group on real nodes, in a headless Chromium. MEMBERS sets the number of simulated users who
 // join the group and talk. FOLKMOOT is the path of the program. Screenshots are written to the folder in SCREENSHOTS.
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
@@ -12,8 +13,8 @@ const shots = process.env.SCREENSHOTS;
 const members = Number(process.env.MEMBERS ?? 4_000);
 /** The largest group reserves some places for the users of the page. */
 const come = Math.min(members, 999_700);
-/** Seconds until all regions know the members who joined last. */
-const patience = 60 + members / 10_000;
+/** Seconds until all regions know the members who joined last, and until these talk. */
+const patience = 180 + members / 10_000;
 /** Maximum processor time of a task on the page, in milliseconds: only if MEMBERS is set, as `make test` also runs on
  * slow machines. */
 const longest = process.env.MEMBERS === undefined ? Infinity : 50;
@@ -30,8 +31,19 @@ const scroll = (what, by, frames) => `new Promise((resolve) => {
   requestAnimationFrame(step);
 })`;
 
+/** Flags that replay only the start of the log, unless FULL_SIZE is set. It goes to a group that this test does not open. */
+function shortReplay(t) {
+  if (process.env.FULL_SIZE !== undefined) return [];
+  const folder = mkdtempSync(join(tmpdir(), "folkmoot-log-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const lines = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8").split("\n");
+  const file = join(folder, "start.txt");
+  writeFileSync(file, lines.slice(0, 60).join("\n"));
+  return ["--replay", file];
+}
+
 test(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
-  const demo = await Demo.start("--members", String(members));
+  const demo = await Demo.start("--members", String(members), ...shortReplay(t));
   const browser = await Browser.start();
   t.after(async () => {
     await demo.stop();
@@ -43,6 +55,8 @@ test(`the page stays fast with a group of ${members} members`, { timeout: 300_00
   await demo.tells(/(Ctrl-C stops everything)/, 3_000 + members / 50);
   await browser.until(`${number(`${pane}.querySelector("button.members")`)} > ${come}`, "all members", patience);
   await browser.until(`${pane}.querySelectorAll(".message").length > 10`, "the group is busy", patience);
+  const seq = number(`${pane}.querySelector(".seq")`);
+  await browser.until(`${seq} > ${await browser.value(seq)} + 50`, "enough new messages to scroll through", patience);
 
   // Scroll through the list of members, and search it.
   await browser.value(`${pane}.querySelector("button.members").click()`);
