@@ -1,7 +1,7 @@
 # make demo         three regions on this machine, a real log, a page to look at
 # make check        for each commit: checks what differs from main, in minutes; BASE=HEAD~3 from another commit
 # make test         everything that continuous integration runs
-# make test-all     for a release: also swapped browsers, a real Kafka broker, bench, phones, monitoring, upgrade and the packages
+# make test-all     for a release: also full sizes, swapped browsers, a real Kafka broker, bench, phones, monitoring, upgrade and the packages
 # make sim          the simulator over SEEDS=20 seeds, beginning FROM=0; SIM='--json' and more
 # make sim-mutants  removes one safeguard at a time and shows that the simulator notices
 # make chaos        nine real nodes under every fault for ten minutes; CHAOS='--seconds 60' and more
@@ -106,7 +106,7 @@ test: deps-build deps-node
 		'nice -n 19 make web-checks script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
 
 test-all:
-	@BROWSERS=both OWNER_STEPS=1 KAFKA=tansu $(MAKE) test
+	@FULL_SIZE=1 BROWSERS=both OWNER_STEPS=1 KAFKA=tansu $(MAKE) test
 	@$(MAKE) bench phones monitoring upgrade
 	@env -u FOLKMOOT -u FOLKMOOT_FFI $(MAKE) artifacts install-test
 	@AUDIT=strict $(MAKE) audit

@@ -5,19 +5,29 @@ use folkmoot_tests::sim::failure;
 use folkmoot_tests::sim::plan::{Cut, Plan};
 use folkmoot_tests::sim::run::{Campaign, campaign, run};
 use folkmoot_tests::sim::sometimes::State;
+use folkmoot_tests::sim::trace::difference;
 
 /// As many as a test run has time for; `make sim` runs more.
 const SEEDS: u64 = 8;
+/// So many of them run a second time; with `FULL_SIZE`, all do.
+const REPEATED: u64 = 2;
 
 #[test]
 fn histories_hold_their_invariants_and_repeat() {
     let asked = Campaign {
         count: SEEDS,
+        once: std::env::var_os("FULL_SIZE").is_none(),
         ..Campaign::default()
     };
     let summary = campaign(&asked, |history| {
         if !history.findings.is_empty() {
             eprint!("{}", failure::report(history));
+        }
+        let seed = history.seed;
+        if asked.once && seed < REPEATED {
+            let again = run(&Plan::cut_down(seed, &asked.cut)).unwrap();
+            let first = difference(&history.events, &again.events);
+            assert_eq!(history.hash, again.hash, "seed {seed}: {first:?}");
         }
     });
     assert_eq!((summary.seeds, summary.violations), (SEEDS, 0));

@@ -102,7 +102,7 @@ async fn run(seed: u64) {
 
 #[tokio::test(start_paused = true)]
 async fn acknowledged_payloads_keep_their_place() {
-    for seed in 0..100 {
+    for seed in super::seeds(100) {
         run(seed).await;
     }
 }

@@ -39,6 +39,12 @@ use ledger::{Counters, Ledger};
 const SHARD: ShardId = ShardId(7);
 const FSYNC: Duration = Duration::from_millis(2);
 
+/// Every third seed below `end`; with `FULL_SIZE`, all of them.
+fn seeds(end: u64) -> impl Iterator<Item = u64> {
+    let is_full = std::env::var_os("FULL_SIZE").is_some();
+    (0..end).step_by(if is_full { 1 } else { 3 })
+}
+
 struct Node {
     shard: Arc<RaftShard>,
     disk: Disk,

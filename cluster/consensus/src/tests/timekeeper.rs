@@ -36,7 +36,7 @@ async fn a_dead_leader_of_a_quiet_group_is_replaced_within_its_timeouts() {
     let options = RaftOptions::default();
     // The lease, and two rounds of votes: the first one can end in a tie.
     let most = options.election_max * 3 + options.heartbeat;
-    for seed in 0..12 {
+    for seed in super::seeds(12) {
         let options = RaftOptions {
             sleep_after: options.sleep_after.filter(|_| seed >= 6),
             ..options.clone()
