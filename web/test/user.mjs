@@ -118,9 +118,9 @@ export class User {
 
   /** Looks for what people with a screen reader, a keyboard or weak eyes cannot use. */
   async audit(what) {
-    await this.browser.value(`${axe}; void 0`);
+    if (await this.browser.value("window.axe === undefined")) await this.browser.value(`${axe}; void 0`);
     await this.settled();
-    const found = await this.browser.value(`axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
+    const found = await this.browser.value(`axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
     assert.deepEqual(found, [], what);
   }
 
