@@ -1,6 +1,6 @@
 // Controls headless browsers: here Chromium over its DevTools protocol, in firefox.mjs Firefox.
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { require } from "./bundle.mjs";
@@ -9,9 +9,16 @@ const { WebSocket } = require("ws");
 const KEY_CODES = { Tab: 9, Enter: 13, Escape: 27, ArrowUp: 38, ArrowDown: 40 };
 const MODIFIERS = { Alt: 1, Control: 2 };
 
+/** A new profile is many small databases, and each waits for the disk. So it lies in memory if that has space. */
+function folderOfProfiles() {
+  if (!existsSync("/dev/shm")) return tmpdir();
+  const { bavail, bsize } = statfsSync("/dev/shm");
+  return bavail * bsize > 4 * 2 ** 30 ? "/dev/shm" : tmpdir();
+}
+
 /** What the browsers share: a process with a profile of its own, and a socket for commands. */
 export class Driver {
-  profile = mkdtempSync(join(tmpdir(), "folkmoot-browser-"));
+  profile = mkdtempSync(join(folderOfProfiles(), "folkmoot-browser-"));
   /** Errors of the page. */
   faults = [];
   #open = new Map();
