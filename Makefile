@@ -100,10 +100,11 @@ check: deps deps-node
 
 # Missing tools are reported first, not after the long builds. Clippy takes the time in which the
 # tests wait for their nodes; it comes last in its phase, because it locks the build folder.
+# The web checks take the core that is idle while all crates wait for one.
 test: deps-build deps-node
 	@$(PHASES) 'make deps-web deps-chaos deps-acme' 'make deps-nextest deps-prometheus deps-brokers deps-npm &' 'make deps' \
-		'make fmt tidy lint-scripts deny' 'make audit &' 'scripts/rust-tests.sh --no-run' \
-		'nice -n 19 make web-checks script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
+		'make lint-scripts &' 'make fmt tidy deny' 'nice -n 19 make audit web-checks &' 'scripts/rust-tests.sh --no-run' \
+		'nice -n 19 make script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
 
 test-all:
 	@FULL_SIZE=1 BROWSERS=both OWNER_STEPS=1 KAFKA=tansu $(MAKE) test
