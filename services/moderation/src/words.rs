@@ -21,6 +21,8 @@ struct CompiledList {
     list: WordList,
     groups: BTreeSet<GroupId>,
     exceptions: Matcher<()>,
+    /// For a text without its marks.
+    shown_exceptions: Matcher<()>,
 }
 
 /// All lists.
@@ -60,9 +62,9 @@ impl Words {
     /// for all groups count.
     #[must_use]
     pub fn find(&self, group: Option<GroupId>, text: &str) -> Vec<Match<'_>> {
-        let mut matches = self.find_literally(group, text);
+        let mut matches = self.find_literally(group, text, |list| &list.exceptions);
         if let Some(shown) = as_shown(text) {
-            let mut more = self.find_literally(group, &shown);
+            let mut more = self.find_literally(group, &shown, |list| &list.shown_exceptions);
             more.retain(|new| {
                 !matches
                     .iter()
@@ -73,7 +75,12 @@ impl Words {
         matches
     }
 
-    fn find_literally(&self, group: Option<GroupId>, text: &str) -> Vec<Match<'_>> {
+    fn find_literally(
+        &self,
+        group: Option<GroupId>,
+        text: &str,
+        exceptions: fn(&CompiledList) -> &Matcher<()>,
+    ) -> Vec<Match<'_>> {
         let mut matches = Vec::new();
         for (place, entry) in self.first_entries(text) {
             let compiled = &self.lists[place];
@@ -83,7 +90,7 @@ impl Words {
             } else if list.exceptions.is_empty() {
                 Some(entry)
             } else {
-                self.first_entries(&compiled.without_exceptions(text))
+                self.first_entries(&without_exceptions(exceptions(compiled), text))
                     .remove(&place)
             };
             let word = entry.and_then(|entry| list.words.iter().chain(&list.parts).nth(entry));
@@ -103,13 +110,22 @@ impl Words {
     }
 }
 
+/// A text is also searched without its marks, where `spam_filter` must still be an exception. The
+/// marks at its ends stay: they can be open ends, or all that tells it from a word of the list.
+fn shown_exception(entry: &str) -> Option<String> {
+    let inner = entry.trim_matches(|letter: char| letter.is_ascii_punctuation());
+    Some(entry.replacen(inner, &as_shown(inner)?, 1))
+}
+
 impl CompiledList {
     fn new(list: WordList) -> Result<Self, BuildError> {
-        let exceptions = list.exceptions.iter();
+        let pattern = |entry: &str| Pattern::new(&accented_form(entry), true, ());
+        let written = list.exceptions.iter().map(String::as_str);
+        let shown = written.clone().filter_map(shown_exception);
+        let shown = shown.map(|entry| pattern(&entry));
         Ok(Self {
-            exceptions: Matcher::new(
-                exceptions.map(|entry| Pattern::new(&accented_form(entry), true, ())),
-            )?,
+            exceptions: Matcher::new(written.clone().map(pattern))?,
+            shown_exceptions: Matcher::new(written.map(pattern).chain(shown))?,
             groups: list
                 .groups
                 .iter()
@@ -122,18 +138,17 @@ impl CompiledList {
     fn covers(&self, group: Option<GroupId>) -> bool {
         self.list.groups.is_empty() || group.is_some_and(|group| self.groups.contains(&group))
     }
+}
 
-    fn without_exceptions(&self, text: &str) -> String {
-        let form = accented_form(text);
-        let mut is_excepted = vec![false; form.len()];
-        self.exceptions
-            .find(&form, |(), place| is_excepted[place].fill(true));
-        let keep = |(at, letter): (usize, char)| match is_excepted[at] {
-            true => char::REPLACEMENT_CHARACTER,
-            false => letter,
-        };
-        form.char_indices().map(keep).collect()
-    }
+fn without_exceptions(exceptions: &Matcher<()>, text: &str) -> String {
+    let form = accented_form(text);
+    let mut is_excepted = vec![false; form.len()];
+    exceptions.find(&form, |(), place| is_excepted[place].fill(true));
+    let keep = |(at, letter): (usize, char)| match is_excepted[at] {
+        true => char::REPLACEMENT_CHARACTER,
+        false => letter,
+    };
+    form.char_indices().map(keep).collect()
 }
 
 #[cfg(test)]

@@ -110,3 +110,10 @@ fn ten_thousand_words_fit_and_none_matches_everything() {
         assert_eq!(refusal(word), Some(Code::Invalid), "{word:?}");
     }
 }
+
+#[test]
+fn an_exception_can_have_marks() {
+    let found = "spam_filter s*pa*m|spam_filter sp&ZeroWidthSpace;am";
+    judge(list("", "spam", "spam_filter"), found, "my spam_filter");
+    judge(list("spam", "", "s_pam"), "spam", "s_pam");
+}
