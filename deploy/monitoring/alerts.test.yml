@@ -82,6 +82,20 @@ tests:
               summary: Reports wait for a moderator
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#reports-that-wait
 
+  - name: a queue that is too full for word lists
+    interval: 1m
+    input_series:
+      - { series: folkmoot_open_cases, values: 4999x5 5000x5 }
+    alert_rule_test:
+      - { alertname: FolkmootReportsFull, eval_time: 5m, exp_alerts: [] }
+      - alertname: FolkmootReportsFull
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Word lists and the check open no more cases
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#reports-that-wait
+
   - name: each finding raises one alert, and advice none
     interval: 1m
     input_series:

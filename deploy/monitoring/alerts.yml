@@ -182,6 +182,13 @@ groups:
         annotations:
           summary: "Reports wait for a moderator"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
+      - alert: FolkmootReportsFull
+        expr: max by (job) (folkmoot_open_cases) >= 5000
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Word lists and the check open no more cases"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
         expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
         for: 15m

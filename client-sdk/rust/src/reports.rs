@@ -18,7 +18,8 @@ pub struct Report {
 }
 
 impl Report {
-    /// Reports a message. Moderators get a copy, which stays if its author recalls it.
+    /// Reports a message. Moderators get a copy, which stays if its author recalls it. A file
+    /// whose store is slow or out of reach is copied later, if it still exists then.
     pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
         let mut report = Self::group(group, reason);
         (report.request.seq, report.is_of_message) = (seq, true);

@@ -23,7 +23,7 @@ use crate::evidence::{self, is_message, one_message, original_files, own_region,
 use crate::{ClusterPort, MediaService};
 
 pub use folkmoot_chat::OPEN_PLACES;
-pub use late_copies::LateCopies;
+pub use late_copies::{LateCopies, resume_late_copies};
 
 /// A report. The caller has checked that the reporter may see the group.
 #[derive(Debug, Clone)]

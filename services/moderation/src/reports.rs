@@ -1,14 +1,16 @@
 //! Opens the cases that word lists and the check ask for. A sender hears of success only when the
 //! case is stored, so the repetition after a crash also repeats the report.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::cases::{count_open, report_by_rule};
+use folkmoot_ports::cases::{count_open, report_by_rule, resume_late_copies};
 use folkmoot_ports::evidence::own_region;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::{Append, Kind, Outcome, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -26,6 +28,32 @@ pub(crate) struct Reports {
     cluster_port: Arc<dyn ClusterPort>,
     media: Option<Arc<dyn MediaService>>,
     places: Arc<Semaphore>,
+    retried: Subjects,
+}
+
+/// The group and the seq of each case for which a task keeps trying.
+type Subjects = Arc<Mutex<BTreeSet<(GroupId, u64)>>>;
+
+/// Makes a task the only one for its case, until it is dropped.
+struct Claim {
+    subjects: Subjects,
+    subject: (GroupId, u64),
+}
+
+impl Claim {
+    fn take(subjects: &Subjects, subject: (GroupId, u64)) -> Option<Self> {
+        let is_free = subjects.lock().insert(subject);
+        is_free.then(|| Self {
+            subjects: Arc::clone(subjects),
+            subject,
+        })
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.subjects.lock().remove(&self.subject);
+    }
 }
 
 /// A report that has a place, but no subject yet.
@@ -45,6 +73,13 @@ impl Reports {
             cluster_port,
             media,
             places,
+            retried: Subjects::default(),
+        }
+    }
+
+    pub(crate) async fn resume_copies(&self) {
+        if let Some(media) = &self.media {
+            resume_late_copies(&self.cluster_port, media).await;
         }
     }
 
@@ -120,7 +155,12 @@ impl Case {
 
     /// For a text that is stored. `false`: there is no case yet, and the attempts go on.
     pub(crate) async fn open_afterwards(self) -> bool {
+        // Otherwise the repetitions of one message would take all places.
+        let Some(claim) = Claim::take(&self.report.reports.retried, (self.group, self.seq)) else {
+            return self.open_first().await;
+        };
         let task = tokio::spawn(async move {
+            let _claim = claim;
             let (begun, mut pause) = (Instant::now(), PAUSES.0);
             while let Err(fault) = self.attempt().await {
                 if begun.elapsed() >= GIVE_UP_AFTER {
@@ -152,5 +192,22 @@ impl Case {
     fn give_up(&self, fault: &Fault) {
         let (group, seq) = (self.group, self.seq);
         tracing::warn!(%group, seq, %fault, "moderators get no case for a text that a word list or the check has reported");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{GroupId, RegionId};
+
+    use super::{Claim, Subjects};
+
+    #[test]
+    fn one_task_at_a_time_retries_a_case() {
+        let (subjects, group) = (Subjects::default(), GroupId::reports(RegionId(1)));
+        let is_free = |seq| Claim::take(&subjects, (group, seq)).is_some();
+        let first = Claim::take(&subjects, (group, 1));
+        assert_eq!([1, 1, 2].map(is_free), [false, false, true]);
+        drop(first);
+        assert!(is_free(1));
     }
 }

@@ -14,7 +14,7 @@ use folkmoot_ports::{ClusterPort, MediaService, restored};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use parking_lot::Mutex;
 use prost::Message;
 
@@ -93,8 +93,12 @@ impl Moderation {
         Ok(())
     }
 
-    /// Keeps the rules up to date, for ever.
+    /// Keeps the rules up to date, for ever. Also resumes the copies of reported files.
     pub async fn follow(self: Arc<Self>) {
+        join(self.follow_rules(), self.reports.resume_copies()).await;
+    }
+
+    async fn follow_rules(&self) {
         loop {
             self.cluster_port.placement_newer_than(self.refresh()).await;
         }

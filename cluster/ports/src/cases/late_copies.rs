@@ -4,16 +4,18 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_wire::limits::MEDIA_UNUSED;
-use folkmoot_wire::proto::{CaseId, Evidence, FileReport, command};
-use folkmoot_wire::{Code, GroupId, ObjectId};
+use bytes::Bytes;
+use folkmoot_wire::limits::{MEDIA_UNUSED, PAGE_ROWS};
+use folkmoot_wire::proto::{CaseId, Evidence, FileReport, command, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use futures_util::future::join_all;
 use prost::Message;
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
-use crate::evidence::{add_copy, copy_of, name_copies, original_files};
-use crate::{ClusterPort, MediaService};
+use crate::evidence::{add_copy, copy_of, evidence_of, name_copies, original_files, own_region};
+use crate::{ClusterPort, MediaService, all_messages};
 
 /// Far below the time after which a returning node deletes the files of recalled messages.
 const PAUSE: Duration = Duration::from_secs(5);
@@ -96,4 +98,53 @@ impl LateCopies {
             }
         });
     }
+}
+
+/// Goes on with the copies that the open cases of this region lack. A node calls it once after its
+/// start, because its attempts have ended with its last run.
+pub async fn resume_late_copies(port: &Arc<dyn ClusterPort>, media: &Arc<dyn MediaService>) {
+    let mut after = Bytes::new();
+    loop {
+        match lacking_in_page(&**port, after.clone()).await {
+            Ok((lacking, next)) => {
+                for late in lacking {
+                    late.keep_trying(Arc::clone(port), Arc::clone(media));
+                }
+                if next.is_empty() {
+                    return;
+                }
+                after = next;
+            }
+            // The record begins with its first report.
+            Err(fault) if fault.code == Code::NotFound => return,
+            Err(fault) => {
+                tracing::debug!(%fault, "cannot look for cases without their files now: trying again");
+                sleep(PAUSE).await;
+            }
+        }
+    }
+}
+
+/// What the open cases in one page of rows lack, and where the next page begins.
+async fn lacking_in_page(
+    port: &dyn ClusterPort,
+    after: Bytes,
+) -> Result<(Vec<LateCopies>, Bytes), Fault> {
+    let (record, mut lacking) = (GroupId::reports(own_region(port)?), Vec::new());
+    // Just after a start, the node's own rows may be old.
+    port.confirmed_head(record).await?.ok_or(Code::NotFound)?;
+    let (rows, next) = port
+        .rows(record, Some(RowKind::Case), after, PAGE_ROWS)
+        .await?;
+    for found in rows {
+        if let Ok(RowKey::Case(group, seq)) = RowKey::from_slice(&found.key)
+            && let Some(row::Value::Case(case)) = found.value
+            && case.open
+        {
+            let entries = all_messages(port, record, case.copies).await?.entries;
+            let kept: Vec<Evidence> = entries.iter().filter_map(evidence_of).collect();
+            lacking.extend(LateCopies::of(record, group, seq, &kept));
+        }
+    }
+    Ok((lacking, next))
 }

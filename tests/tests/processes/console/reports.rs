@@ -151,7 +151,10 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
 
     let is_copied = |case: &Value| case["versions"][0]["files"][0]["copied"] == true;
     assert!(!is_copied(&case));
+    // The attempts outlast the node that has taken the report.
+    cluster.nodes[1].kill();
     cluster.nodes[0].again();
+    cluster.nodes[1].again();
     let us = &cluster.nodes[1];
     let case = page(us, &path, is_copied);
     assert_eq!(
