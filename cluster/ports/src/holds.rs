@@ -1,11 +1,14 @@
 //! Reads what a hold covers: its groups, and the copies of recalled messages.
 
-use std::collections::BTreeSet;
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::limits::retention::DROPPED_COPIES;
-use folkmoot_wire::proto::{EntryHeader, Evidence, Head, Kind, RetentionHold, SealedEntry, row};
+use folkmoot_wire::proto::{
+    EntryHeader, Evidence, Head, Kind, Retention, RetentionHold, SealedEntry, row,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
@@ -166,5 +169,85 @@ pub async fn copies(
     match end > after {
         true => Ok((found, end)),
         false => Err(unreadable(after + 1)),
+    }
+}
+
+/// Decides which copies the holds cover.
+#[derive(Debug, Default)]
+pub struct Coverage {
+    pub retention: Retention,
+    /// The groups in the lists of the held people, as last read.
+    listed: BTreeSet<GroupId>,
+}
+
+impl Coverage {
+    /// For the holds in these settings.
+    #[must_use]
+    pub fn new(retention: Retention) -> Self {
+        Self {
+            retention,
+            listed: BTreeSet::new(),
+        }
+    }
+
+    /// Those of the copies that no hold covers.
+    ///
+    /// # Errors
+    /// When the home of a group or of a held person does not answer.
+    pub async fn uncovered(
+        &mut self,
+        port: &dyn ClusterPort,
+        copies: Vec<HeldCopy>,
+    ) -> Result<Vec<HeldCopy>, Fault> {
+        let (mut uncovered, mut groups) = (Vec::new(), BTreeMap::new());
+        for copy in copies {
+            let holds = &self.retention.holds;
+            if holds
+                .iter()
+                .any(|hold| hold.names(&copy.group) || hold.users.contains(&copy.header.sender))
+            {
+                continue;
+            }
+            let is_held = match groups.entry(copy.group) {
+                Entry::Occupied(known) => *known.get(),
+                Entry::Vacant(new) => *new.insert(self.has_held_person(port, copy.group).await?),
+            };
+            if !is_held {
+                uncovered.push(copy);
+            }
+        }
+        Ok(uncovered)
+    }
+
+    async fn has_held_person(
+        &mut self,
+        port: &dyn ClusterPort,
+        group: GroupId,
+    ) -> Result<bool, Fault> {
+        let people: BTreeSet<_> = self.retention.held_people().collect();
+        if people.is_empty() {
+            return Ok(false);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        // The list of a person and the rows of a group can each be late, so both must say no.
+        for hold in &self.retention.holds {
+            self.listed.extend(groups_of_hold(port, hold).await?);
+        }
+        if self.listed.contains(&group) {
+            return Ok(true);
+        }
+        port.confirmed_head(group).await?;
+        for user in people {
+            if port
+                .row_at_home(group, RowKey::Member(user))
+                .await?
+                .is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 }

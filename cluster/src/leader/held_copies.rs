@@ -1,15 +1,13 @@
 //! Erases the copies of recalled messages that no hold covers any longer, at the leader of their
 //! record. While a home does not say whether a hold covers a copy, the copy stays.
 
-use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::holds::{self, HeldCopy};
+use folkmoot_ports::holds::{self, Coverage};
 use folkmoot_ports::{ClusterPort, media, restored};
-use folkmoot_wire::proto::{DropCopies, Retention, command};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::proto::{DropCopies, command};
 use folkmoot_wire::{Fault, GroupId};
 use tokio::time::timeout_at;
 
@@ -34,7 +32,7 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
             changed.await;
             continue;
         };
-        walks.retain(|_, walk| walk.retention == *retention);
+        walks.retain(|_, walk| walk.coverage.retention == *retention);
         for record in holds::records(&placement) {
             let home = placement.birth_shard(&record);
             if home.and_then(|shard| shared.local_replicas.leader(shard.id)) != Some(shared.me) {
@@ -42,7 +40,7 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
                 continue;
             }
             let walk = walks.entry(record).or_insert_with(|| Walk {
-                retention: retention.clone(),
+                coverage: Coverage::new(retention.clone()),
                 ..Walk::default()
             });
             if let Err(fault) = walk.finish(&port, record, state.version).await {
@@ -56,13 +54,11 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
 /// One way through a record, while the holds stay the same.
 #[derive(Default)]
 struct Walk {
-    retention: Retention,
+    coverage: Coverage,
     /// The last entry that is decided.
     after: u64,
     /// Whether a copy up to there stays.
     has_kept: bool,
-    /// The groups in the lists of the held people, as last read.
-    listed: BTreeSet<GroupId>,
 }
 
 impl Walk {
@@ -79,7 +75,7 @@ impl Walk {
         {
             let (copies, end) = holds::copies(port, record, self.after, head.seq).await?;
             let count = copies.len();
-            let dropped = self.uncovered(port, copies).await?;
+            let dropped = self.coverage.uncovered(port, copies).await?;
             self.has_kept |= dropped.len() < count;
             let op = DropCopies {
                 meta_version,
@@ -105,58 +101,5 @@ impl Walk {
             tokio::task::yield_now().await;
         }
         Ok(())
-    }
-
-    async fn uncovered(
-        &mut self,
-        port: &NodePort,
-        copies: Vec<HeldCopy>,
-    ) -> Result<Vec<HeldCopy>, Fault> {
-        let (mut uncovered, mut groups) = (Vec::new(), BTreeMap::new());
-        for copy in copies {
-            let holds = &self.retention.holds;
-            if holds
-                .iter()
-                .any(|hold| hold.names(&copy.group) || hold.users.contains(&copy.header.sender))
-            {
-                continue;
-            }
-            let is_held = match groups.entry(copy.group) {
-                Entry::Occupied(known) => *known.get(),
-                Entry::Vacant(new) => *new.insert(self.has_held_person(port, copy.group).await?),
-            };
-            if !is_held {
-                uncovered.push(copy);
-            }
-        }
-        Ok(uncovered)
-    }
-
-    async fn has_held_person(&mut self, port: &NodePort, group: GroupId) -> Result<bool, Fault> {
-        let people: BTreeSet<_> = self.retention.held_people().collect();
-        if people.is_empty() {
-            return Ok(false);
-        }
-        if self.listed.contains(&group) {
-            return Ok(true);
-        }
-        // The list of a person and the rows of a group can each be late, so both must say no.
-        for hold in &self.retention.holds {
-            self.listed.extend(holds::groups_of_hold(port, hold).await?);
-        }
-        if self.listed.contains(&group) {
-            return Ok(true);
-        }
-        port.confirmed_head(group).await?;
-        for user in people {
-            if port
-                .row_at_home(group, RowKey::Member(user))
-                .await?
-                .is_some()
-            {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 }

@@ -36,7 +36,7 @@ const NOTED_MAX: usize = 10_000;
 /// What a certificate does not cover.
 const STAYS: [&str; 7] = [
     "the random id, with the times of its entries, its reactions and its votes",
-    "what others wrote, quoted or forwarded",
+    "what others wrote, quoted or forwarded, also the name in their @mentions",
     "what belongs to groups: names, settings, stickers and shared notes",
     "the evidence of reports, and the copies for holds",
     "the audit log, with the id and the addresses of its actions",
@@ -100,7 +100,7 @@ impl Erasures {
         };
         let mut status = Status::default();
         let cluster = &self.node.cluster;
-        let answers = match require_no_released_copies(&*cluster.cluster_port).await {
+        let answers = match require_no_released_copies(&*cluster.cluster_port, user).await {
             Ok(()) => questions::ask_all(cluster, PURGED, &question).await,
             Err(fault) => BTreeMap::from([(cluster.me(), Err(fault))]),
         };
@@ -138,13 +138,13 @@ impl Erasures {
     }
 }
 
-/// Fails from the end of the last hold until its copies are erased: an earlier purge would leave them.
-async fn require_no_released_copies(port: &dyn ClusterPort) -> Result<(), Fault> {
+/// Fails while a message of the person has a copy that no hold covers: a purge would leave it.
+async fn require_no_released_copies(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let placement = port.placement();
-    let retention = placement.state().retention.as_ref();
-    if retention.is_none_or(|retention| !retention.holds.is_empty()) {
+    let Some(retention) = placement.state().retention.clone() else {
         return Ok(());
-    }
+    };
+    let (mut coverage, sender) = (holds::Coverage::new(retention), user.to_bytes());
     for record in holds::records(&placement) {
         let unknown = |fault: Fault| {
             let detail = format!("cannot look for the copies of ended holds in {record}: {fault}");
@@ -154,8 +154,10 @@ async fn require_no_released_copies(port: &dyn ClusterPort) -> Result<(), Fault>
         let (mut after, last) = (0, head.map_or(0, |head| head.seq));
         while after < last {
             let page = holds::copies(port, record, after, last).await;
-            let (copies, end) = page.map_err(unknown)?;
-            if !copies.is_empty() {
+            let (mut copies, end) = page.map_err(unknown)?;
+            copies.retain(|copy| copy.header.sender == sender);
+            let released = coverage.uncovered(port, copies).await.map_err(unknown)?;
+            if !released.is_empty() {
                 let detail = "the copies of an ended hold are not erased yet";
                 return Err(Fault::new(Code::Busy, detail));
             }

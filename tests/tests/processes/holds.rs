@@ -173,6 +173,8 @@ fn a_hold_keeps_what_a_person_deletes_until_it_ends() {
         sweep().filter(|sweep| sweep["waits_for"] == "hold")
     });
 
+    // A hold that remains neither hastens nor stops the certificate.
+    eu.json(&["hold", "add", "unrelated", "--group", "other"]);
     eu.json(&["hold", "end", "all"]);
     eu.json(&["hold", "end", "case"]);
     certificate(eu, &user);
