@@ -132,7 +132,7 @@ export function CasePage({ id }: { id: string }) {
               <History decisions={shown.earlier} />
             </Card>
           )}
-          <TermsCard allowed={allowed} terms={terms} onTerms={setTerms} />
+          {!shown.author.erased && <TermsCard allowed={allowed} terms={terms} onTerms={setTerms} />}
         </div>
       </div>
       <Decisions of={{ ...shown, allowed }} terms={terms} onTerms={setTerms} />

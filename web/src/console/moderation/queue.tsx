@@ -80,6 +80,9 @@ export function DecidedCases({ author }: { author: string }) {
   );
 }
 
+/** With so many open cases in a region, word lists and the check open no more. */
+const RULE_CASES = 5_000;
+
 function Cases({ queue: { cases, open, unreached } }: { queue: Queue }) {
   const isWhole = !unreached?.regions.length;
   const begin = cases[0] && (
@@ -89,6 +92,7 @@ function Cases({ queue: { cases, open, unreached } }: { queue: Queue }) {
   );
   return (
     <Card title={words.open(open)} actions={begin}>
+      {open >= RULE_CASES && <p role="status">{words.tooManyForRules}</p>}
       <Table
         rows={cases}
         keyOf={({ id }) => id}

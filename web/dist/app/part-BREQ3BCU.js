@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WRR5OBOG.js";import"./part-TXZ72HLQ.js";import"./part-4N33BN47.js";import"./part-KQRPCZUR.js";import"./part-5EERENTL.js";import"./part-LUAITPVB.js";import"./part-QXRPEO5P.js";import"./part-JDCGW3RG.js";export{r as Members,o as roleName};

@@ -1,0 +1,1 @@
+import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-UMCKMDJW.js";import"./part-QFCYMLRV.js";import"./part-OIAP27GG.js";import"./part-2Q6IP6AY.js";import"./part-PWGTP2WI.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

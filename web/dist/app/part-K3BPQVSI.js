@@ -1,1 +1,0 @@
-import{a as o}from"./part-PIJYWV3G.js";import"./part-JDCGW3RG.js";export{o as EmojiPopover};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-P5K3H5K4.js";import"./part-OYVBMUYQ.js";import"./part-S2QFQGBR.js";import"./part-QXRPEO5P.js";import"./part-JDCGW3RG.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

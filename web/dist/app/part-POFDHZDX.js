@@ -1,0 +1,1 @@
+import{a as o,b as r,c as m}from"./part-QTXKHGOT.js";import"./part-ASWD7HDV.js";import"./part-GM6Y3OK6.js";import"./part-THSCHLC3.js";import"./part-PWGTP2WI.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,0 +1,1 @@
+import{a as o,b as r}from"./part-6WPLMAQ2.js";import"./part-SEDA2JZY.js";import"./part-XNV6ZZTY.js";import"./part-LI6AO5ND.js";import"./part-5R6L3S65.js";import"./part-LAL5ZQ7R.js";import"./part-2Q6IP6AY.js";import"./part-PWGTP2WI.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-BRIXQ2AS.js";import"./part-TJ5HPNDX.js";import"./part-UN7AYK4O.js";import"./part-4EB2TOOY.js";import"./part-JDCGW3RG.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
