@@ -140,7 +140,7 @@ async fn a_user_who_may_be_erased_tries_no_further_token() {
     let builder = edge.builder(&MemoryStore::default());
     let builder = builder.token_with(|| async { Ok("token".to_owned()) });
     let client = builder.connect().await.expect("a session");
-    super::expire(&edge);
+    expire(&edge);
     edge.state().refusals = [Code::UserDisabled].into();
     let sent = client.group(group()).send("as somebody new").await;
     assert_eq!(sent.expect_err("ended").code(), Some(Code::UserDisabled));
