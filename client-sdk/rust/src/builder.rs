@@ -158,8 +158,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Gets a new token for each session from this function. The client ends when its user is
-    /// disabled or erased.
+    /// Gets a new token for each session from this function.
     #[must_use]
     pub fn token_with<F, R>(mut self, provide: F) -> Self
     where

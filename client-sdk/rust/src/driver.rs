@@ -405,7 +405,6 @@ impl Run {
         // edges are updated.
         let is_final = match end.reason {
             ClientError::WrongStore { .. } | ClientError::Store(_) => true,
-            _ if self.could_make_new_account(&end.reason) => true,
             _ if self.is_token_outdated(&end.reason) => false,
             _ => self.is_token_useless() || (!self.greeted && !end.reason.is_temporary()),
         };
@@ -431,11 +430,6 @@ impl Run {
         });
         self.state = State::Waiting(Instant::now() + delay);
         None
-    }
-
-    /// Whether the user may be erased, so that the next token would make a new account.
-    fn could_make_new_account(&self, reason: &ClientError) -> bool {
-        reason.code() == Some(folkmoot_wire::Code::UserDisabled) && self.driver.token.renews()
     }
 
     /// Whether a known user has an expired token and can get a new one. An

@@ -133,16 +133,3 @@ async fn a_known_user_who_starts_with_an_expired_token_gets_a_new_one() {
     assert_eq!(reason.code(), Some(Code::TokenExpired));
     assert!(matches!(events.next().await, Some(Event::Connected { .. })));
 }
-
-#[tokio::test(start_paused = true)]
-async fn a_user_who_may_be_erased_tries_no_further_token() {
-    let edge = Edge::start(LATENCY);
-    let builder = edge.builder(&MemoryStore::default());
-    let builder = builder.token_with(|| async { Ok("token".to_owned()) });
-    let client = builder.connect().await.expect("a session");
-    expire(&edge);
-    edge.state().refusals = [Code::UserDisabled].into();
-    let sent = client.group(group()).send("as somebody new").await;
-    assert_eq!(sent.expect_err("ended").code(), Some(Code::UserDisabled));
-    assert_eq!(edge.state().hellos.len(), 2);
-}
