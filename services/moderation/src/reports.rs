@@ -41,7 +41,7 @@ struct Claim {
 }
 
 impl Claim {
-    fn take(subjects: &Subjects, subject: (GroupId, u64)) -> Option<Self> {
+    fn acquire(subjects: &Subjects, subject: (GroupId, u64)) -> Option<Self> {
         let is_free = subjects.lock().insert(subject);
         is_free.then(|| Self {
             subjects: Arc::clone(subjects),
@@ -156,7 +156,8 @@ impl Case {
     /// For a text that is stored. `false`: there is no case yet, and the attempts go on.
     pub(crate) async fn open_afterwards(self) -> bool {
         // Otherwise the repetitions of one message would take all places.
-        let Some(claim) = Claim::take(&self.report.reports.retried, (self.group, self.seq)) else {
+        let Some(claim) = Claim::acquire(&self.report.reports.retried, (self.group, self.seq))
+        else {
             return self.open_first().await;
         };
         let task = tokio::spawn(async move {
@@ -204,8 +205,8 @@ mod tests {
     #[test]
     fn one_task_at_a_time_retries_a_case() {
         let (subjects, group) = (Subjects::default(), GroupId::reports(RegionId(1)));
-        let is_free = |seq| Claim::take(&subjects, (group, seq)).is_some();
-        let first = Claim::take(&subjects, (group, 1));
+        let is_free = |seq| Claim::acquire(&subjects, (group, seq)).is_some();
+        let first = Claim::acquire(&subjects, (group, 1));
         assert_eq!([1, 1, 2].map(is_free), [false, false, true]);
         drop(first);
         assert!(is_free(1));
