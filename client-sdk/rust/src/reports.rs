@@ -18,8 +18,9 @@ pub struct Report {
 }
 
 impl Report {
-    /// Reports a message. Moderators get a copy, which stays if its author recalls it.
-    /// That also holds in an encrypted conversation, with the signature of the author.
+    /// Reports a message. Moderators get a copy, which stays if its author recalls it. A file
+    /// whose store is slow or out of reach is copied later, if it still exists then.
+    /// In an encrypted conversation, the copy has the signature of the author.
     pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
         let mut report = Self::group(group, reason);
         (report.request.seq, report.is_of_message) = (seq, true);
