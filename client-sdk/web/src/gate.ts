@@ -60,7 +60,7 @@ export class Gate implements SessionGate {
     const { group } = body.value as { group?: Uint8Array };
     const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));
     const isSealed = isOwn || (group !== undefined && isEncrypted(group));
-    if (isSealed || body.case === "keysChanged" || body.case === "gap") this.tell((engine) => engine.heard(body));
+    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.heard(body));
     if (isSealed) this.#openInOrder(group === undefined ? "" : groupIdText(group), body, deliver);
     else deliver();
   }

@@ -136,7 +136,11 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     await this.#device.write(async ({ own, about }) => ({
       write: await this.#context.core.call("endDevice", { own, device, about }),
     }));
-    await this.#sweep.run();
+    if (device !== this.#context.host.device()) await this.finishRekeys();
+  }
+
+  finishRekeys(): Promise<void> {
+    return this.#sweep.run();
   }
 
   async hasKeys(user: string): Promise<boolean> {
@@ -194,7 +198,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     const made = await this.#device.write(async (input) => {
       const { own, value } = await this.#context.core.call("createKeys", { ...input, replace });
       return this.#unsaved({ own, ...value });
-    });
+    }, replace);
     return made.recoveryKey;
   }
 

@@ -22,8 +22,6 @@ interface Notes {
   readonly device: string;
   readonly newDevices: readonly string[];
   readonly isRecoveryKeyUnsaved: boolean;
-  /** The generation of the keys that all conversations have. */
-  readonly finished: string;
 }
 
 export interface WriteInput {
@@ -150,9 +148,13 @@ export class Device {
   /** Changes the user's devices. `make` runs again if another device was first. */
   write<T extends { readonly write: Write; readonly own?: Uint8Array }>(
     make: (input: WriteInput) => Promise<T>,
+    replacesAll = false,
   ): Promise<T> {
     return this.#withRows(async () => {
-      const current = await this.#readRows();
+      const current = await this.#readRows().catch((error) => {
+        if (!replacesAll || asError(error).name !== "unknown_format") throw error;
+        return ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+      });
       const made = await this.change(async (own) => ({
         own,
         ...(await make({ own, rows: rowsOf(current), about: this.about })),
@@ -180,7 +182,9 @@ export class Device {
 
   /** Learns the present keys of a user. Returns whether a conversation can take the user. */
   async meet(user: Uint8Array): Promise<boolean> {
-    const [{ signed }] = (await this.lists([user])) as [Listed];
+    const [{ signed }] = (await this.#context.timers.unlessSlow(userIdText(user), () => this.lists([user]))) as [
+      Listed,
+    ];
     if (sameBytes(user, needSession(this.#context).welcome.user)) return this.state === "ready";
     const seen = await this.change((own) => this.#context.core.call("seeDevices", { own, user, signed })).catch(
       ifRefused,
@@ -209,7 +213,6 @@ export class Device {
     const { core, host, vault } = this.#context;
     const { user } = needSession(this.#context).welcome;
     await vault.deleteConversations();
-    await this.note(() => ({ finished: "" }));
     host.readLists(); // earlier sessions got nothing of encrypted conversations
     return core.call("newDevice", { user, device: host.device() });
   }
@@ -235,7 +238,6 @@ export class Device {
       let answer = await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
       const repair = await this.#take(answer);
       if (repair !== undefined) {
-        await this.note(() => ({ finished: "" })); // after a restored backup, the conversations are old too
         answer = await this.#send(repair, answer);
         await this.#take(answer);
       }
@@ -293,6 +295,13 @@ export class Device {
       const result = await refresh(rowsOf(answer)).catch((error) => {
         // Anybody with the user's sign-in can write noise there. A device with keys writes them again.
         if (asError(error).name !== "invalid") throw error;
+        // The first byte names the format.
+        if (this.state === "ready" && rowsOf(answer).signed[0] !== own[0]) {
+          throw encryptionError(
+            "unknown_format",
+            "the user's keys are damaged, or of a newer version: update the app, or make new keys",
+          );
+        }
         return refresh({ signed: new Uint8Array(), ownKeys: new Uint8Array() });
       });
       // Before the keys are stored: afterwards, the devices are no longer new.

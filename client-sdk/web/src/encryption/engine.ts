@@ -20,6 +20,8 @@ import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
 
 const KEY_EVENTS_MAX = 200;
+/** After a change of the user's list, whoever has added the user needs a moment to let them in. */
+const NEW_LIST_MS = 3_000;
 /** A session can last longer than a key package. */
 const RENEW_EVERY_MS = 86_400_000;
 
@@ -88,7 +90,7 @@ export class Engine {
   activated(group: string, isResumed: boolean): void {
     if (!isEncrypted(group)) return;
     if (!isResumed) this.#opener.forget(group);
-    this.#trees.activated(group);
+    this.#trees.activated(group, isResumed);
   }
 
   deactivated(group: string): void {
@@ -98,6 +100,7 @@ export class Engine {
   /** Takes a push at once, however long those before it take to open. */
   heard(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
+    if (body.case === "bump" && isSelfGroup(groupIdText(body.value.group))) this.#sweep.runInBackground(NEW_LIST_MS);
     if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
     const group = groupIdText(body.value.group);
     this.#trees.changed(group);

@@ -61,7 +61,9 @@ export class Keyring {
       for (const from of missing) {
         if (found.has(from)) continue;
         const wanted = missing.filter((number) => number >= from && number < from + COPIES_PAGE);
-        const copies = await readCopies(this.#context, group, from, Math.max(...wanted));
+        const copies = await this.#context.timers.unlessSlow(group, () =>
+          readCopies(this.#context, group, from, Math.max(...wanted)),
+        );
         for (const number of wanted) {
           const copy = copies.find((one) => Number(one.number) === number);
           let key = copy && (await this.#open(group, copy));
@@ -70,6 +72,8 @@ export class Keyring {
             isRefreshed = true;
             key = await this.#open(group, copy);
           }
+          // Keys that open an earlier copy were not lost.
+          if (key === "before_keys" && [...known.keys()].some((earlier) => earlier < number)) key = "bad_key";
           found.set(number, key ?? "before_keys");
         }
       }

@@ -1,6 +1,7 @@
 /** Opens entries. For each one that stays closed it says why, and tries again while that can help. */
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { Opened, Sealed } from "../../wasm/keys.ts";
+import { readEntry } from "../entry.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
@@ -96,10 +97,14 @@ export class Opener {
     return found;
   }
 
-  /** The latest version of a message with its signature. Empty if this device cannot open it. */
-  async proof(group: string, seq: bigint): Promise<Uint8Array> {
+  /** The first version of a message with its signature if it has the quote, or else the latest. Empty if this device cannot open it. */
+  async proof(group: string, seq: bigint, quote: string): Promise<Uint8Array> {
     const { entries, changes } = await fetchEntries(this.#context, group, [seq]);
-    return (await this.#open(group, [...entries, ...changes])).at(-1)?.opened?.proof ?? new Uint8Array();
+    const versions = await this.#open(group, [...entries, ...changes]);
+    return (
+      (versions.findLast(({ entry }) => readEntry(entry).text.includes(quote)) ?? versions.at(-1))?.opened?.proof ??
+      new Uint8Array()
+    );
   }
 
   /** Lets the client read a group again if one of its closed entries has another result now. */
@@ -116,6 +121,12 @@ export class Opener {
       if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
       if (after.includes("key_pending")) throw encryptionError("key_pending", "a key is still missing", true);
     });
+  }
+
+  waitsForKey(group: string): boolean {
+    return [...(this.#samples.get(group)?.values() ?? [])].some(
+      (entry) => openings.get(entry)?.unreadable?.next === "wait",
+    );
   }
 
   retryAll(): void {

@@ -58,6 +58,17 @@ function withFilesAndPoll(send: Send): Send {
   return { ...send, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
 }
 
+/** A user who can no longer write may have sent this message before. No conversation has the key of this question. */
+async function earlierResult(session: Session, send: Send, obstacle: FolkmootError): Promise<PushBody> {
+  if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
+  const body = toBinary(
+    EncryptedBodySchema,
+    create(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) }),
+  );
+  const value = { ...send, body, cipher: Cipher.MLS, key: 2n ** 64n - 1n };
+  return session.forward({ case: "send", value }).catch(() => Promise.reject(obstacle));
+}
+
 export class Outbound {
   readonly #context: Context;
   readonly #device: Device;
@@ -112,6 +123,7 @@ export class Outbound {
         return sendWith(request, { draft: base64Encode(await core.call("sealDraft", input)) });
       }
       case "changeSettings":
+        if (request.value.change?.picture?.key.length) throw unavailable("an encrypted file as the picture");
         if (request.value.change?.topic || request.value.change?.announcement)
           throw unavailable("a topic or an announcement");
         return session.forward(request);
@@ -120,7 +132,9 @@ export class Outbound {
       case "sendReport": {
         // Only a quote says that the user wants to show the text to the moderators.
         const proof =
-          request.value.quote && request.value.seq ? await this.#opener.proof(group, request.value.seq) : undefined;
+          request.value.quote && request.value.seq
+            ? await this.#opener.proof(group, request.value.seq, request.value.quote)
+            : undefined;
         return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
       }
       default:
@@ -165,7 +179,8 @@ export class Outbound {
   async #message(group: string, seq: bigint): Promise<KnownMessage> {
     await this.#device.own();
     const known = (await this.#opener.messages(group, [seq])).get(seq);
-    if (known === undefined) throw FolkmootError.of(Code.TargetNotFound);
+    if (known === undefined)
+      throw FolkmootError.of(this.#opener.waitsForKey(group) ? Code.Unavailable : Code.TargetNotFound);
     return known;
   }
 
@@ -194,7 +209,9 @@ export class Outbound {
     const header = boundOf(send.group, session.welcome.user, this.#context.host.device(), send);
     const id = hex(send.clientMsgId);
     for (let attempt = 0; ; attempt++) {
-      const { number, check, salt, sealed } = await this.#trees.seal(group, header, send.body, Number(send.keepMs));
+      const result = await this.#trees.seal(group, header, send.body, Number(send.keepMs)).catch(asError);
+      if (result instanceof FolkmootError) return earlierResult(session, send, result);
+      const { number, check, salt, sealed } = result;
       if (send.kind !== Kind.EDIT && !this.#accepted.has(id)) this.#keepOrder(group, number);
       const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
       const value = { ...send, body, cipher: Cipher.MLS, key: BigInt(number), keyCheck: check };

@@ -1,15 +1,22 @@
-/** After a change of the user's devices, every conversation needs a rekey. This goes on after a restart. */
+/**
+ * Checks the conversations that are not open. Each needs a rekey after a change of the user's devices. And if its log has
+ * changed, a restored backup or a member with an old list may have brought an ended device back.
+ */
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, encryptionError } from "../errors.ts";
 import { ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
-import { groupIdText, isEncrypted } from "../ids.ts";
+import { groupIdText, hex, isEncrypted } from "../ids.ts";
 import type { Device } from "./device.ts";
 import { ask, type Context } from "./host.ts";
-import type { Trees } from "./trees.ts";
+import { checkAccess, type Trees } from "./trees.ts";
+import { nameOf } from "./vault.ts";
 
 /** The user gets no new message there. */
 const OVER: readonly number[] = [Code.NotFound, Code.Banned, Code.Dissolved];
+
+/** Has the generation of the own keys and the head of the log at the last check, by group. */
+const MARKS = "group.checked";
 
 export class Sweep {
   unfinished: readonly string[] = [];
@@ -17,8 +24,6 @@ export class Sweep {
   readonly #device: Device;
   readonly #trees: Trees;
   readonly #changed: () => void;
-  /** The conversations that earlier attempts have finished. */
-  #done = { generation: "", groups: new Set<string>() };
 
   constructor(context: Context, device: Device, trees: Trees, changed: () => void) {
     this.#context = context;
@@ -27,58 +32,72 @@ export class Sweep {
     this.#changed = changed;
   }
 
-  get #isDue(): boolean {
-    return this.#device.state === "ready" && this.#device.notes.finished !== this.#device.generation;
-  }
-
-  runInBackground(): void {
+  runInBackground(afterMs = 0): void {
     const { host, timers } = this.#context;
-    if (this.#isDue && host.leads() && !host.options.visit) timers.run("rekey all", 0, () => this.run());
+    if (host.leads() && !host.options.visit)
+      timers.run("check all conversations", afterMs, async () => this.#device.state === "ready" && this.run());
   }
 
   /** Rejects with `unfinished` if some conversations are left. */
   run(): Promise<void> {
     return this.#context.vault.alone("sweep", async () => {
       await this.#device.refreshOnce();
-      while (this.#isDue) await this.#updateAll(this.#device.generation);
-      this.#show([]);
+      for (let generation = ""; generation !== this.#device.generation; ) {
+        await this.#device.own();
+        generation = this.#device.generation;
+        await this.#checkAll(generation);
+      }
     });
   }
 
-  async #updateAll(generation: string): Promise<void> {
-    if (this.#done.generation !== generation) this.#done = { generation, groups: new Set() };
-    this.#show((await this.#latestFirst()).filter((group) => !this.#done.groups.has(group)));
+  async #checkAll(generation: string): Promise<void> {
+    const { vault } = this.#context;
+    const [marks, heads] = await Promise.all([vault.getJson<Record<string, string>>(MARKS), this.#latestFirst()]);
+    const due = [...new Set([...heads.keys(), ...Object.keys(marks)])].filter(
+      (group) => !heads.get(group) || marks[group] !== `${generation} ${heads.get(group)}`,
+    );
+    this.#show(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
     let obstacle = "";
-    for (const group of this.unfinished) {
-      const result = await this.#trees.update(group).then(
-        ({ access }) => (["ready", "waiting", "alone"].includes(access) ? undefined : access),
-        (error) => (OVER.includes(asError(error).code) ? undefined : asError(error).message),
-      );
-      obstacle = result ?? obstacle;
-      if (result !== undefined) continue;
-      this.#done.groups.add(group);
-      this.#show(this.unfinished.filter((one) => one !== group));
+    for (const group of due) {
+      const others = this.unfinished.filter((one) => one !== group);
+      try {
+        marks[group] = (await this.#check(group, heads.has(group))) ? `${generation} ${heads.get(group)}` : undefined;
+        this.#show(others);
+      } catch (error) {
+        obstacle = asError(error).message;
+        this.#show([...others, group]);
+      }
     }
-    if (this.unfinished.length > 0) {
-      throw encryptionError(
-        "unfinished",
-        `${this.unfinished.length} conversations have no new key yet: ${obstacle}`,
-        true,
-      );
-    }
-    await this.#device.note(() => ({ finished: generation }));
-    this.#done.groups.clear();
+    await this.#device.own();
+    if (due.length > 0) await vault.setJson(MARKS, marks);
+    const left = this.unfinished.length;
+    if (left > 0) throw encryptionError("unfinished", `${left} conversations have no new key yet: ${obstacle}`, true);
   }
 
-  async #latestFirst(): Promise<string[]> {
+  /** Returns false if the user has left the conversation, whose keys are then deleted. */
+  async #check(group: string, isListed: boolean): Promise<boolean> {
+    try {
+      const status = await this.#trees.update(group);
+      if (status.access !== "waiting" && status.access !== "alone") checkAccess(status);
+      return true;
+    } catch (error) {
+      if (!OVER.includes(asError(error).code)) throw error;
+    }
+    for (const part of isListed ? [] : (["state", "keys", "notes"] as const))
+      await this.#context.vault.set(nameOf(group, part), undefined);
+    return isListed;
+  }
+
+  /** The chain of each head; empty if its home does not answer. */
+  async #latestFirst(): Promise<Map<string, string>> {
     const pages = await allPages((page) =>
       ask(this.#context, { case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"),
     );
-    return pages
+    const groups = pages
       .flatMap(({ groups }) => groups)
       .filter(({ group }) => isEncrypted(group))
-      .sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n)))
-      .map(({ group }) => groupIdText(group));
+      .sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n)));
+    return new Map(groups.map(({ group, head }) => [groupIdText(group), head ? hex(head.chain) : ""]));
   }
 
   #show(unfinished: readonly string[]): void {

@@ -5,7 +5,11 @@ import { asError, canSucceedLater, type FolkmootError, LocalCode } from "../erro
 /** Added to the pause for each failure in a row, up to a minute: some causes last for days. */
 const PAUSE_STEP_MS = 500;
 
+const SLOW_MS = 2_000;
+const GIVEN_UP_MS = 10_000;
+
 export class Timers {
+  readonly #slowFailures = new Map<string, unknown>();
   readonly #waiting = new Map<string, { readonly timer: ReturnType<typeof setTimeout>; readonly at: number }>();
   readonly #failed: (name: string, error: FolkmootError) => void;
   #isClosed = false;
@@ -30,6 +34,21 @@ export class Timers {
       });
     }, ms);
     this.#waiting.set(name, { timer, at });
+  }
+
+  /** After `work` has failed slowly, work of this name fails at once for a while: each message would wait for it again. */
+  async unlessSlow<T>(name: string, work: () => Promise<T>): Promise<T> {
+    if (this.#slowFailures.has(name)) throw this.#slowFailures.get(name);
+    const start = performance.now();
+    try {
+      return await work();
+    } catch (error) {
+      if (performance.now() - start > SLOW_MS && asError(error).code !== LocalCode.Disconnected) {
+        this.#slowFailures.set(name, error);
+        this.run(`ask for ${name} again`, GIVEN_UP_MS, async () => this.#slowFailures.delete(name));
+      }
+      throw error;
+    }
   }
 
   close(): void {

@@ -68,6 +68,7 @@ export class TreeUpdate {
   readonly #id: Uint8Array;
   #notes: TreeNotes;
   #conversation = NONE;
+  #storedNumber = 0;
   #home = create(GroupKeysValueSchema);
   #tree: KeyTreeValue | undefined;
   #copy = NONE;
@@ -86,7 +87,8 @@ export class TreeUpdate {
   }
 
   async run({ letIn = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
-    await Promise.all([this.#load(), this.#readHome()]);
+    await this.#load();
+    await this.#readHome();
     let restarts = restart;
     for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
       const members = this.#members.filter((user) => !without.includes(userIdText(user)));
@@ -123,9 +125,10 @@ export class TreeUpdate {
   async #load(): Promise<void> {
     const { core, vault, log } = this.#context;
     const stored = await vault.get(nameOf(this.#group, "state"));
-    const isWhole = stored !== undefined && (await core.call("describe", { conversation: stored }).catch(ifRefused));
-    if (stored !== undefined && !isWhole) log("the stored state is damaged", this.#group);
-    this.#conversation = isWhole ? stored : await core.call("newConversation", { group: this.#id });
+    const described = stored && (await core.call("describe", { conversation: stored }).catch(ifRefused));
+    if (stored !== undefined && !described) log("the stored state is damaged", this.#group);
+    this.#storedNumber = described?.number ?? 0;
+    this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
   }
 
   async #readHome(withTree = false): Promise<void> {
@@ -134,7 +137,7 @@ export class TreeUpdate {
     if (answer.value?.change !== this.#home.change) this.#lists.clear(); // they must not be older than the tree
     this.#home = answer.value ?? create(GroupKeysValueSchema);
     this.#tree = answer.tree;
-    this.isKeyOld ||= this.#home.leaving.length > 0;
+    this.isKeyOld ||= this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber;
     const number = Number(this.#home.number);
     const [copies] = await Promise.all([
       number === 0 ? [] : readCopies(this.#context, this.#group, number, number),

@@ -52,7 +52,8 @@ export class Trees {
     this.#hooks = hooks;
   }
 
-  activated(group: string): void {
+  activated(group: string, isResumed: boolean): void {
+    if (!isResumed) this.#lastLeaves.delete(group); // the log may be shorter now
     this.#active.set(group, { session: this.#context.host.session(), isCurrent: false });
     this.changed(group);
   }
@@ -172,14 +173,12 @@ export class Trees {
   async #run(group: string, update: TreeUpdate, wish: Wish): Promise<TreeNotes> {
     const active = this.#active.get(group) ?? { isCurrent: false };
     active.isCurrent = true; // a push during the update takes it back
+    update.isKeyOld = this.#oldKeys.delete(group);
     try {
       const removed = this.#removed.get(group);
       const without = removed?.filter((user) => !wish.letIn?.includes(user));
       const notes = await update.run({ ...wish, without }, this.#lastLeaves.get(group) ?? 0);
-      if (notes.access === "ready" && this.#removed.get(group) === removed) {
-        this.#removed.delete(group);
-        this.#oldKeys.delete(group);
-      }
+      if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
       return notes;
     } catch (error) {
       active.isCurrent = false;
