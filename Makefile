@@ -40,6 +40,7 @@ release: deps
 
 wasm:
 	@scripts/wasm.sh
+	@scripts/wasm-licenses.sh >client-sdk/web/wasm/licenses.txt
 
 package: deps
 	@scripts/package.sh
