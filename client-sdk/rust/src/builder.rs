@@ -79,6 +79,8 @@ pub struct ClientBuilder {
     /// The name of this device, if it has encrypted conversations.
     #[cfg(feature = "encryption")]
     encryption: Option<String>,
+    #[cfg(feature = "encryption")]
+    has_predictable_keys: bool,
     keep_alive: Duration,
     connect_deadline: Duration,
     request_deadline: Duration,
@@ -109,6 +111,8 @@ impl Default for ClientBuilder {
             is_visit: false,
             #[cfg(feature = "encryption")]
             encryption: None,
+            #[cfg(feature = "encryption")]
+            has_predictable_keys: false,
             keep_alive: limits::CLIENT_KEEP_ALIVE,
             connect_deadline: CONNECT_DEADLINE,
             request_deadline: REQUEST_DEADLINE,
@@ -279,6 +283,15 @@ impl ClientBuilder {
         self
     }
 
+    /// Only for the simulator: draws all keys from [`ClientBuilder::rng`].
+    #[cfg(feature = "encryption")]
+    #[doc(hidden)]
+    #[must_use]
+    pub fn predictable_keys(mut self) -> Self {
+        self.has_predictable_keys = true;
+        self
+    }
+
     /// Sets the backoff between attempts to connect, to send and to call.
     #[must_use]
     pub fn backoff(mut self, backoff: Backoff) -> Self {
@@ -427,7 +440,11 @@ impl ClientBuilder {
                     expiry: Arc::clone(&expiry),
                     changed: changed.clone(),
                 };
-                let (store, rng) = (self.store.keys(), StdRng::from_rng(&mut rng));
+                let store = self.store.keys();
+                let rng = match self.has_predictable_keys {
+                    true => StdRng::from_rng(&mut rng),
+                    false => StdRng::from_os_rng(),
+                };
                 Some(Keyring::load(parts, store, archive.clone(), saved.identity, rng).await?)
             }
             None => None,

@@ -258,7 +258,8 @@ impl Encryption {
     /// the user's next device changes those of the conversations.
     ///
     /// # Errors
-    /// `target_not_found` for an unknown device. If a conversation fails, the client goes on by itself,
+    /// `target_not_found` for an unknown device, `forbidden` for the last one while the recovery key is
+    /// unsaved. If a conversation fails, the client goes on by itself,
     /// also after a restart: call this again to learn when it is done.
     pub async fn end_device(&self, device: DeviceId) -> Result<()> {
         let (keyring, is_this) = (self.keyring.clone(), device == self.client.device());

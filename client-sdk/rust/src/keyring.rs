@@ -22,7 +22,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use folkmoot_keys::{Device, Error as KeysError, Id, Key};
 use folkmoot_wire::proto::{EncryptionMode, Send as SendRequest};
-use folkmoot_wire::{Code, DeviceId, Fault, GroupId, UserId, limits, text};
+use folkmoot_wire::{ClientMsgId, Code, DeviceId, Fault, GroupId, UserId, limits, text};
 use rand::Rng;
 use rand::rngs::StdRng;
 use tokio::sync::{Notify, OwnedMutexGuard, Semaphore, broadcast, mpsc, watch};
@@ -43,6 +43,8 @@ use vault::Vault;
 
 /// Open calls for keys, and as many again before messages. The others stay free for the application.
 const CALLS: usize = 16;
+/// Shown messages that a client remembers: those of ten full views.
+const SHOWN: usize = 50_000;
 /// Key events that a client remembers.
 const EVENTS: usize = 200;
 /// How long a reader or a writer waits for an answer without which it can go on.
@@ -85,6 +87,17 @@ enum Wait {
     Writing(GroupId),
 }
 
+/// The signed fields that tell one message from all others.
+type Authorship = (Option<UserId>, u64, Option<ClientMsgId>);
+
+fn authorship(message: &Entry) -> Authorship {
+    (
+        message.sender(),
+        message.header.device,
+        message.client_msg_id(),
+    )
+}
+
 struct State {
     rng: StdRng,
     user: Option<UserId>,
@@ -105,6 +118,9 @@ struct State {
     /// The unreadable entries that the nodes have counted.
     reported: BTreeSet<(GroupId, u64)>,
     events: VecDeque<String>,
+    /// The messages that the application has got, and their order.
+    shown: BTreeMap<(GroupId, u64), Authorship>,
+    shown_order: VecDeque<(GroupId, u64)>,
 }
 
 impl fmt::Debug for Keyring {
@@ -148,6 +164,8 @@ impl Keyring {
             given_up_until: BTreeMap::new(),
             reported: BTreeSet::new(),
             events: VecDeque::new(),
+            shown: BTreeMap::new(),
+            shown_order: VecDeque::new(),
         };
         let keyring = Self {
             parts,
@@ -377,6 +395,29 @@ impl Keys for Keyring {
 
     fn encrypt(self: Arc<Self>, local: LocalId, group: GroupId, send: SendRequest) {
         tokio::spawn(self.encrypt_for_outbox(local, group, send));
+    }
+
+    fn note_shown(&self, message: &Entry, replaces: bool) {
+        let (mut state, place) = (self.state(), (message.group, message.seq()));
+        if (replaces || !state.shown.contains_key(&place))
+            && state.shown.insert(place, authorship(message)).is_none()
+        {
+            state.shown_order.push_back(place);
+        }
+        if state.shown_order.len() > SHOWN
+            && let Some(oldest) = state.shown_order.pop_front()
+        {
+            state.shown.remove(&oldest);
+        }
+    }
+
+    fn differs_from_shown(&self, message: &Entry) -> bool {
+        let shown = self
+            .state()
+            .shown
+            .get(&(message.group, message.seq()))
+            .copied();
+        shown.is_some_and(|shown| shown != authorship(message))
     }
 
     fn proof(&self, entry: &Entry) -> Option<Bytes> {

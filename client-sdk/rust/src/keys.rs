@@ -53,6 +53,13 @@ pub(crate) trait Keys: ResponseKeys {
     /// Encrypts a message of the outbox, after a rekey if that is due. Answers with a command.
     fn encrypt(self: Arc<Self>, local: LocalId, group: GroupId, send: SendRequest);
 
+    /// Remembers which message the application has got for a seq, which no signature covers. Only a
+    /// view `replaces` what was shown before.
+    fn note_shown(&self, message: &Entry, replaces: bool);
+
+    /// Whether the application has got another message for this seq.
+    fn differs_from_shown(&self, message: &Entry) -> bool;
+
     /// What proves to others who wrote an entry, which is not opened yet.
     fn proof(&self, entry: &Entry) -> Option<Bytes>;
 

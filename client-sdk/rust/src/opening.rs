@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{GroupSummary, LastMessage, Reactors};
+use folkmoot_wire::proto::{GroupSummary, Kind, LastMessage, Reactors};
 use folkmoot_wire::{Code, Fault, GroupId, text};
 use futures_util::future::join_all;
 use tokio::time::timeout;
@@ -17,7 +17,7 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::{Keys, Patience, turned_off};
 use crate::responses::{Found, only};
-use crate::unreadable::Unreadable;
+use crate::unreadable::{SignedWith, Unreadable};
 
 /// Characters of a last line.
 const LINE: usize = 100;
@@ -54,14 +54,81 @@ impl Group {
         })
     }
 
-    /// The first version of a message, whose key also encrypts its reactions and votes.
-    pub(crate) async fn readable(&self, seq: u64) -> Result<Entry> {
-        let entry = self.look_up(only(seq)).await?.entries.pop();
-        let entry = entry.filter(|entry| entry.seq() == seq && !entry.erased);
-        let entry = entry.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
-        match entry.unreadable() {
-            Some(reason) => Err(reason.into()),
-            None => Ok(entry),
+    /// As [`Keys::note_shown`].
+    pub(crate) fn note_shown<'a>(
+        &self,
+        messages: impl IntoIterator<Item = &'a Entry>,
+        replaces: bool,
+    ) {
+        if let Ok(Some(keys)) = self.keys() {
+            for message in messages {
+                keys.note_shown(message, replaces);
+            }
+        }
+    }
+
+    /// A message on which the user acts, not opened yet. A node that could answer with another one
+    /// would get that one forwarded or reported.
+    async fn target_unopened(&self, seq: u64) -> Result<Found> {
+        let mut found = self.look_up_unopened(only(seq)).await?;
+        let Some(keys) = self.keys()? else {
+            return Ok(found);
+        };
+        let message = found.entries.pop().filter(|entry| entry.seq() == seq);
+        if message
+            .as_ref()
+            .is_some_and(|message| !message.erased && keys.differs_from_shown(message))
+        {
+            let detail = "the node has another message there than the one that was shown: open the conversation again";
+            return Err(Fault::new(Code::TargetNotFound, detail).into());
+        }
+        let author = message
+            .as_ref()
+            .filter(|message| !message.erased)
+            .and_then(Entry::sender);
+        found.changes.retain(|by| {
+            by.header.target == seq
+                && (by.kind() == Kind::Recall || (by.kind() == Kind::Edit && by.sender() == author))
+        });
+        found.entries = Vec::from_iter(message);
+        Ok(found)
+    }
+
+    /// The same, opened.
+    pub(crate) async fn target(&self, seq: u64) -> Result<Found> {
+        let found = self.target_unopened(seq).await?;
+        self.open_found(found, Patience::OneAttempt).await
+    }
+
+    /// Runs `work` on the first version of a message, whose key also encrypts its reactions and votes.
+    pub(crate) async fn with_key_of<T>(
+        &self,
+        seq: u64,
+        keys: &dyn Keys,
+        work: impl FnOnce(&Entry) -> T,
+    ) -> Result<T> {
+        let missing = || Fault::from(Code::TargetNotFound);
+        let mut unopened = self
+            .target_unopened(seq)
+            .await?
+            .entries
+            .pop()
+            .ok_or_else(missing)?;
+        let opened = self
+            .open(vec![unopened.clone()], Patience::OneAttempt)
+            .await?
+            .pop()
+            .ok_or_else(missing)?;
+        let result = work(&opened);
+        // A forged copy may have replaced the key since.
+        keys.open_at_once(&mut unopened);
+        match (
+            opened.unreadable().or(unopened.unreadable()),
+            opened.signed_with(),
+        ) {
+            (Some(reason), _) => Err(reason.into()),
+            (None, Some(_)) => Ok(result),
+            (None, None) => Err(missing().into()),
         }
     }
 
@@ -69,15 +136,17 @@ impl Group {
         let Some(keys) = self.keys()?.filter(|_| !page.reactors.is_empty()) else {
             return Ok(page);
         };
-        let message = self.readable(seq).await?;
-        let order = keys.poll_order(&message);
-        for reactor in &mut page.reactors {
-            let emoji = reactor.emoji.iter();
-            reactor.emoji = emoji
-                .filter_map(|emoji| keys.open_reaction(&message, emoji))
-                .collect();
-            reactor.choices = options_at(&order, &reactor.choices);
-        }
+        let opening = self.with_key_of(seq, &*keys, |message| {
+            let order = keys.poll_order(message);
+            for reactor in &mut page.reactors {
+                let emoji = reactor.emoji.iter();
+                reactor.emoji = emoji
+                    .filter_map(|emoji| keys.open_reaction(message, emoji))
+                    .collect();
+                reactor.choices = options_at(&order, &reactor.choices);
+            }
+        });
+        opening.await?;
         Ok(page)
     }
 
@@ -87,7 +156,7 @@ impl Group {
         let Some(keys) = self.keys()? else {
             return Ok(None);
         };
-        let mut found = self.look_up_unopened(only(seq)).await?;
+        let mut found = self.target_unopened(seq).await?;
         let Some(newest) = found.changes.pop().or(found.entries.pop()) else {
             return Ok(None);
         };
@@ -153,6 +222,8 @@ impl Client {
         last.sender.clone_from(&message.entry.header.sender);
         last.text = match message.unreadable {
             Some(reason) => reason.to_string(),
+            // A line has no room for a mark.
+            None if message.signed_with != Some(SignedWith::Current) => String::new(),
             None => {
                 let line = message.text.or_else(|| message.entry.text());
                 text::cut(&line.unwrap_or_default(), LINE).to_owned()

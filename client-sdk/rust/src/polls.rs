@@ -74,8 +74,9 @@ impl Group {
         let Some(keys) = self.keys()? else {
             return self.change_poll(request(choices.to_vec())).await;
         };
-        let message = self.readable(seq).await?;
-        let order = keys.poll_order(&message);
+        let order = self
+            .with_key_of(seq, &*keys, |message| keys.poll_order(message))
+            .await?;
         if !choices.iter().all(|choice| order.contains(choice)) {
             return Err(Fault::new(Code::Invalid, "the message has no such option").into());
         }

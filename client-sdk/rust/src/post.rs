@@ -18,7 +18,7 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::polls::{self, NewPoll};
 use crate::receipt::Sent;
-use crate::responses::only;
+use crate::unreadable::SignedWith;
 
 /// A new message. It needs a text, a file or a poll.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -204,11 +204,21 @@ impl Group {
 
     async fn edit_text_once(&self, seq: u64, text: &str) -> Result<Sent> {
         let mut post = Post::text(text);
-        let found = self.look_up(only(seq)).await?;
+        let found = self.target(seq).await?;
+        // The edit signs what it repeats.
+        let is_own = |entry: &Entry| {
+            entry.sender() == Some(self.client.user())
+                && entry.signed_with() == Some(SignedWith::Current)
+        };
         let newest = found.changes.last().or(found.entries.last());
         // The data stays as it was written: parsing could round its numbers.
         let before = newest.and_then(Entry::content);
         let before = before.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
+        if self.id.is_encrypted() && !newest.is_some_and(is_own) {
+            let detail =
+                "your present keys have not signed this message: replace all of it with `edit`";
+            return Err(Fault::new(Code::Forbidden, detail).into());
+        }
         let content = &mut post.content;
         (content.kind, content.data) = (before.kind, before.data);
         content.preview = (before.preview).filter(|preview| content.text.contains(&preview.url));
@@ -227,7 +237,11 @@ impl Group {
     /// # Errors
     /// When this user cannot see the message, or cannot post there.
     pub async fn forward(&self, seq: u64, to: &Group) -> Result<Sent> {
-        let message = self.message(seq).await?.filter(|message| !message.recalled);
+        let message = self
+            .current(self.target(seq).await?)
+            .messages
+            .pop()
+            .filter(|message| !message.recalled);
         let message = message.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
         if let Some(reason) = message.unreadable {
             return Err(reason.into());

@@ -87,6 +87,7 @@ impl Client {
         if report.is_of_message
             && let Ok(group) = GroupId::from_slice(&report.request.group)
             && let Some((text, proof)) = self.group(group).evidence(report.request.seq).await?
+            && text.contains(&report.request.quote)
         {
             report.request.proof = proof;
             if report.request.quote.is_empty() {

@@ -55,8 +55,11 @@ impl Group {
         let answer = match self.keys()? {
             Some(keys) => {
                 text::check_reaction(&emoji)?;
-                let message = self.readable(seq).await?;
-                let encrypted = keys.encrypt_reaction(&message, &emoji)?;
+                let encrypted = self
+                    .with_key_of(seq, &*keys, |message| {
+                        keys.encrypt_reaction(message, &emoji)
+                    })
+                    .await??;
                 self.client.call_encrypted(request(encrypted)).await
             }
             None => self.client.call(request(emoji)).await,
@@ -161,6 +164,7 @@ impl Group {
             changes,
             more,
         } = found;
+        self.note_shown(&entries, false);
         let hidden = self.client.own().hidden(&self.id);
         let mut messages: Vec<Message> = entries
             .into_iter()

@@ -40,7 +40,7 @@ impl fmt::Display for Unreadable {
 }
 
 /// Which keys of its sender had signed a message when this device opened it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum SignedWith {
     /// The present ones.

@@ -260,6 +260,7 @@ impl View {
                 }
             };
             self.unsent.seen(&entry);
+            self.group.note_shown([&entry], true);
             if let Some(reopening) = &mut self.reopening
                 && entry.unreadable().is_some()
             {
@@ -362,6 +363,10 @@ impl View {
             }
         }
         if self.reopening.is_some() {
+            self.group.note_shown(
+                self.messages.all().iter().map(|message| &message.entry),
+                true,
+            );
             let entries = self.messages.unreadable().cloned().collect();
             let entries = self.group.open(entries, Patience::Brief).await?;
             self.reopen(entries);

@@ -34,7 +34,7 @@ pub struct Message {
     pub text: Option<String>,
     /// In an encrypted conversation: why this device cannot read the message. Show it as a line.
     pub unreadable: Option<Unreadable>,
-    /// In an encrypted conversation: which keys of the sender have signed the current text.
+    /// In an encrypted conversation: which keys of the sender have signed it; of several, the least certain.
     pub signed_with: Option<SignedWith>,
     /// What the message is in the application, such as `shop.order`. Show the text if you do not
     /// know the kind.
@@ -164,7 +164,9 @@ impl Message {
             return None; // its signature proves only who wrote the edit
         }
         self.text = by.shown_text();
-        (self.unreadable, self.signed_with) = (by.unreadable(), by.signed_with());
+        self.unreadable = by.unreadable();
+        // Files and poll stay from earlier versions, and so does the weakest mark.
+        self.signed_with = self.signed_with.max(by.signed_with());
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
         self.data = app_data::parse(&content.data);

@@ -146,6 +146,7 @@ impl Source {
         {
             return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
         }
+        group.note_shown(&turn.messages, true);
         Ok((position, turn))
     }
 

@@ -302,6 +302,10 @@ writes.set(DAMAGED.to_owned(), Vec::new());
     /// Takes a device from the list. A second call for it succeeds too.
     pub(crate) async fn unlist(&self, id: DeviceId) -> Result<()> {
         self.refresh().await?;
+        if id == self.parts.device && self.devices()?.len() == 1 && self.is_recovery_key_unsaved() {
+            let detail = "this is the last device with keys, and the recovery key is not marked as saved: all messages would be lost";
+            return Err(Fault::new(Code::Forbidden, detail).into());
+        }
         if self.devices()?.iter().any(|device| device.id == id) {
             let noting = self.vault.change(|_, writes| {
                 self.add_to_list(ENDED, &[id.0], writes);

@@ -92,7 +92,13 @@ impl Keyring {
         let is_unknown = |opened: &Opened| {
             opened.signer == Signer::Unconfirmed && device.contact(sender).is_none()
         };
+        let user = self.user().ok()?;
+        let is_third = entry.group.is_direct()
+            && entry
+                .sender()
+                .is_none_or(|sender| sender != user && !entry.group.is_direct_of(&user, &sender));
         let result = match self.decrypt(&device, entry) {
+            _ if is_third => Err(Unreadable::Forged),
             Ok(opened) if !has_asked_for_sender && is_unknown(&opened) => Ok(Lack::Sender(sender)),
             Ok(opened) if Content::decode(&opened.content[..]).is_ok() => {
                 show(entry, opened);

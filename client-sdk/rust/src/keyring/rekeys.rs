@@ -13,7 +13,7 @@ use tokio::time::sleep;
 
 use super::requests::no_devices_yet;
 use super::values::{KeyAccess, KeyChange, KeyChangeKind, KeyState, KeyStatus};
-use super::vault::{CHANGES, STATE, Writes, name};
+use super::vault::{CHANGES, READERS, STATE, Writes, name};
 use super::{Keyring, ids, users};
 use crate::error::Result;
 
@@ -136,10 +136,7 @@ impl Run<'_> {
     }
 
     fn status(&self, access: KeyAccess, unconfirmed: &[Id]) -> KeyStatus {
-        let leaves = self.keyring.vault.conversation(self.group).readers();
-        let mut readers: Vec<Id> = leaves.iter().map(|leaf| leaf.user).collect();
-        readers.sort_unstable();
-        readers.dedup();
+        let readers = readers_of(&self.keyring.vault.conversation(self.group));
         KeyStatus {
             access,
             readers: users(&readers),
@@ -299,6 +296,26 @@ impl Run<'_> {
 
     fn keep(&self, conversation: &Conversation, mut changes: Vec<KeyChange>, writes: &mut Writes) {
         writes.set(name(self.group, STATE), conversation.save());
+        let (readers, before) = (
+            readers_of(conversation),
+            self.keyring.vault.get(&name(self.group, READERS)),
+        );
+        for user in users(&readers) {
+            let is_known = before.is_empty()
+                || before
+                    .chunks(size_of::<Id>())
+                    .any(|known| known == user.as_bytes());
+            if !is_known && changes.iter().all(|change| change.user != user) {
+                changes.push(KeyChange {
+                    kind: KeyChangeKind::Joined,
+                    user,
+                    behind: self.keys.seq,
+                });
+            }
+        }
+        if !readers.is_empty() {
+            writes.set(name(self.group, READERS), readers.concat());
+        }
         let mut all = self.keyring.key_changes(self.group);
         changes.retain(|change| !all.contains(change));
         all.append(&mut changes);
@@ -360,6 +377,17 @@ impl Run<'_> {
             answer => answer.map(|()| true),
         }
     }
+}
+
+fn readers_of(conversation: &Conversation) -> Vec<Id> {
+    let mut readers: Vec<Id> = conversation
+        .readers()
+        .iter()
+        .map(|leaf| leaf.user)
+        .collect();
+    readers.sort_unstable();
+    readers.dedup();
+    readers
 }
 
 fn leaves_of(keys: &GroupKeysValue) -> Vec<Leaf> {

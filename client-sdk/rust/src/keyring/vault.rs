@@ -18,6 +18,12 @@ pub(super) const DAMAGED: &str = "damaged device";
 pub(super) const STATE: &str = "state";
 pub(super) const CHANGES: &str = "changes";
 pub(super) const CHECKED: &str = "checked";
+/// The users of its last tree. They outlast it, like the changes: a node can make a device forget a tree.
+pub(super) const READERS: &str = "readers";
+
+fn outlasts(name: &str) -> bool {
+    name.ends_with(CHANGES) || name.ends_with(READERS)
+}
 
 pub(super) fn name(group: GroupId, part: &str) -> String {
     format!("{group}/{part}")
@@ -125,17 +131,20 @@ impl Vault {
             .collect()
     }
 
-    /// The conversations of which something is stored.
+    /// The conversations of which keys are stored.
     pub(super) fn groups(&self) -> BTreeSet<GroupId> {
         let memory = self.memory();
-        let names = memory.values.keys();
+        let names = memory.values.keys().filter(|name| !outlasts(name));
         names
             .filter_map(|name| name.split_once('/')?.0.parse().ok())
             .collect()
     }
 
     pub(super) fn forget(&self, group: GroupId, writes: &mut Writes) {
-        let names = self.names(&name(group, "")).into_iter();
+        let names = self
+            .names(&name(group, ""))
+            .into_iter()
+            .filter(|name| !outlasts(name));
         writes.0.extend(names.map(|name| (name, None)));
     }
 

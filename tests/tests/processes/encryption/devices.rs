@@ -9,6 +9,11 @@ use crate::people::until;
 pub async fn the_recovery_key_brings_all_back(node: &Node) {
     let (eva, foreign_key) = Phone::with_keys(node, "eva").await;
     let (fay, key) = Phone::with_keys(node, "fay").await;
+    is_refused(
+        fay.keys.end_device(fay.client.device()).await,
+        Code::Forbidden,
+        "last device",
+    );
     assert!(fay.keys.is_recovery_key_unsaved());
     fay.keys.mark_recovery_key_saved().await.expect("noted");
     assert!(!fay.keys.is_recovery_key_unsaved());
