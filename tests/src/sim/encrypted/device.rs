@@ -66,7 +66,8 @@ impl Device {
                 .rng(Box::new(draw::rng(draw.number(), "client")))
                 .store(hardware.store.clone())
                 .pipeline(if draw.one_in(2) { 1 } else { 4 })
-                .encryption(format!("{MARK} {name}"));
+                .encryption(format!("{MARK} {name}"))
+                .predictable_keys();
             match Box::pin(builder.connect()).await {
                 Ok(client) => break client,
                 Err(error) => stage.note(format!("{name} cannot connect: {error}")),
