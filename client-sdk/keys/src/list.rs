@@ -119,11 +119,14 @@ impl List {
         }
     }
 
-    /// Ends the devices that were silent for longest, until the list is short enough.
-    pub fn shorten(&mut self, kept: u64) {
+    /// Ends devices until the list is short enough: overdue ones, or else those added last, so that
+    /// a row of private windows does not end the phone in daily use.
+    pub fn shorten(&mut self, kept: u64, now_ms: u64) {
         for _ in DEVICES..self.devices.len() {
-            let others = self.devices.iter().filter(|entry| entry.device != kept);
-            if let Some(entry) = others.min_by_key(|entry| entry.renewed_ms) {
+            let mut others = self.devices.iter().filter(|entry| entry.device != kept);
+            let oldest = others.clone().min_by_key(|entry| entry.renewed_ms);
+            let overdue = oldest.filter(|entry| now_ms.saturating_sub(entry.renewed_ms) > RENEW_MS);
+            if let Some(entry) = overdue.or(others.next_back()) {
                 self.end(entry.device);
             }
         }

@@ -117,6 +117,9 @@ impl Own {
             .labels
             .retain(|label| list.entry(label.device).is_some());
 
+        // Even a generator that repeats itself, as in a resumed snapshot, gives no two rows one key.
+        let content = Zeroizing::new(encode(&(&list, &secrets)));
+        let suite = Suite(Random::new(suite.0.secret().derive("own keys", &content)));
         let key = suite.0.secret();
         let purpose = labelled("own keys", &list.identity);
         let readers = list

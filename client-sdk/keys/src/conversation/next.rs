@@ -95,6 +95,7 @@ impl Turn<'_> {
             return self.restart_or(Step::Waiting);
         }
         self.reach_current_epoch()?;
+        self.put_own_leaves_right()?;
         self.put_tree_right()
     }
 
@@ -276,26 +277,42 @@ impl Turn<'_> {
         Ok(())
     }
 
+    /// A rekey of its own, so that no doubt about a contact lets an ended device read on.
+    fn put_own_leaves_right(&mut self) -> Flow {
+        let members = self.conversation.members().to_vec();
+        let removed = self.wrong_own_leaves(&members)?;
+        let list = &self.own.list;
+        let has_own_keys = history_keys(&members).get(&self.me) == Some(&list.history)
+            && owners(&members)
+                .all(|(user, identity)| user != self.me || identity == list.identity);
+        if removed.is_empty() && has_own_keys {
+            return Ok(());
+        }
+        self.rekey(
+            &members,
+            Plan {
+                removed,
+                renews_path: true,
+                ..Plan::default()
+            },
+        )
+    }
+
     fn put_tree_right(&mut self) -> Flow {
         let members = self.conversation.members().to_vec();
         let mut plan = Plan {
-            removed: self.wrong_own_leaves(&members)?,
+            removed: self.wrong_leaves_of_others(&members)?,
             ..Plan::default()
         };
-        plan.removed.extend(self.wrong_leaves_of_others(&members)?);
         let mut kept = members.clone();
         kept.retain(|member| !plan.removed.contains(member));
 
         let newcomers = self.newcomers(self.conversation.invited.clone(), &kept);
         let lists = self.lists(&newcomers)?;
-        let list = &self.own.list;
-        let has_own_keys = history_keys(&members).get(&self.me) == Some(&list.history)
-            && owners(&members)
-                .all(|(user, identity)| user != self.me || identity == list.identity);
         let in_tree = leaves(&members);
         let home_is_right = in_tree.len() == self.view.leaves.len()
             && in_tree.iter().all(|leaf| self.view.leaves.contains(leaf));
-        plan.renews_path = !plan.removed.is_empty() || !has_own_keys || !home_is_right;
+        plan.renews_path = !plan.removed.is_empty() || !home_is_right;
         if plan.renews_path {
             // Never a reason for a rekey, so a wrong clock cannot make devices fight.
             plan.removed
@@ -305,7 +322,11 @@ impl Turn<'_> {
         if !plan.renews_path && plan.packages.is_empty() {
             return Ok(());
         }
-        match self.commit(&members, plan) {
+        self.rekey(&members, plan)
+    }
+
+    fn rekey(&mut self, members: &[Member], plan: Plan) -> Flow {
+        match self.commit(members, plan) {
             Ok(step) => stop(step),
             Err(_) => self.restart_or(Step::Stuck),
         }

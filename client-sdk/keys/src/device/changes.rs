@@ -93,7 +93,7 @@ impl Device {
         })
     }
 
-    /// Adds this device with the recovery key. In a full list it ends the longest silent device:
+    /// Adds this device with the recovery key. In a full list it ends an overdue or the last device:
     /// all of them may be lost.
     ///
     /// # Errors
@@ -129,7 +129,7 @@ impl Device {
         own.list.entry(device).ok_or(Error::UnknownDevice)?;
         own.list.end(device);
         if device == self.leaf().device {
-            own.list.shorten(device);
+            own.list.shorten(device, about.now_ms);
             return own.write(&self.suite);
         }
         self.write(own, about)

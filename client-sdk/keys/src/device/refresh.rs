@@ -135,7 +135,7 @@ impl Device {
     /// What each write of a device that stays includes.
     pub(super) fn maintained(&self, mut own: Own, about: &About) -> Result<Own> {
         let device = self.leaf().device;
-        own.list.shorten(device);
+        own.list.shorten(device, about.now_ms);
         own.replace_spent_history_key(&self.suite.0)?;
         own.set_label(Label::new(device, &about.name, about.session));
         let mls = self.mls(&own);

@@ -110,8 +110,17 @@ fn bad_links_are_refused_and_the_recovery_key_makes_room() {
     assert_eq!(new.device.status().devices.len(), 10);
     assert_eq!(
         world.rekey(&mut new, &[], false).removed,
-        [ann.device.leaf()]
+        [Leaf {
+            user: ANN,
+            device: 10
+        }]
     );
+    let mut later = App::new(ANN, 12);
+    later.about.now_ms += YEAR_MS;
+    let write = later
+        .device
+        .recover(&world.rows(ANN), &ann.recovery_key, &later.about);
+    assert_eq!(write.unwrap().devices, [2, 3, 4, 5, 6, 7, 8, 9, 11, 12]);
 }
 
 #[test]
@@ -262,4 +271,19 @@ fn new_keys_shut_out_a_copy_of_the_same_device_and_miss_no_message() {
     world.assert_reaches(&mut bob, &mut ann);
     world.assert_shut_out(&mut bob, &copy);
     world.assert_reaches(&mut ann, &mut bob);
+}
+
+#[test]
+fn an_unconfirmed_contact_does_not_keep_an_ended_device_in() {
+    let (mut world, [mut lost, mut bob]) = World::with([ANN, BOB]);
+    let mut ann = world.link(&mut lost, 2);
+    world.say(&mut ann);
+    let number = ann.device.contact(BOB).unwrap().safety_number;
+    ann.device.confirm(BOB, &number, true).unwrap();
+    world.new_keys(&mut bob);
+    world.say(&mut bob);
+    world.end(&mut ann, 1);
+    assert_eq!(world.settle(&mut ann, &[]), Step::Confirm(vec![BOB]));
+    assert_eq!(ann.seal(), Err(Error::NotReady));
+    world.assert_shut_out(&mut bob, &lost);
 }
