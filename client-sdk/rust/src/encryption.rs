@@ -173,7 +173,7 @@ impl Encryption {
     }
 
     /// Gives this device the keys. Case, spaces, and O for 0 do not matter. If ten devices have keys,
-    /// one that has been silent for long ends, or else the one that was added last.
+    /// one that is overdue with its monthly renewal ends, or else the one that was added last.
     ///
     /// # Errors
     /// `invalid` for a mistyped key, `forbidden` for a replaced one or that of another user.

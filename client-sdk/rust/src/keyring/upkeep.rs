@@ -136,7 +136,7 @@ impl Keyring {
             for (result, (group, _)) in join_all(checks).await.into_iter().zip(groups) {
                 result.map_err(|error| {
                     let detail = format!(
-                        "former devices can still read in {group}, and perhaps elsewhere: {error}"
+                        "former devices may still read in {group}, and perhaps elsewhere: {error}"
                     );
                     Fault::new(error.code().unwrap_or(Code::Unavailable), detail)
                 })?;
