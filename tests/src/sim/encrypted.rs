@@ -57,6 +57,12 @@ pub(super) async fn live(plan: &Plan, world: &mut World, oracle: &Oracle) -> any
     if let Some(secrets) = &oracle.secrets {
         secrets.check_searches();
     }
+    let notes = stage.notes.lock();
+    let acked = notes
+        .said
+        .iter()
+        .filter(|said| matches!(said.outcome, Some(Ok(_))));
+    *oracle.encrypted_messages.lock() = (notes.said.len(), acked.count());
     Ok(())
 }
 

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use parking_lot::Mutex;
+
 use super::book::Book;
 use super::diary::Diary;
 use super::findings::Findings;
@@ -34,6 +36,8 @@ pub struct Oracle {
     /// Only in histories with encrypted conversations.
     pub secrets: Option<Arc<Secrets>>,
     pub diary: Diary,
+    /// How many were queued, and how many acknowledged. The book has none of them.
+    pub encrypted_messages: Arc<Mutex<(usize, usize)>>,
 }
 
 impl Oracle {
@@ -74,6 +78,7 @@ impl Oracle {
             texts: Arc::default(),
             secrets,
             diary: Diary::default(),
+            encrypted_messages: Arc::default(),
             book,
             findings,
             sometimes,

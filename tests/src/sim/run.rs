@@ -129,6 +129,7 @@ async fn history(plan: &Plan) -> History {
     let (hash, events) = oracle.trace.finish();
     let pages = oracle.book.pages();
     let acked = |outcome: &Outcome| matches!(outcome, Outcome::Acked(_));
+    let (encrypted, encrypted_acked) = *oracle.encrypted_messages.lock();
     History {
         seed: plan.seed,
         cut: plan.cut.clone(),
@@ -138,8 +139,8 @@ async fn history(plan: &Plan) -> History {
         diary: oracle.diary.text(),
         counts: oracle.sometimes.counts(),
         took,
-        acked: pages.acts.iter().filter(|a| acked(&a.outcome)).count(),
-        acts: pages.acts.len(),
+        acked: pages.acts.iter().filter(|a| acked(&a.outcome)).count() + encrypted_acked,
+        acts: pages.acts.len() + encrypted,
     }
 }
 

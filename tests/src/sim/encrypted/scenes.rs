@@ -16,8 +16,8 @@ use super::user::User;
 use crate::sim::expiring::propose;
 use crate::sim::world::World;
 
-/// An SDK asks for the current key before it writes. By this time, it has written without an answer.
-const UNANSWERED: Duration = Duration::from_millis(3_800);
+/// An SDK asks for the current key before it writes. By this time, the home has answered.
+const ANSWERED: Duration = Duration::from_millis(400);
 
 /// Plays all scenes. The checks at the end of the history judge their logs.
 pub async fn play(stage: &Stage, world: &World, users: &mut [User]) {
@@ -53,7 +53,8 @@ pub async fn play(stage: &Stage, world: &World, users: &mut [User]) {
     }
 }
 
-/// The writer hears nothing of a change, so only the home can stop a message with the old key.
+/// The writer gets that answer only after a change, so only the home can stop a message with the old
+/// key. The change must take less time than an SDK needs to give up a silent edge.
 async fn write_unaware(
     writer: &Device,
     group: GroupId,
@@ -61,9 +62,9 @@ async fn write_unaware(
 ) -> anyhow::Result<()> {
     writer.say(group).await?;
     let unaware = writer.deaf(async {
-        change.await?;
         let outcome = writer.submit(group).await?;
-        sleep(UNANSWERED).await;
+        sleep(ANSWERED).await;
+        change.await?;
         anyhow::Ok(outcome)
     });
     let outcome = unaware.await?;
@@ -124,8 +125,14 @@ async fn stolen_at_once(users: &mut [User], home: usize) -> anyhow::Result<()> {
     };
     let group = victim.first().create(home, &[writer.person]).await?;
     victim.recover().await?;
+    let stolen = victim.devices[1].client.device();
     victim.lose(1);
-    write_unaware(writer.first(), group, victim.end_lost()).await
+    write_unaware(writer.first(), group, victim.end_lost()).await?;
+    // That message was queued before the end, but left its device afterwards.
+    let notes = &mut *victim.stage.notes.lock();
+    let stolen = notes.stolen.get_mut(&stolen.0).context("a stolen device")?;
+    stolen.ended_before = notes.said.iter().rposition(|said| said.group == group);
+    Ok(())
 }
 
 async fn nobody_has_keys(users: &[User], home: usize) -> anyhow::Result<()> {
