@@ -17,6 +17,7 @@ for (const Kind of process.env.BROWSERS === "both" ? [Browser, Firefox] : [Brows
     t.after(() => Promise.all([bob.client, cem.client, page, browser].map((one) => one.close())));
     await browser.go(`${page.origin}/tabs`);
     await browser.until("[0, 1].every((tab) => frames[tab]?.encryption?.state === 'none')", "both tabs");
+    assert.ok(await browser.value("frames[0].client.device === frames[1].client.device"));
     const recoveryKey = await browser.value("frames[0].encryption.setUp()");
     await browser.until("frames[1].encryption.state === 'ready'", "the keys in the other tab");
     const id = await browser.value(
@@ -46,7 +47,9 @@ for (const Kind of process.env.BROWSERS === "both" ? [Browser, Firefox] : [Brows
     })()`);
     assert.equal(widths, "1280,640");
     assert.equal(
-      await browser.value(`${group(0)}.entries.filter(({ kind }) => kind === "rekey").length`),
+      await browser.value(
+        `${group(0)}.entries.filter(({ kind, sender }) => kind === "rekey" && sender === ${group(0)}.me).length`,
+      ),
       3,
       "no tab had to enter again",
     );
@@ -55,7 +58,7 @@ for (const Kind of process.env.BROWSERS === "both" ? [Browser, Firefox] : [Brows
       // An open page writes its keys again.
       await browser.call("Storage.clearDataForOrigin", { origin: page.origin, storageTypes: "indexeddb" });
       await browser.until(
-        "frames[0].client.store.secret('device').then(Boolean, () => false)",
+        "(frames[0].client.store.secret('device').then((keys) => (window.keys = keys), () => {}), window.keys)",
         "the keys in the new database",
       );
     }

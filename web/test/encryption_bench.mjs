@@ -39,10 +39,8 @@ for (const Kind of [Browser, Firefox]) {
       await timed(
         `for (let n = 1; n <= ${MESSAGES}; n++) await client.group("${id}").send("the ferry leaves at noon " + n).done`,
       );
-      await browser.until(
-        `texts("${id}").endsWith(" ${MESSAGES}") && client.store.written.then(() => true)`,
-        "the stored messages",
-      );
+      await browser.until(`texts("${id}").endsWith(" ${MESSAGES}")`, "the stored messages");
+      await browser.value("client.store.written");
       const times = [];
       while (times.length < RUNS) {
         await browser.value("void (window.encryption = undefined)");

@@ -5982,10 +5982,11 @@ function changed(message, by) {
   if (by.erased) return message;
   if (opened(by) && by.sender !== message.sender) return message;
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
+  const doubt = message.signer !== void 0 && message.signer !== "current" && { signer: message.signer };
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [.../* @__PURE__ */ new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by) };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt };
 }
 var set, withdrawn, opened, shown, isChange, isReply, isHidden, fillsPage, View;
 var init_view = __esm({
@@ -7072,7 +7073,7 @@ var init_core = __esm({
   "src/encryption/core.ts"() {
     "use strict";
     init_errors();
-    PASSING = ["refresh_first", "crashed"];
+    PASSING = ["refresh_first", "not_ready", "no_keys", "crashed"];
     Core = class {
       #load;
       #port;
@@ -7111,14 +7112,17 @@ var init_core = __esm({
 });
 
 // src/encryption/timers.ts
-var PAUSE_STEP_MS, Timers, backOff;
+var PAUSE_STEP_MS, SLOW_MS, GIVEN_UP_MS, Timers, backOff;
 var init_timers = __esm({
   "src/encryption/timers.ts"() {
     "use strict";
     init_backoff();
     init_errors();
     PAUSE_STEP_MS = 500;
+    SLOW_MS = 2e3;
+    GIVEN_UP_MS = 1e4;
     Timers = class {
+      #slowFailures = /* @__PURE__ */ new Map();
       #waiting = /* @__PURE__ */ new Map();
       #failed;
       #isClosed = false;
@@ -7141,6 +7145,20 @@ var init_timers = __esm({
           });
         }, ms);
         this.#waiting.set(name, { timer, at });
+      }
+      /** After `work` has failed slowly, work of this name fails at once for a while: each message would wait for it again. */
+      async unlessSlow(name, work) {
+        if (this.#slowFailures.has(name)) throw this.#slowFailures.get(name);
+        const start = performance.now();
+        try {
+          return await work();
+        } catch (error) {
+          if (performance.now() - start > SLOW_MS && asError(error).code !== LocalCode.Disconnected) {
+            this.#slowFailures.set(name, error);
+            this.run(`ask for ${name} again`, GIVEN_UP_MS, async () => this.#slowFailures.delete(name));
+          }
+          throw error;
+        }
       }
       close() {
         this.#isClosed = true;
@@ -7191,6 +7209,10 @@ var init_device = __esm({
       get generation() {
         return `${this.#status?.generation}`;
       }
+      /** The number of the present history key. */
+      get history() {
+        return this.#status?.history ?? 0;
+      }
       get devices() {
         return (this.#status?.devices ?? []).map(({ device: id, name, renewedMs }) => ({
           id,
@@ -7203,7 +7225,11 @@ var init_device = __esm({
       }
       get about() {
         const { deviceName, client } = this.#context.host.options;
-        return { name: deviceName ?? client ?? "folkmoot-web", session: 0n, nowMs: needSession(this.#context).now() };
+        return {
+          name: deviceName ?? client ?? "folkmoot-web",
+          session: 0n,
+          nowMs: hlcMillis(needSession(this.#context).stamp)
+        };
       }
       async storedId() {
         const { device } = await this.#context.vault.getJson(NOTES);
@@ -7262,9 +7288,12 @@ var init_device = __esm({
         this.#refreshed = void 0;
       }
       /** Changes the user's devices. `make` runs again if another device was first. */
-      write(make) {
+      write(make, replacesAll = false) {
         return this.#withRows(async () => {
-          const current2 = await this.#readRows();
+          const current2 = await this.#readRows().catch((error) => {
+            if (!replacesAll || asError(error).name !== "unknown_format") throw error;
+            return ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+          });
           const made = await this.change(async (own) => ({
             own,
             ...await make({ own, rows: rowsOf(current2), about: this.about })
@@ -7290,7 +7319,7 @@ var init_device = __esm({
       }
       /** Learns the present keys of a user. Returns whether a conversation can take the user. */
       async meet(user) {
-        const [{ signed }] = await this.lists([user]);
+        const [{ signed }] = await this.#context.timers.unlessSlow(userIdText(user), () => this.lists([user]));
         if (sameBytes(user, needSession(this.#context).welcome.user)) return this.state === "ready";
         const seen = await this.change((own) => this.#context.core.call("seeDevices", { own, user, signed })).catch(
           ifRefused
@@ -7317,7 +7346,6 @@ var init_device = __esm({
         const { core, host, vault } = this.#context;
         const { user } = needSession(this.#context).welcome;
         await vault.deleteConversations();
-        await this.note(() => ({ finished: "" }));
         host.readLists();
         return core.call("newDevice", { user, device: host.device() });
       }
@@ -7341,7 +7369,6 @@ var init_device = __esm({
           let answer = await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
           const repair = await this.#take(answer);
           if (repair !== void 0) {
-            await this.note(() => ({ finished: "" }));
             answer = await this.#send(repair, answer);
             await this.#take(answer);
           }
@@ -7389,7 +7416,19 @@ var init_device = __esm({
       async #take(answer) {
         const { core, vault } = this.#context;
         const { own, value } = await this.change(async (own2) => {
-          const result2 = await core.call("refresh", { own: own2, rows: rowsOf(answer), about: this.about });
+          const refresh = (rows) => core.call("refresh", { own: own2, rows, about: this.about });
+          const result2 = await refresh(rowsOf(answer)).catch(async (error) => {
+            if (asError(error).name !== "invalid") throw error;
+            const { standing: standing2 } = await core.call("status", { own: own2 });
+            if (standing2 !== "ready") return { own: own2, value: { standing: standing2, write: void 0, newDevices: [] } };
+            if (rowsOf(answer).signed[0] !== own2[0]) {
+              throw encryptionError(
+                "unknown_format",
+                "the user's keys are damaged, or of a newer version: update the app, or make new keys"
+              );
+            }
+            return refresh({ signed: new Uint8Array(), ownKeys: new Uint8Array() });
+          });
           const added = result2.value.newDevices.map(String);
           const isListed = (id) => answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
           await this.note(({ newDevices = [] }) => ({
@@ -7399,7 +7438,7 @@ var init_device = __esm({
         });
         this.#answer = answer;
         this.#status = await core.call("status", { own });
-        const { standing } = value;
+        const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
         const hadKeys = this.#markKeys(standing);
         this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
         if (standing === "ended") {
@@ -7948,9 +7987,12 @@ var init_keyring = __esm({
     Keyring = class {
       #context;
       #device;
+      #sawSpentKey;
       /** In hexadecimal, by group and number. */
       #groups = /* @__PURE__ */ new Map();
-      constructor(context, device) {
+      /** Calls `sawSpentKey` for a copy that an ended device could open too. */
+      constructor(context, device, sawSpentKey) {
+        this.#sawSpentKey = sawSpentKey;
         this.#context = context;
         this.#device = device;
       }
@@ -7968,7 +8010,10 @@ var init_keyring = __esm({
           for (const from of missing) {
             if (found.has(from)) continue;
             const wanted = missing.filter((number) => number >= from && number < from + COPIES_PAGE);
-            const copies = await readCopies(this.#context, group, from, Math.max(...wanted));
+            const copies = await this.#context.timers.unlessSlow(
+              group,
+              () => readCopies(this.#context, group, from, Math.max(...wanted))
+            );
             for (const number of wanted) {
               const copy = copies.find((one) => Number(one.number) === number);
               let key = copy && await this.#open(group, copy);
@@ -7977,6 +8022,7 @@ var init_keyring = __esm({
                 isRefreshed = true;
                 key = await this.#open(group, copy);
               }
+              if (key === "before_keys" && [...known.keys()].some((earlier) => earlier < number)) key = "bad_key";
               found.set(number, key ?? "before_keys");
             }
           }
@@ -8018,11 +8064,12 @@ var init_keyring = __esm({
         const stored = Object.entries(await this.#context.vault.getJson(nameOf(group, "keys")));
         return new Map(stored.flatMap(([number, key = ""]) => /^[0-9a-f]{64}$/.test(key) ? [[Number(number), key]] : []));
       }
-      async #open(group, { number, copy, check }) {
+      async #open(group, { number, copy, check, history }) {
         const { core } = this.#context;
         const input = { group: groupIdBytes(group), number: Number(number), copy };
         const key = await core.call("openCopy", { ...input, own: await this.#device.own() }).catch(ifRefused);
         if (key === void 0) return "before_keys";
+        if (history < this.#device.history) this.#sawSpentKey(group);
         return keyCheck(key) === check ? key : "bad_key";
       }
     };
@@ -8073,6 +8120,8 @@ var init_tree_update = __esm({
       #id;
       #notes;
       #conversation = NONE;
+      #storedNumber = 0;
+      #hasTree = false;
       #home = create(GroupKeysValueSchema);
       #tree;
       #copy = NONE;
@@ -8088,11 +8137,13 @@ var init_tree_update = __esm({
         this.#id = groupIdBytes(group);
         this.#notes = notes;
       }
-      async run({ letIn = [], restart = false }, lastLeave) {
-        await Promise.all([this.#load(), this.#readHome()]);
+      async run({ letIn = [], without = [], restart = false }, lastLeave) {
+        await this.#load();
+        await this.#readHome();
         let restarts = restart;
         for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
-          const { step } = await this.#next({ letIn: letIn.map(userIdBytes), restart: restarts });
+          const members = this.#members.filter((user) => !without.includes(userIdText(user)));
+          const { step } = await this.#next({ members, letIn: letIn.map(userIdBytes), restart: restarts });
           switch (step.kind) {
             case "needRekeys":
               await this.#follow(step.value);
@@ -8124,16 +8175,19 @@ var init_tree_update = __esm({
       async #load() {
         const { core, vault, log } = this.#context;
         const stored = await vault.get(nameOf(this.#group, "state"));
-        const isWhole = stored !== void 0 && await core.call("describe", { conversation: stored }).catch(ifRefused);
-        if (stored !== void 0 && !isWhole) log("the stored state is damaged", this.#group);
-        this.#conversation = isWhole ? stored : await core.call("newConversation", { group: this.#id });
+        const described = stored && await core.call("describe", { conversation: stored }).catch(ifRefused);
+        if (stored !== void 0 && !described) log("the stored state is damaged", this.#group);
+        this.#storedNumber = described?.number ?? 0;
+        this.#hasTree = this.#storedNumber > 0;
+        this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
       }
       async #readHome(withTree = false) {
         const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
         const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+        if (answer.value?.change !== this.#home.change) this.#lists.clear();
         this.#home = answer.value ?? create(GroupKeysValueSchema);
         this.#tree = answer.tree;
-        this.isKeyOld ||= this.#home.leaving.length > 0;
+        this.isKeyOld ||= this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber;
         const number = Number(this.#home.number);
         const [copies] = await Promise.all([
           number === 0 ? [] : readCopies(this.#context, this.#group, number, number),
@@ -8170,13 +8224,12 @@ var init_tree_update = __esm({
           leaving,
           check,
           copy: this.#copy,
-          members: this.#members,
           direct: isDirect(this.#group),
           info: this.#tree?.info ?? NONE,
           tree: this.#tree?.tree ?? NONE,
           lists: [...this.#lists.values()],
           skipLog: this.#skipLog,
-          nowMs: needSession(this.#context).now()
+          nowMs: hlcMillis(needSession(this.#context).stamp)
         };
         const { conversation, key, value } = await this.#device.change(async (own) => {
           const result2 = await this.#context.core.call("next", { own, conversation: this.#conversation, view });
@@ -8253,15 +8306,32 @@ var init_tree_update = __esm({
       }
       async #store(conversation, key) {
         await this.#device.own();
+        if (!this.#hasTree) await this.#compareFirstTree(conversation);
         if (!sameBytes(conversation, this.#conversation))
           await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
         this.#conversation = conversation;
         if (key !== void 0) this.keys.set(key.number, key.key);
       }
+      async #readersOf(conversation) {
+        const { readers } = await this.#context.core.call("describe", { conversation });
+        return [...new Set(readers.map(({ user }) => userIdText(user)))];
+      }
+      /** A device that has lost its state has only its notes to tell who is new. */
+      async #compareFirstTree(conversation) {
+        const [before, readers] = [this.#notes.readers, await this.#readersOf(conversation)];
+        this.#hasTree = readers.length > 0;
+        const added = before.length === 0 ? [] : readers.filter((user) => !before.includes(user));
+        await this.#noteChanges(
+          added.map((user) => ({ kind: "joined", user: userIdBytes(user).slice() })),
+          this.#home.seq
+        );
+      }
       /** Before the state is stored, which would not name them again. */
       async #noteChanges(changes, seq) {
         const added = changes.map(({ kind, user }) => ({ kind, user: userIdText(user), behind: Number(seq) }));
         const all = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
+        for (const [name, { kind }] of all)
+          if (all.size > CHANGES_MAX && (kind === "newDevice" || kind === "left")) all.delete(name);
         await this.#note({ changes: [...all.values()].slice(-CHANGES_MAX) });
       }
       async #note(change) {
@@ -8271,9 +8341,13 @@ var init_tree_update = __esm({
         this.#notes = notes;
       }
       async #end(result2) {
-        const described = await this.#context.core.call("describe", { conversation: this.#conversation });
-        const readers = [...new Set(described.readers.map(({ user }) => userIdText(user)))];
-        await this.#note({ unconfirmed: [], waiting: this.#home.waiting.map(userIdText), readers, ...result2 });
+        const readers = await this.#readersOf(this.#conversation);
+        await this.#note({
+          unconfirmed: [],
+          waiting: this.#home.waiting.map(userIdText),
+          readers: readers.length > 0 ? readers : this.#notes.readers,
+          ...result2
+        });
         return this.#notes;
       }
     };
@@ -8312,6 +8386,7 @@ var init_trees = __esm({
       #hooks;
       /** The groups whose changes a session pushes. `isCurrent`: none has come since the last look. */
       #active = /* @__PURE__ */ new Map();
+      #removed = /* @__PURE__ */ new Map();
       #lastLeaves = /* @__PURE__ */ new Map();
       /** The groups whose key is known to be unfit, until an update has succeeded. */
       #oldKeys = /* @__PURE__ */ new Set();
@@ -8320,7 +8395,8 @@ var init_trees = __esm({
         this.#device = device;
         this.#hooks = hooks;
       }
-      activated(group) {
+      activated(group, isResumed) {
+        if (!isResumed) this.#lastLeaves.delete(group);
         this.#active.set(group, { session: this.#context.host.session(), isCurrent: false });
         this.changed(group);
       }
@@ -8345,6 +8421,16 @@ var init_trees = __esm({
           timers2.run(`update ${group}`, pause4, update);
         });
       }
+      /** Also if the group is not open. */
+      updateSoon(group) {
+        this.#context.timers.run(`renew ${group}`, LOOK_AFTER_MS, () => this.update(group));
+      }
+      /** This device has removed a member, so the next key is not for them, whatever the node says. */
+      removed(group, user) {
+        this.#removed.set(group, [...this.#removed.get(group) ?? [], user]);
+        this.refused(group);
+        this.updateSoon(group);
+      }
       allChanged() {
         for (const group of this.#active.keys()) this.changed(group);
       }
@@ -8364,7 +8450,11 @@ var init_trees = __esm({
         const { core, vault } = this.#context;
         const seal = async () => {
           const conversation = await vault.get(nameOf(group, "state")) ?? new Uint8Array();
-          return core.call("seal", { own: await this.#device.own(), conversation, header, content, keepMs });
+          await this.#device.own();
+          return this.#device.change(async (own) => ({
+            own,
+            ...await core.call("seal", { own, conversation, header, content, keepMs })
+          }));
         };
         return vault.alone(group, async () => {
           await this.#beforeWriting(group);
@@ -8409,9 +8499,12 @@ var init_trees = __esm({
       async #run(group, update, wish) {
         const active = this.#active.get(group) ?? { isCurrent: false };
         active.isCurrent = true;
+        update.isKeyOld = this.#oldKeys.delete(group);
         try {
-          const notes = await update.run(wish, this.#lastLeaves.get(group) ?? 0);
-          this.#oldKeys.delete(group);
+          const removed = this.#removed.get(group);
+          const without = removed?.filter((user) => !wish.letIn?.includes(user));
+          const notes = await update.run({ ...wish, without }, this.#lastLeaves.get(group) ?? 0);
+          if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
           return notes;
         } catch (error) {
           active.isCurrent = false;
@@ -8544,10 +8637,20 @@ var init_api = __esm({
         this.emit("change", void 0);
       }
       async endDevice(device) {
+        await this.#device.refresh();
+        if (this.isRecoveryKeyUnsaved && this.devices.every(({ id }) => id === device)) {
+          throw encryptionError(
+            "last_device",
+            "all messages would be lost with the last device: save a recovery key first"
+          );
+        }
         await this.#device.write(async ({ own, about }) => ({
           write: await this.#context.core.call("endDevice", { own, device, about })
         }));
-        await this.#sweep.run();
+        if (device !== this.#context.host.device()) await this.finishRekeys();
+      }
+      finishRekeys() {
+        return this.#sweep.run();
       }
       async hasKeys(user) {
         await this.#device.refreshOnce();
@@ -8592,7 +8695,7 @@ var init_api = __esm({
         const made = await this.#device.write(async (input) => {
           const { own, value } = await this.#context.core.call("createKeys", { ...input, replace });
           return this.#unsaved({ own, ...value });
-        });
+        }, replace);
         return made.recoveryKey;
       }
       /** Before the node has a new recovery key: its answer may be lost, or the page closed. */
@@ -8659,7 +8762,7 @@ var init_responses2 = __esm({
     init_entry_pb();
     init_limits();
     init_core();
-    EMOJI_MAX = 64;
+    EMOJI_MAX = 59;
   }
 });
 
@@ -8702,6 +8805,7 @@ var init_inbound = __esm({
               body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
             return;
           case "messages":
+            body.value.entries = body.value.entries.filter((entry) => !this.#opener.isExchanged(group, entry));
             return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
           case "responses":
           case "responsesChanged": {
@@ -8734,7 +8838,7 @@ var init_inbound = __esm({
         if (latest === void 0) return;
         await this.#opener.open(group, [latest]);
         const { text, signer, header } = readEntry(latest);
-        if (signer !== void 0 && sameBytes(header.sender, last.sender))
+        if (signer === "current" && sameBytes(header.sender, last.sender))
           last.text = [...text].slice(0, LINE_MAX).join("");
       }
       async #openDraft({ group, value }) {
@@ -8769,6 +8873,7 @@ var init_opener = __esm({
   "src/encryption/opener.ts"() {
     "use strict";
     init_esm();
+    init_entry();
     init_errors();
     init_keys_pb();
     init_ids();
@@ -8776,6 +8881,7 @@ var init_opener = __esm({
     init_opened();
     init_entries();
     init_host();
+    init_tree_update();
     MESSAGES_IN_MEMORY = 5e3;
     SAMPLES = 50;
     SAMPLED_GROUPS = 2e3;
@@ -8816,10 +8922,12 @@ var init_opener = __esm({
         for (const seq of missing) found.set(seq, this.#known.get(`${group} ${seq}`));
         return found;
       }
-      /** The latest version of a message with its signature. Empty if this device cannot open it. */
-      async proof(group, seq) {
+      /** The message or its latest edit with the signature, if the quote is its text: the node may answer with another one. */
+      async proof(group, seq, quote) {
         const { entries, changes } = await fetchEntries(this.#context, group, [seq]);
-        return (await this.#open(group, [...entries, ...changes])).at(-1)?.opened?.proof ?? new Uint8Array();
+        const versions = await this.#open(group, [...entries, ...changes]);
+        const isQuoted = ({ entry }) => [...readEntry(entry).text].slice(0, REPORT_QUOTE_MAX).join("") === quote;
+        return versions.findLast(isQuoted)?.opened?.proof ?? new Uint8Array();
       }
       /** Lets the client read a group again if one of its closed entries has another result now. */
       retry(group, ms = 0) {
@@ -8835,6 +8943,16 @@ var init_opener = __esm({
           if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
           if (after.includes("key_pending")) throw encryptionError("key_pending", "a key is still missing", true);
         });
+      }
+      /** Whether this device has opened another message under this seq. */
+      isExchanged(group, entry) {
+        const { seq, clientMsgId } = headerOf(entry);
+        return entry.bodyHash.length === 0 && !sameBytes(this.#known.get(`${group} ${seq}`)?.message ?? clientMsgId, clientMsgId);
+      }
+      waitsForKey(group) {
+        return [...this.#samples.get(group)?.values() ?? []].some(
+          (entry) => openings.get(entry)?.unreadable?.next === "wait"
+        );
       }
       retryAll() {
         for (const group of this.#samples.keys()) this.retry(group);
@@ -8894,12 +9012,18 @@ var init_opener = __esm({
         const messages = tried.map(({ message }) => message);
         const results = await this.#context.core.call("open", { own: await this.#device.own(), messages });
         for (const [at, { item, message }] of tried.entries()) {
-          const result2 = results[at];
+          const result2 = this.#mayWrite(group, item.header.sender) ? results[at] : { kind: "failed", value: "forged" };
           item.key = message.key;
           item.opened = result2?.kind === "opened" ? result2.value : void 0;
           item.code = result2?.kind === "failed" ? result2.value : void 0;
           item.reason = item.code === "forged" || item.code === "unknown_signer" ? "forged" : "damaged";
         }
+      }
+      /** With a forged copy, a node could write into a direct chat from an account of its own. */
+      #mayWrite(group, sender) {
+        if (!isDirect(group)) return true;
+        const me = this.#context.host.session()?.welcome.user ?? userIdBytes(this.#device.notes.user ?? "");
+        return sameBytes(sender, me) || isChatOf(groupIdBytes(group), me, sender);
       }
       #hasUnknownSender({ code, opened: opened2, header }) {
         return code === "unknown_signer" || opened2?.signer === "unconfirmed" && !this.#met.has(hex(header.sender));
@@ -8921,7 +9045,8 @@ var init_opener = __esm({
             message: header.clientMsgId.slice(),
             content: header.holds & HOLDS_POLL ? content : void 0
           };
-          remember2(this.#known, `${group} ${header.seq}`, known, MESSAGES_IN_MEMORY);
+          const name = `${group} ${header.seq}`;
+          remember2(this.#known, name, this.#known.get(name) ?? known, MESSAGES_IN_MEMORY);
           return;
         }
         openings.set(entry, { unreadable: unreadable(reason) });
@@ -8958,6 +9083,15 @@ function withFilesAndPoll(send2) {
   if (poll === void 0) return { ...send2, files };
   const { options, several, anonymous, closesAtMs } = poll;
   return { ...send2, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
+}
+async function earlierResult(session, send2, obstacle) {
+  if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
+  const body = toBinary(
+    EncryptedBodySchema,
+    create(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) })
+  );
+  const value = { ...send2, body, cipher: 1 /* MLS */, key: 2n ** 64n - 1n };
+  return session.forward({ case: "send", value }).catch(() => Promise.reject(obstacle));
 }
 var WITHOUT_CONTENT, EVENTS, SEAL_TRIES, PROOF_MAX, unavailable, Outbound;
 var init_outbound = __esm({
@@ -9070,6 +9204,7 @@ var init_outbound = __esm({
           }
           case "updateOwn": {
             if (!request.value.draft) return session.forward(request);
+            await this.#device.refreshOnce();
             const input = {
               own: await this.#device.own(),
               group: request.value.group,
@@ -9078,13 +9213,14 @@ var init_outbound = __esm({
             return sendWith(request, { draft: base64Encode(await core.call("sealDraft", input)) });
           }
           case "changeSettings":
+            if (request.value.change?.picture?.key.length) throw unavailable("an encrypted file as the picture");
             if (request.value.change?.topic || request.value.change?.announcement)
               throw unavailable("a topic or an announcement");
             return session.forward(request);
           case "answerApplicant":
             return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
           case "sendReport": {
-            const proof = request.value.quote && request.value.seq ? await this.#opener.proof(group, request.value.seq) : void 0;
+            const proof = request.value.quote && request.value.seq ? await this.#opener.proof(group, request.value.seq, request.value.quote) : void 0;
             return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
           }
           default:
@@ -9120,7 +9256,8 @@ var init_outbound = __esm({
       async #message(group, seq) {
         await this.#device.own();
         const known = (await this.#opener.messages(group, [seq])).get(seq);
-        if (known === void 0) throw FolkmootError.of(Code.TargetNotFound);
+        if (known === void 0)
+          throw FolkmootError.of(this.#opener.waitsForKey(group) ? Code.Unavailable : Code.TargetNotFound);
         return known;
       }
       async #sendEvent(session, group, value) {
@@ -9128,7 +9265,9 @@ var init_outbound = __esm({
         const request = { case: "send", value };
         if (value.kind === 3 /* JOIN */ && value.subject.length > 0) return this.#add(session, group, value.subject, request);
         const reply = await session.forward(request);
-        if (value.kind === 4 /* LEAVE */ || value.kind === 10 /* BAN */) this.#trees.refused(group);
+        const isOther = value.subject.length > 0 && !sameBytes(value.subject, session.welcome.user);
+        if (isOther && (value.kind === 4 /* LEAVE */ || value.kind === 10 /* BAN */))
+          this.#trees.removed(group, userIdText(value.subject));
         return reply;
       }
       async #add(session, group, user, request) {
@@ -9144,7 +9283,9 @@ var init_outbound = __esm({
         const header = boundOf(send2.group, session.welcome.user, this.#context.host.device(), send2);
         const id = hex(send2.clientMsgId);
         for (let attempt2 = 0; ; attempt2++) {
-          const { number, check, salt, sealed } = await this.#trees.seal(group, header, send2.body, Number(send2.keepMs));
+          const result2 = await this.#trees.seal(group, header, send2.body, Number(send2.keepMs)).catch(asError);
+          if (result2 instanceof FolkmootError) return earlierResult(session, send2, result2);
+          const { number, check, salt, sealed } = result2;
           if (send2.kind !== 13 /* EDIT */ && !this.#accepted.has(id)) this.#keepOrder(group, number);
           const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
           const value = { ...send2, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
@@ -9363,7 +9504,7 @@ var init_search2 = __esm({
 });
 
 // src/encryption/sweep.ts
-var OVER, Sweep;
+var OVER, MARKS, Sweep;
 var init_sweep = __esm({
   "src/encryption/sweep.ts"() {
     "use strict";
@@ -9373,65 +9514,81 @@ var init_sweep = __esm({
     init_group_lists();
     init_ids();
     init_host();
+    init_trees();
+    init_vault();
     OVER = [Code.NotFound, Code.Banned, Code.Dissolved];
+    MARKS = "group.checked";
     Sweep = class {
       unfinished = [];
       #context;
       #device;
       #trees;
       #changed;
-      /** The conversations that earlier attempts have finished. */
-      #done = { generation: "", groups: /* @__PURE__ */ new Set() };
       constructor(context, device, trees, changed2) {
         this.#context = context;
         this.#device = device;
         this.#trees = trees;
         this.#changed = changed2;
       }
-      get #isDue() {
-        return this.#device.state === "ready" && this.#device.notes.finished !== this.#device.generation;
-      }
-      runInBackground() {
+      runInBackground(afterMs = 0) {
         const { host, timers: timers2 } = this.#context;
-        if (this.#isDue && host.leads() && !host.options.visit) timers2.run("rekey all", 0, () => this.run());
+        if (host.leads() && !host.options.visit)
+          timers2.run("check all conversations", afterMs, async () => this.#device.state === "ready" && this.run());
       }
       /** Rejects with `unfinished` if some conversations are left. */
       run() {
         return this.#context.vault.alone("sweep", async () => {
           await this.#device.refreshOnce();
-          while (this.#isDue) await this.#updateAll(this.#device.generation);
-          this.#show([]);
+          for (let generation = ""; generation !== this.#device.generation; ) {
+            await this.#device.own();
+            generation = this.#device.generation;
+            await this.#checkAll(generation);
+          }
         });
       }
-      async #updateAll(generation) {
-        if (this.#done.generation !== generation) this.#done = { generation, groups: /* @__PURE__ */ new Set() };
-        this.#show((await this.#latestFirst()).filter((group) => !this.#done.groups.has(group)));
+      async #checkAll(generation) {
+        const { vault } = this.#context;
+        const [marks, heads] = await Promise.all([vault.getJson(MARKS), this.#latestFirst()]);
+        const due = [.../* @__PURE__ */ new Set([...heads.keys(), ...Object.keys(marks)])].filter(
+          (group) => !heads.get(group) || marks[group] !== `${generation} ${heads.get(group)}`
+        );
+        this.#show(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
         let obstacle = "";
-        for (const group of this.unfinished) {
-          const result2 = await this.#trees.update(group).then(
-            ({ access }) => ["ready", "waiting", "alone"].includes(access) ? void 0 : access,
-            (error) => OVER.includes(asError(error).code) ? void 0 : asError(error).message
-          );
-          obstacle = result2 ?? obstacle;
-          if (result2 !== void 0) continue;
-          this.#done.groups.add(group);
-          this.#show(this.unfinished.filter((one) => one !== group));
+        for (const group of due) {
+          const others = this.unfinished.filter((one) => one !== group);
+          try {
+            marks[group] = await this.#check(group, heads.has(group)) ? `${generation} ${heads.get(group)}` : void 0;
+            this.#show(others);
+          } catch (error) {
+            obstacle = asError(error).message;
+            this.#show([...others, group]);
+          }
         }
-        if (this.unfinished.length > 0) {
-          throw encryptionError(
-            "unfinished",
-            `${this.unfinished.length} conversations have no new key yet: ${obstacle}`,
-            true
-          );
-        }
-        await this.#device.note(() => ({ finished: generation }));
-        this.#done.groups.clear();
+        await this.#device.own();
+        if (due.length > 0) await vault.setJson(MARKS, marks);
+        const left = this.unfinished.length;
+        if (left > 0) throw encryptionError("unfinished", `${left} conversations have no new key yet: ${obstacle}`, true);
       }
+      /** Returns false if the user has left the conversation, whose keys are then deleted. Its notes stay, to compare the readers. */
+      async #check(group, isListed) {
+        try {
+          const status = await this.#trees.update(group);
+          if (status.access !== "waiting" && status.access !== "alone") checkAccess(status);
+          return true;
+        } catch (error) {
+          if (!OVER.includes(asError(error).code)) throw error;
+        }
+        for (const part of isListed ? [] : ["state", "keys"])
+          await this.#context.vault.set(nameOf(group, part), void 0);
+        return isListed;
+      }
+      /** The chain of each head; empty if its home does not answer. */
       async #latestFirst() {
         const pages = await allPages(
           (page) => ask(this.#context, { case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups")
         );
-        return pages.flatMap(({ groups }) => groups).filter(({ group }) => isEncrypted(group)).sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n))).map(({ group }) => groupIdText(group));
+        const groups = pages.flatMap(({ groups: groups2 }) => groups2).filter(({ group }) => isEncrypted(group)).sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n)));
+        return new Map(groups.map(({ group, head }) => [groupIdText(group), head ? hex(head.chain) : ""]));
       }
       #show(unfinished) {
         this.unfinished = unfinished;
@@ -9450,7 +9607,7 @@ function encryptedGroupOf({ value }) {
   const { group } = value;
   return group !== void 0 && isEncrypted(group) ? groupIdText(group) : void 0;
 }
-var KEY_EVENTS_MAX, RENEW_EVERY_MS, Engine;
+var KEY_EVENTS_MAX, NEW_LIST_MS, RENEW_EVERY_MS, Engine;
 var init_engine = __esm({
   "src/encryption/engine.ts"() {
     "use strict";
@@ -9471,6 +9628,7 @@ var init_engine = __esm({
     init_trees();
     init_vault();
     KEY_EVENTS_MAX = 200;
+    NEW_LIST_MS = 3e3;
     RENEW_EVERY_MS = 864e5;
     Engine = class {
       encryption;
@@ -9500,7 +9658,7 @@ var init_engine = __esm({
         const device = new Device(context, (before) => this.#deviceChanged(before));
         this.#context = context;
         this.#device = device;
-        this.#keyring = new Keyring(context, device);
+        this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
         this.#opener = new Opener(context, device, this.#keyring, (group, seq) => this.#trees.sawLeave(group, seq));
         this.#trees = new Trees(context, device, {
           learned: async (group, keys) => {
@@ -9528,7 +9686,7 @@ var init_engine = __esm({
       activated(group, isResumed) {
         if (!isEncrypted(group)) return;
         if (!isResumed) this.#opener.forget(group);
-        this.#trees.activated(group);
+        this.#trees.activated(group, isResumed);
       }
       deactivated(group) {
         this.#trees.deactivated(group);
@@ -9536,6 +9694,7 @@ var init_engine = __esm({
       /** Takes a push at once, however long those before it take to open. */
       heard(body) {
         if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
+        if (body.case === "bump" && isSelfGroup(groupIdText(body.value.group))) this.#sweep.runInBackground(NEW_LIST_MS);
         if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
         const group = groupIdText(body.value.group);
         this.#trees.changed(group);
@@ -12282,7 +12441,7 @@ var Gate = class {
     const { group } = body.value;
     const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));
     const isSealed = isOwn || group !== void 0 && isEncrypted(group);
-    if (isSealed || body.case === "keysChanged" || body.case === "gap") this.tell((engine) => engine.heard(body));
+    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.heard(body));
     if (isSealed) this.#openInOrder(group === void 0 ? "" : groupIdText(group), body, deliver);
     else deliver();
   }
@@ -12365,6 +12524,7 @@ init_entry();
 init_errors();
 init_client_pb();
 init_entry_pb();
+init_ids();
 init_messages();
 init_opened();
 var PAUSES_MS = [0, 100, 400, 1500];
@@ -12388,6 +12548,15 @@ async function editOnce(session, group, seq, text, { preview: newPreview, ...men
     throw FolkmootError.of(Code.TargetNotFound);
   }
   if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
+  const { signer, header } = readEntry(latest);
+  const isOwn = signer === "current" && sameBytes(header.sender, session.welcome.user) && Number(header.target || header.seq) === seq;
+  if (isEncrypted(group) && !isOwn)
+    throw new FolkmootError(
+      Code.Forbidden,
+      "forbidden",
+      "the present keys of this user have not signed the message",
+      false
+    );
   const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
@@ -16618,8 +16787,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     store.beginClient();
     await store.open();
     this.#owner = await store.owner();
-    const known = await store.device();
-    if (device === void 0 && known !== void 0) this.#device = known;
+    if (device === void 0) this.#device = await store.claimDevice(this.#device);
     else await store.rememberDevice(this.#device);
     if (store.channel !== void 0 && visit !== true && "BroadcastChannel" in globalThis) {
       this.#tabs = await Tabs.join(this.#gate ? `${store.channel} encrypted` : store.channel, {
@@ -17928,6 +18096,12 @@ var Store = class {
     if (device !== void 0) this.#database.holds(this.#deviceWrite(device));
     return device;
   }
+  /** @internal Returns the stored id, or else stores this one. Tabs that start together get the same. */
+  async claimDevice(drawn) {
+    const claim = async () => await this.device() ?? this.rememberDevice(drawn).then(() => drawn);
+    const locks2 = this.channel === void 0 ? void 0 : globalThis.navigator?.locks;
+    return await this.device() ?? locks2?.request(`${this.channel} device`, claim).catch(claim) ?? claim();
+  }
   /** @internal */
   rememberDevice(device) {
     return this.#database.write(this.#deviceWrite(device));
@@ -19031,7 +19205,7 @@ function summaryOf({ id, value }, nowMs) {
 
 // src/notes/note.ts
 var WRITE_EVERY_MS = 600;
-var SLOW_MS = 2500;
+var SLOW_MS2 = 2500;
 var READ_EVERY_MS = 1e4;
 var KEEP_AFTER_MS = 200;
 var sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -19191,7 +19365,7 @@ var Note = class extends Emitter {
     while (!this.#draft.isSaved && this.#error === void 0) {
       await sleep(pause4);
       if (this.#isEnded || this.#host.client.state !== "online") break;
-      const slow = setTimeout(() => this.#wait(true), SLOW_MS);
+      const slow = setTimeout(() => this.#wait(true), SLOW_MS2);
       try {
         await this.#writeOnce();
         [failures, pause4] = [0, WRITE_EVERY_MS];

@@ -23,6 +23,7 @@ export async function distFiles() {
     ...(await javascript("encryption.js", { entryPoints: ["src/encryption/module.ts"] })),
     ...(await javascript("keys-worker.js", { entryPoints: ["src/encryption/worker.ts"] })),
     ["keys.wasm", readFileSync(join(root, "wasm/keys.wasm"))],
+    ["keys-licenses.txt", readFileSync(join(root, "wasm/licenses.txt"))],
   ]);
   files.set("encryption.d.ts", 'export * from "./types/encryption/module.js";\n');
   files.set("folkmoot.d.ts", 'export * from "./types/index.js";\n');

@@ -669,8 +669,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     store.beginClient();
     await store.open();
     this.#owner = await store.owner();
-    const known = await store.device();
-    if (device === undefined && known !== undefined) this.#device = known;
+    if (device === undefined) this.#device = await store.claimDevice(this.#device);
     else await store.rememberDevice(this.#device);
     if (store.channel !== undefined && visit !== true && "BroadcastChannel" in globalThis) {
       // Tabs share a session only if they ask for the same conversations.

@@ -7,6 +7,7 @@ import { asError, Code, encryptionError, FolkmootError } from "./errors.ts";
 import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { TextEdit } from "./group_types.ts";
+import { isEncrypted, sameBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import { openings } from "./opened.ts";
 import type { Session } from "./session.ts";
@@ -43,6 +44,19 @@ async function editOnce(
     throw FolkmootError.of(Code.TargetNotFound);
   }
   if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
+  const { signer, header } = readEntry(latest);
+  const isOwn =
+    signer === "current" &&
+    sameBytes(header.sender, session.welcome.user) &&
+    Number(header.target || header.seq) === seq;
+  // The edit signs what it repeats.
+  if (isEncrypted(group) && !isOwn)
+    throw new FolkmootError(
+      Code.Forbidden,
+      "forbidden",
+      "the present keys of this user have not signed the message",
+      false,
+    );
   const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === undefined && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;

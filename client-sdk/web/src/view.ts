@@ -132,10 +132,11 @@ function changed(message: Message, by: Entry): Message {
   if (by.erased) return message; // the user may no longer read the message, so its new text is unknown
   if (opened(by) && by.sender !== message.sender) return message; // a node could let one member edit the words of another
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
+  const doubt = message.signer !== undefined && message.signer !== "current" && { signer: message.signer }; // its files and poll stay
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [...new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by) };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt };
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";

@@ -31,6 +31,7 @@ describe("devices", { concurrency: 4 }, () => {
   test("with all devices off, a carelessly typed recovery key opens everything", async () => {
     const { ann, bob, id } = await pair();
     assert.equal(ann.keys.isRecoveryKeyUnsaved, true);
+    await assert.rejects(ann.keys.endDevice(ann.client.device), { name: "last_device" });
     const key = await ann.keys.newRecoveryKey();
     await ann.keys.markRecoveryKeySaved();
     assert.equal(ann.keys.isRecoveryKeyUnsaved, false);
@@ -139,6 +140,20 @@ describe("devices", { concurrency: 4 }, () => {
     await assert.rejects((await device(node, bob.name, new MemoryKeys(old))).keys.refresh(), { name: "wrong_store" });
     old.values.set("device", Uint8Array.of(1, 2, 3));
     assert.equal(await (await device(node, ann.name, old)).keys.refresh(), "forgotten");
+  });
+
+  test("new keys on a ready device keep the history, and a device with the replaced ones stays locked", async () => {
+    const { ann, bob, id } = await pair();
+    const stolen = await device(node, ann.name);
+    await stolen.keys.recover(ann.recoveryKey);
+    await stolen.keys.finishRekeys();
+    await ann.keys.newKeys();
+    await ann.keys.finishRekeys();
+    await say(bob, id, "three");
+    await shows(ann, id, "one", "two", "three");
+    assert.notEqual(await stolen.keys.refresh(), "ready");
+    stolen.wire.onAnswer = (body) => body.case === "ownKeys" && body.value.devices?.signed.fill(7, 1);
+    assert.notEqual(await stolen.keys.refresh(), "ready");
   });
 
   test("a bot with a folder answers what came while it was off", async () => {

@@ -133,6 +133,13 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   }
 
   async endDevice(device: bigint): Promise<void> {
+    await this.#device.refresh();
+    if (this.isRecoveryKeyUnsaved && this.devices.every(({ id }) => id === device)) {
+      throw encryptionError(
+        "last_device",
+        "all messages would be lost with the last device: save a recovery key first",
+      );
+    }
     await this.#device.write(async ({ own, about }) => ({
       write: await this.#context.core.call("endDevice", { own, device, about }),
     }));

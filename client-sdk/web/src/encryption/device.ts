@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
 import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
-import { sameBytes, userIdText } from "../ids.ts";
+import { hlcMillis, sameBytes, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
 import { ask, type Context, needSession } from "./host.ts";
@@ -78,7 +78,11 @@ export class Device {
 
   get about(): About {
     const { deviceName, client } = this.#context.host.options;
-    return { name: deviceName ?? client ?? "folkmoot-web", session: 0n, nowMs: needSession(this.#context).now() };
+    return {
+      name: deviceName ?? client ?? "folkmoot-web",
+      session: 0n,
+      nowMs: hlcMillis(needSession(this.#context).stamp),
+    };
   }
 
   async storedId(): Promise<bigint | undefined> {
@@ -292,11 +296,14 @@ export class Device {
     const { core, vault } = this.#context;
     const { own, value } = await this.change(async (own) => {
       const refresh = (rows: Rows) => core.call("refresh", { own, rows, about: this.about });
-      const result = await refresh(rowsOf(answer)).catch((error) => {
+      const result = await refresh(rowsOf(answer)).catch(async (error) => {
         // Anybody with the user's sign-in can write noise there. A device with keys writes them again.
         if (asError(error).name !== "invalid") throw error;
+        // A locked device may still have keys that the user has replaced.
+        const { standing } = await core.call("status", { own });
+        if (standing !== "ready") return { own, value: { standing, write: undefined, newDevices: [] } };
         // The first byte names the format.
-        if (this.state === "ready" && rowsOf(answer).signed[0] !== own[0]) {
+        if (rowsOf(answer).signed[0] !== own[0]) {
           throw encryptionError(
             "unknown_format",
             "the user's keys are damaged, or of a newer version: update the app, or make new keys",

@@ -44,6 +44,8 @@ export class Inbound {
           body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
         return;
       case "messages":
+        // The user would forward another message than the one that was shown.
+        body.value.entries = body.value.entries.filter((entry) => !this.#opener.isExchanged(group, entry));
         return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
       case "responses":
       case "responsesChanged": {
@@ -78,7 +80,8 @@ export class Inbound {
     if (latest === undefined) return;
     await this.#opener.open(group, [latest]);
     const { text, signer, header } = readEntry(latest);
-    if (signer !== undefined && sameBytes(header.sender, last.sender))
+    // A line cannot be marked.
+    if (signer === "current" && sameBytes(header.sender, last.sender))
       last.text = [...text].slice(0, LINE_MAX).join("");
   }
 

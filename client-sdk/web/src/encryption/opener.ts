@@ -5,13 +5,14 @@ import { readEntry } from "../entry.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
-import { groupIdBytes, hex, PLACED_LEN } from "../ids.ts";
-import { HOLDS_POLL } from "../limits.ts";
+import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes, userIdBytes } from "../ids.ts";
+import { HOLDS_POLL, REPORT_QUOTE_MAX } from "../limits.ts";
 import { openings, type Unreadable, unreadable } from "../opened.ts";
 import type { Device } from "./device.ts";
 import { boundOf, fetchEntries, headerOf, WRITTEN } from "./entries.ts";
 import { ask, type Context, remember } from "./host.ts";
 import type { Keyring } from "./keyring.ts";
+import { isChatOf } from "./tree_update.ts";
 
 const MESSAGES_IN_MEMORY = 5_000;
 /** Closed entries of a group that are tried again. One for each key and sender is enough to notice a change. */
@@ -97,14 +98,13 @@ export class Opener {
     return found;
   }
 
-  /** The first version of a message with its signature if it has the quote, or else the latest. Empty if this device cannot open it. */
+  /** The message or its latest edit with the signature, if the quote is its text: the node may answer with another one. */
   async proof(group: string, seq: bigint, quote: string): Promise<Uint8Array> {
     const { entries, changes } = await fetchEntries(this.#context, group, [seq]);
     const versions = await this.#open(group, [...entries, ...changes]);
-    return (
-      (versions.findLast(({ entry }) => readEntry(entry).text.includes(quote)) ?? versions.at(-1))?.opened?.proof ??
-      new Uint8Array()
-    );
+    const isQuoted = ({ entry }: Item): boolean =>
+      [...readEntry(entry).text].slice(0, REPORT_QUOTE_MAX).join("") === quote;
+    return versions.findLast(isQuoted)?.opened?.proof ?? new Uint8Array();
   }
 
   /** Lets the client read a group again if one of its closed entries has another result now. */
@@ -121,6 +121,14 @@ export class Opener {
       if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
       if (after.includes("key_pending")) throw encryptionError("key_pending", "a key is still missing", true);
     });
+  }
+
+  /** Whether this device has opened another message under this seq. */
+  isExchanged(group: string, entry: SealedEntry): boolean {
+    const { seq, clientMsgId } = headerOf(entry);
+    return (
+      entry.bodyHash.length === 0 && !sameBytes(this.#known.get(`${group} ${seq}`)?.message ?? clientMsgId, clientMsgId)
+    );
   }
 
   waitsForKey(group: string): boolean {
@@ -190,12 +198,21 @@ export class Opener {
     const messages = tried.map(({ message }) => message);
     const results = await this.#context.core.call("open", { own: await this.#device.own(), messages });
     for (const [at, { item, message }] of tried.entries()) {
-      const result = results[at];
+      const result = this.#mayWrite(group, item.header.sender)
+        ? results[at]
+        : ({ kind: "failed", value: "forged" } as const);
       item.key = message.key;
       item.opened = result?.kind === "opened" ? result.value : undefined;
       item.code = result?.kind === "failed" ? result.value : undefined;
       item.reason = item.code === "forged" || item.code === "unknown_signer" ? "forged" : "damaged";
     }
+  }
+
+  /** With a forged copy, a node could write into a direct chat from an account of its own. */
+  #mayWrite(group: string, sender: Uint8Array): boolean {
+    if (!isDirect(group)) return true;
+    const me = this.#context.host.session()?.welcome.user ?? userIdBytes(this.#device.notes.user ?? "");
+    return sameBytes(sender, me) || isChatOf(groupIdBytes(group), me, sender);
   }
 
   #hasUnknownSender({ code, opened, header }: Item): boolean {
@@ -220,7 +237,9 @@ export class Opener {
         message: header.clientMsgId.slice(),
         content: header.holds & HOLDS_POLL ? content : undefined,
       };
-      remember(this.#known, `${group} ${header.seq}`, known, MESSAGES_IN_MEMORY);
+      // No signature covers the seq, so a later entry must not take the place of the shown one.
+      const name = `${group} ${header.seq}`;
+      remember(this.#known, name, this.#known.get(name) ?? known, MESSAGES_IN_MEMORY);
       return;
     }
     openings.set(entry, { unreadable: unreadable(reason) });

@@ -74,7 +74,7 @@ export class Sweep {
     if (left > 0) throw encryptionError("unfinished", `${left} conversations have no new key yet: ${obstacle}`, true);
   }
 
-  /** Returns false if the user has left the conversation, whose keys are then deleted. */
+  /** Returns false if the user has left the conversation, whose keys are then deleted. Its notes stay, to compare the readers. */
   async #check(group: string, isListed: boolean): Promise<boolean> {
     try {
       const status = await this.#trees.update(group);
@@ -83,7 +83,7 @@ export class Sweep {
     } catch (error) {
       if (!OVER.includes(asError(error).code)) throw error;
     }
-    for (const part of isListed ? [] : (["state", "keys", "notes"] as const))
+    for (const part of isListed ? [] : (["state", "keys"] as const))
       await this.#context.vault.set(nameOf(group, part), undefined);
     return isListed;
   }

@@ -14,7 +14,7 @@ import {
   RekeySchema,
 } from "../gen/folkmoot/v1/keys_pb.ts";
 import { allPages } from "../group_lists.ts";
-import { groupIdBytes, hex, isDirect, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
+import { groupIdBytes, hex, hlcMillis, isDirect, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import { ifRefused } from "./core.ts";
 import type { Device } from "./device.ts";
 import { fetchEntries, headerOf } from "./entries.ts";
@@ -69,6 +69,7 @@ export class TreeUpdate {
   #notes: TreeNotes;
   #conversation = NONE;
   #storedNumber = 0;
+  #hasTree = false;
   #home = create(GroupKeysValueSchema);
   #tree: KeyTreeValue | undefined;
   #copy = NONE;
@@ -128,6 +129,7 @@ export class TreeUpdate {
     const described = stored && (await core.call("describe", { conversation: stored }).catch(ifRefused));
     if (stored !== undefined && !described) log("the stored state is damaged", this.#group);
     this.#storedNumber = described?.number ?? 0;
+    this.#hasTree = this.#storedNumber > 0;
     this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
   }
 
@@ -184,7 +186,7 @@ export class TreeUpdate {
       tree: this.#tree?.tree ?? NONE,
       lists: [...this.#lists.values()],
       skipLog: this.#skipLog,
-      nowMs: needSession(this.#context).now(),
+      nowMs: hlcMillis(needSession(this.#context).stamp),
     };
     const { conversation, key, value } = await this.#device.change(async (own) => {
       const result = await this.#context.core.call("next", { own, conversation: this.#conversation, view });
@@ -273,10 +275,27 @@ export class TreeUpdate {
 
   async #store(conversation: Uint8Array, key: GroupKey | undefined): Promise<void> {
     await this.#device.own(); // it may have been ended meanwhile
+    if (!this.#hasTree) await this.#compareFirstTree(conversation);
     if (!sameBytes(conversation, this.#conversation))
       await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
     this.#conversation = conversation;
     if (key !== undefined) this.keys.set(key.number, key.key);
+  }
+
+  async #readersOf(conversation: Uint8Array): Promise<string[]> {
+    const { readers } = await this.#context.core.call("describe", { conversation });
+    return [...new Set(readers.map(({ user }) => userIdText(user)))];
+  }
+
+  /** A device that has lost its state has only its notes to tell who is new. */
+  async #compareFirstTree(conversation: Uint8Array): Promise<void> {
+    const [before, readers] = [this.#notes.readers, await this.#readersOf(conversation)];
+    this.#hasTree = readers.length > 0;
+    const added = before.length === 0 ? [] : readers.filter((user) => !before.includes(user));
+    await this.#noteChanges(
+      added.map((user) => ({ kind: "joined", user: userIdBytes(user).slice() })),
+      this.#home.seq,
+    );
   }
 
   /** Before the state is stored, which would not name them again. */
@@ -297,9 +316,13 @@ export class TreeUpdate {
   }
 
   async #end(result: Partial<TreeNotes>): Promise<TreeNotes> {
-    const described = await this.#context.core.call("describe", { conversation: this.#conversation });
-    const readers = [...new Set(described.readers.map(({ user }) => userIdText(user)))];
-    await this.#note({ unconfirmed: [], waiting: this.#home.waiting.map(userIdText), readers, ...result });
+    const readers = await this.#readersOf(this.#conversation);
+    await this.#note({
+      unconfirmed: [],
+      waiting: this.#home.waiting.map(userIdText),
+      readers: readers.length > 0 ? readers : this.#notes.readers,
+      ...result,
+    });
     return this.#notes;
   }
 }

@@ -171,6 +171,12 @@ export abstract class Store {
     if (device !== undefined) this.#database.holds(this.#deviceWrite(device));
     return device;
   }
+  /** @internal Returns the stored id, or else stores this one. Tabs that start together get the same. */
+  async claimDevice(drawn: bigint): Promise<bigint> {
+    const claim = async (): Promise<bigint> => (await this.device()) ?? this.rememberDevice(drawn).then(() => drawn);
+    const locks = this.channel === undefined ? undefined : globalThis.navigator?.locks;
+    return (await this.device()) ?? locks?.request(`${this.channel} device`, claim).catch(claim) ?? claim();
+  }
   /** @internal */
   rememberDevice(device: bigint): Promise<void> {
     return this.#database.write(this.#deviceWrite(device));

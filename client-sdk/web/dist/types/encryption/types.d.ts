@@ -124,6 +124,8 @@ export interface Encryption {
      * on by itself. A device that ends itself deletes its keys, and leaves the conversations to the user's other devices.
      */
     endDevice(id: bigint): Promise<void>;
+    /** The wait of `endDevice`: after its error `unfinished`, and after `newKeys` or `newRecoveryKey`. */
+    finishRekeys(): Promise<void>;
     /** Whether this user can be in an encrypted conversation. */
     hasKeys(user: string): Promise<boolean>;
     /** Undefined if this device has never seen keys of that user. */

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-CDIKBFKG.js";import"./part-MJSTRE5X.js";import"./part-DO2SS5MI.js";import"./part-YAPK4POO.js";import"./part-PJWWQQZI.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-URAAJMOV.js";import"./part-A73Q4SCT.js";import"./part-3EW7PMKI.js";import"./part-2DYH2FXL.js";import"./part-PJWWQQZI.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

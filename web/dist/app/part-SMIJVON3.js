@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-67IWJOKF.js";import"./part-XA2RIK2J.js";import"./part-F4S7LYRT.js";import"./part-Y5T3WXEH.js";import"./part-4VO6RQJU.js";import"./part-FDVFKS77.js";import"./part-YAPK4POO.js";import"./part-PJWWQQZI.js";export{r as Members,o as roleName};
