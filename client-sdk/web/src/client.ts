@@ -14,9 +14,9 @@ import type { Encryption } from "./encryption/types.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
 import { Gate } from "./gate.ts";
 import {
-  CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema,
-  type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
+  CreateGroupSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema, type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";

@@ -8,10 +8,9 @@ import { Emitter } from "./emitter.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, disconnected, ignorable } from "./errors.ts";
 import {
-  GetCursorsSchema, GetGroupSchema,
-  type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Responses, type Resume, type RowsChanged,
-  type Sent, type Tentative,
+  GetCursorsSchema, GetGroupSchema, type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Resume, type RowsChanged, type Sent, type Tentative,
 } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
 import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX } from "./limits.ts";

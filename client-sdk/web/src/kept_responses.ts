@@ -1,6 +1,6 @@
 /** Keeps the reactions, the votes, the red packets and the numbers of replies of a group's newest messages for visits without a connection. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { ResponsesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { ResponsesSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdBytes } from "./ids.ts";
 import { KEEP_RESPONSES_MS, RESPONSES_MAX } from "./limits.ts";
 import { packetToWire } from "./packets.ts";

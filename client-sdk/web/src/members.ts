@@ -1,8 +1,7 @@
 /** Queries about the members of a group. Each returns one page, so they work in groups of any size. */
 import { create } from "@bufbuild/protobuf";
-import {
-  GetMembersSchema, GetReactorsSchema, GetReadersSchema, GetReceiptsSchema, MemberOrder, type Members, type Readers,
-} from "./gen/folkmoot/v1/client_pb.ts";
+import { GetMembersSchema, GetReadersSchema, GetReceiptsSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetReactorsSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdText } from "./ids.ts";
 import { MEMBERS_MAX } from "./limits.ts";
 import { stateOf, type Member, type Roster } from "./roster.ts";

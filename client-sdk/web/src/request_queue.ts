@@ -5,9 +5,8 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { asError, disconnected, type FolkmootError } from "./errors.ts";
-import {
-  ChangeSettingsSchema, SetGroupDataSchema, EndPollSchema, ReactToSchema, SendPacketSchema, TakeShareSchema, VoteInSchema, type Sent,
-} from "./gen/folkmoot/v1/client_pb.ts";
+import { ChangeSettingsSchema, SetGroupDataSchema, type Sent } from "./gen/folkmoot/v1/client_pb.ts";
+import { EndPollSchema, ReactToSchema, SendPacketSchema, TakeShareSchema, VoteInSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { SettingsChange, Taken } from "./gen/folkmoot/v1/entry_pb.ts";
 import { TellMemberSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { newClientMsgId } from "./ids.ts";

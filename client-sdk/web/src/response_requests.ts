@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { Code, asError } from "./errors.ts";
-import { GetResponsesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetResponsesSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { RESPONSES_MAX } from "./limits.ts";
 import type { Session } from "./session.ts";
 import type { View } from "./view.ts";

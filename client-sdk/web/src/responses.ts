@@ -1,5 +1,5 @@
 /** What members answered to the messages of a view: reactions, votes, and replies in threads. This module does no I/O. */
-import type { MessageReactions, OwnReactions, Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
+import type { MessageReactions, OwnReactions, Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdText } from "./ids.ts";
 import { REPLIERS } from "./limits.ts";
 import { sharedOut, type Packet } from "./packets.ts";

@@ -4,7 +4,7 @@ import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry, EntryKind } from "./entry.ts";
 import { userIdText } from "./ids.ts";
-import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { Signer, Unreadable } from "./opened.ts";
 import type { Outgoing } from "./outbox.ts";

@@ -3,7 +3,7 @@ import test from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS, contentOf } from "../src/attachments.ts";
 import { readEntry, seal, type Entry } from "../src/entry.ts";
-import { ResponsesSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { ResponsesSchema } from "../src/gen/folkmoot/v1/responses_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import type { NewPoll } from "../src/polls.ts";
 import { View } from "../src/view.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { create } from "@bufbuild/protobuf";
-import { ResponsesSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { ResponsesSchema } from "../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { View } from "../src/view.ts";
 import { BOB, GROUP, until, world } from "./support/harness.ts";

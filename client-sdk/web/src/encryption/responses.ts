@@ -1,8 +1,8 @@
 /** Reactions and votes. The node counts equal ciphertexts, and positions whose order only members know. */
 import { fromBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../errors.ts";
-import type { MessageResponses, Reactor } from "../gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema } from "../gen/folkmoot/v1/entry_pb.ts";
+import type { MessageResponses, Reactor } from "../gen/folkmoot/v1/responses_pb.ts";
 import { POLL_OPTIONS_MAX } from "../limits.ts";
 import { type Core, ifRefused } from "./core.ts";
 import type { KnownMessage } from "./opener.ts";

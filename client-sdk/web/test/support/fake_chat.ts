@@ -2,9 +2,8 @@
 import { create } from "@bufbuild/protobuf";
 import { readEntry, type Entry } from "../../src/entry.ts";
 import { Code, FolkmootError } from "../../src/errors.ts";
-import {
-  GroupsSchema, MessagesSchema, OkSchema, PeopleSchema, ReactorsSchema, ResponsesSchema, type ClientFrame, type ServerFrame,
-} from "../../src/gen/folkmoot/v1/client_pb.ts";
+import { GroupsSchema, MessagesSchema, OkSchema, PeopleSchema, type ClientFrame, type ServerFrame } from "../../src/gen/folkmoot/v1/client_pb.ts";
+import { ReactorsSchema, ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import type { SealedEntry } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "../../src/ids.ts";
 import type { FakeCluster, FakeLog } from "./fake_cluster.ts";

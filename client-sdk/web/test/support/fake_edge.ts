@@ -2,10 +2,9 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../../src/errors.ts";
 import {
-  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, GroupInfoSchema,
-  LogSliceSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, ResponsesSchema, RowsChangedSchema, SentSchema, ServerFrameSchema,
-  UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Edges, type History, type Resume, type Send, type ServerFrame,
+  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, GroupInfoSchema, LogSliceSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Edges, type History, type Resume, type Send, type ServerFrame,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
+import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { clientMsgIdText, groupIdText, hex, sameBytes, userIdBytes, userIdText } from "../../src/ids.ts";
 import { answerChat } from "./fake_chat.ts";

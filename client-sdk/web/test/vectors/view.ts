@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { create, fromJson, toBinary } from "@bufbuild/protobuf";
 import { readEntry, seal, type Entry } from "../../src/entry.ts";
-import { ResponsesSchema } from "../../src/gen/folkmoot/v1/client_pb.ts";
+import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { isHidden } from "../../src/own_values.ts";
 import { View, type Change, type Message } from "../../src/view.ts";
