@@ -59,7 +59,8 @@ fn call(args: &mut Arguments<'_>) -> Result<Vec<u8>> {
 fn ask_device(name: &str, mut device: Device, args: &mut Arguments<'_>) -> Result<Vec<u8>> {
     Ok(match name {
         "status" => encode(&device.status()),
-        "newRecoveryKey" => encode(&device.new_recovery_key(&args.take()?)?),
+        "drawRecoveryKey" => encode(&device.draw_recovery_key()),
+        "newRecoveryKey" => encode(&device.new_recovery_key(&args.take()?, &args.text()?)?),
         "approveLink" => encode(&device.approve_link(&args.text()?, &args.take()?)?),
         "endDevice" => encode(&device.end_device(args.take()?, &args.take()?)?),
         "contact" => encode(&device.contact(args.take()?)),
@@ -97,7 +98,12 @@ fn ask_device(name: &str, mut device: Device, args: &mut Arguments<'_>) -> Resul
 fn change_device(name: &str, device: &mut Device, args: &mut Arguments<'_>) -> Result<Vec<u8>> {
     Ok(match name {
         "refresh" => encode(&device.refresh(&args.take()?, &args.take()?)?),
-        "createKeys" => encode(&device.create_keys(&args.take()?, &args.take()?, args.take()?)?),
+        "createKeys" => encode(&device.create_keys(
+            &args.take()?,
+            &args.take()?,
+            args.take()?,
+            &args.text()?,
+        )?),
         "recover" => encode(&device.recover(&args.take()?, &args.text()?, &args.take()?)?),
         "linkRequest" => encode(&device.link_request(&args.take()?)?),
         "seeDevices" => encode(&device.see_devices(args.take()?, &args.bytes()?)?),

@@ -10,7 +10,7 @@ use crate::recovery::RecoveryKey;
 records! {
     pub struct Created {
         pub write: Write,
-        /// Show it once the node has accepted `write`. No device keeps it.
+        /// It works once the node has accepted `write`. No device keeps it.
         pub recovery_key: String,
     }
 }
@@ -22,18 +22,31 @@ impl std::fmt::Debug for Created {
 }
 
 impl Device {
+    /// A recovery key that opens nothing yet. The user saves it before it replaces another one: the
+    /// node's answer to that may be lost, and this device too.
+    #[must_use]
+    pub fn draw_recovery_key(&self) -> String {
+        RecoveryKey::draw(&self.suite.0).text()
+    }
+
     /// Makes the user's keys. With `replace`, new ones that no other device has; this device brings
     /// along the history that it can read.
     ///
     /// # Errors
-    /// `HasKeys`.
-    pub fn create_keys(&mut self, rows: &Rows, about: &About, replace: bool) -> Result<Created> {
+    /// `HasKeys`, `MistypedRecoveryKey`.
+    pub fn create_keys(
+        &mut self,
+        rows: &Rows,
+        about: &About,
+        replace: bool,
+        recovery_key: &str,
+    ) -> Result<Created> {
         if !replace && (!rows.signed.is_empty() || self.stored.own.is_some()) {
             return Err(Error::HasKeys);
         }
         let user = self.leaf().user;
         let identity = self.suite.0.secret();
-        let recovery_key = RecoveryKey::draw(&self.suite.0);
+        let recovery_key = RecoveryKey::parse(recovery_key)?;
         let mut list = List {
             user,
             identity: identity.verifying_key(),
@@ -80,10 +93,10 @@ impl Device {
     /// Replaces the recovery key, and the history key that the old one opens.
     ///
     /// # Errors
-    /// `NoKeys`.
-    pub fn new_recovery_key(&self, about: &About) -> Result<Created> {
+    /// `NoKeys`, `MistypedRecoveryKey`.
+    pub fn new_recovery_key(&self, about: &About, recovery_key: &str) -> Result<Created> {
         let mut own = self.own()?.clone();
-        let key = RecoveryKey::draw(&self.suite.0);
+        let key = RecoveryKey::parse(recovery_key)?;
         let number = own.secrets.recovery.number.saturating_add(1);
         own.secrets.recovery = key.for_devices(own.list.user, &own.list.identity, number);
         own.list.spend_history_key();

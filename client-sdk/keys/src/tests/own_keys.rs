@@ -7,7 +7,11 @@ fn a_carelessly_typed_recovery_key_opens_all_history() {
     let (mut world, [mut ann, mut bob]) = World::with([ANN, BOB]);
     let first = world.say(&mut bob);
     let replaced = ann.recovery_key.clone();
-    let keys = std::iter::repeat_with(|| ann.device.new_recovery_key(&ann.about).unwrap());
+    let keys = std::iter::repeat_with(|| {
+        ann.device
+            .new_recovery_key(&ann.about, &ann.device.draw_recovery_key())
+            .unwrap()
+    });
     let created = keys
         .take(100)
         .find(|new| new.recovery_key.contains('0') && new.recovery_key.contains('1'))
@@ -83,7 +87,8 @@ fn bad_links_are_refused_and_the_recovery_key_makes_room() {
     let (mut world, [mut ann, bob]) = World::with([ANN, BOB]);
     let mut new = App::new(ANN, 11);
     assert_eq!(
-        new.device.create_keys(&world.rows(ANN), &new.about, false),
+        new.device
+            .create_keys(&world.rows(ANN), &new.about, false, &ann.recovery_key),
         Err(Error::HasKeys)
     );
     let link = new.device.link_request(&new.about).unwrap();
@@ -187,7 +192,10 @@ fn a_restored_cluster_brings_back_no_device_and_no_recovery_key() {
     let backup = world.clone();
     let mut ann = world.link(&mut lost, 2);
     world.end(&mut ann, 1);
-    let created = ann.device.new_recovery_key(&ann.about).unwrap();
+    let created = ann
+        .device
+        .new_recovery_key(&ann.about, &ann.device.draw_recovery_key())
+        .unwrap();
     world.write(&mut ann, created.write);
     world.say(&mut ann);
     world.say(&mut bob);
@@ -286,4 +294,28 @@ fn an_unconfirmed_contact_does_not_keep_an_ended_device_in() {
     assert_eq!(world.settle(&mut ann, &[]), Step::Confirm(vec![BOB]));
     assert_eq!(ann.seal(), Err(Error::NotReady));
     world.assert_shut_out(&mut bob, &lost);
+}
+
+#[test]
+fn the_user_has_a_working_recovery_key_wherever_a_change_breaks_off() {
+    for all_keys in [true, false] {
+        let (mut world, [mut ann, mut bob]) = World::with([ANN, BOB]);
+        let message = world.say(&mut bob);
+        let drawn = ann.device.draw_recovery_key();
+        let mut change = |key| {
+            if all_keys {
+                ann.device
+                    .create_keys(&world.rows(ANN), &ann.about, true, key)
+            } else {
+                ann.device.new_recovery_key(&ann.about, key)
+            }
+        };
+        assert_eq!(change("my password"), Err(Error::MistypedRecoveryKey));
+        let written = change(&drawn).unwrap().write.rows;
+        for (rows, key) in [(world.rows(ANN), &ann.recovery_key), (written, &drawn)] {
+            world.rows.insert(ANN, rows);
+            let mut new = world.recover(ANN, 2, key).unwrap();
+            assert_eq!(world.read(&mut new, &message), Ok(Signer::Current));
+        }
+    }
 }

@@ -98,7 +98,12 @@ impl World {
     pub fn new_keys(&mut self, app: &mut App) {
         let created = app
             .device
-            .create_keys(&self.rows(app.user()), &app.about, true)
+            .create_keys(
+                &self.rows(app.user()),
+                &app.about,
+                true,
+                &app.device.draw_recovery_key(),
+            )
             .unwrap();
         app.recovery_key = created.recovery_key;
         assert_eq!(self.write(app, created.write), Standing::Ready);

@@ -52,7 +52,7 @@ test("the other calls pass their arguments, results and errors", () => {
   });
   world.refresh(ann, keys.endDevice({ ...ann, device, about }));
   assert.deepEqual([world.refresh(laptop), keys.status(ann).history], ["ended", 2]);
-  const { write, recoveryKey } = keys.newRecoveryKey({ ...ann, about });
+  const { write, recoveryKey } = keys.newRecoveryKey({ ...ann, about, recoveryKey: keys.drawRecoveryKey(ann) });
   world.refresh(ann, write);
   assert.throws(() => world.change(laptop, "recover", { typed: ann.recoveryKey }), { code: "wrong_recovery_key" });
   assert.equal(world.refresh(laptop, world.change(laptop, "recover", { typed: recoveryKey })), "ready");

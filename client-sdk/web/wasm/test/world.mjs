@@ -51,7 +51,8 @@ export class World {
 
   join(byte) {
     const app = this.app(id(byte), 1n);
-    const { write, recoveryKey } = this.change(app, "createKeys", { replace: false });
+    const recoveryKey = this.keys.drawRecoveryKey(app);
+    const { write } = this.change(app, "createKeys", { replace: false, recoveryKey });
     this.refresh(app, write);
     this.members.push(app.user);
     return Object.assign(app, { recoveryKey });
