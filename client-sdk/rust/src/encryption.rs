@@ -113,47 +113,39 @@ impl Encryption {
     /// # Errors
     /// `already_exists` if the user has keys.
     pub async fn set_up(&self) -> Result<String> {
-        self.create_keys(false).await
+        let keyring = self.keyring.clone();
+        to_the_end(async move { keyring.set_up().await }).await
     }
 
-    /// Replaces the keys of this user, after a theft or when all is lost. Returns the new recovery
-    /// key. All other devices need a new link, and contacts see another safety number. Unless this
-    /// device has the old keys, earlier messages stay unreadable, and members must let the user in.
-    /// Show the key, and then wait for [`Encryption::finish_rekeys`].
+    /// A key for [`Encryption::new_keys`] or [`Encryption::new_recovery_key`]. This changes nothing. Let
+    /// the user save it first, and keep the old one until that call has succeeded: after an error, one
+    /// of the two works. Then repeat the call with the same key. Never pass an earlier one.
     ///
     /// # Errors
-    /// When no edge answered in time.
-    pub async fn new_keys(&self) -> Result<String> {
-        self.create_keys(true).await
+    /// When the client has ended.
+    pub fn draw_recovery_key(&self) -> Result<String> {
+        self.keyring.draw_recovery_key()
     }
 
-    async fn create_keys(&self, replace: bool) -> Result<String> {
-        let keyring = self.keyring.clone();
-        to_the_end(async move {
-            keyring
-                .create(replace, |device, rows, about| {
-                    Ok(device.create_keys(rows, about, replace)?)
-                })
-                .await
-        })
-        .await
-    }
-
-    /// Replaces the recovery key, and returns the new one.
+    /// Replaces the keys of this user, after a theft or when all is lost. All other devices need a new
+    /// link, and contacts see another safety number. Unless this device has the old keys, earlier
+    /// messages stay unreadable, and members must let the user in. Then wait for
+    /// [`Encryption::finish_rekeys`].
     ///
     /// # Errors
-    /// `forbidden` if this device has no keys.
-    pub async fn new_recovery_key(&self) -> Result<String> {
-        let keyring = self.keyring.clone();
-        to_the_end(async move {
-            keyring
-                .create(
-                    false,
-                    |device, _, about| Ok(device.new_recovery_key(about)?),
-                )
-                .await
-        })
-        .await
+    /// `invalid` unless the recovery key was [drawn](Encryption::draw_recovery_key).
+    pub async fn new_keys(&self, recovery_key: &str) -> Result<()> {
+        let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
+        to_the_end(async move { keyring.new_keys(&key).await }).await
+    }
+
+    /// Replaces the recovery key with a [drawn](Encryption::draw_recovery_key) one.
+    ///
+    /// # Errors
+    /// As [`Encryption::new_keys`], and `forbidden` if this device has no keys.
+    pub async fn new_recovery_key(&self, recovery_key: &str) -> Result<()> {
+        let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
+        to_the_end(async move { keyring.new_recovery_key(&key).await }).await
     }
 
     /// Whether this device has made a recovery key that the user may not have, as after a lost answer.

@@ -44,6 +44,14 @@ fn only_the_devices_of_members_read_and_they_lose_nothing() {
     let (node, runtime) = (&cluster.nodes[0], runtime());
     let stories = [
         (
+            "lost answer",
+            devices::a_device_is_lost_while_it_replaces_keys(node).boxed_local(),
+        ),
+        (
+            "idle",
+            devices::an_idle_device_checks_a_new_conversation(node).boxed_local(),
+        ),
+        (
             "secrecy",
             everyday::nodes_and_old_programs_see_no_text(node).boxed_local(),
         ),

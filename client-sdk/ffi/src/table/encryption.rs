@@ -30,11 +30,14 @@ lines! { shared;
         set_up_keys() -> String = encryption.set_up().await?;
         /// Gives this device the keys. Case, spaces, and O for 0 do not matter.
         recover_keys(recovery_key: String) = encryption.recover(&recovery_key).await?;
-        /// Replaces the recovery key, and returns the new one.
-        new_recovery_key() -> String = encryption.new_recovery_key().await?;
-        /// Replaces the keys of this user, and returns the new recovery key. Other devices need a new
-        /// link. Unless this device has the old keys, earlier messages stay unreadable.
-        new_keys() -> String = encryption.new_keys().await?;
+        /// A key for `new_recovery_key` or `new_keys`. Let the user save it first, and keep the old one
+        /// until that call has succeeded. After an error, repeat the call with the same key.
+        draw_recovery_key() -> String = encryption.draw_recovery_key()?;
+        /// Replaces the recovery key with one from `draw_recovery_key`.
+        new_recovery_key(recovery_key: String) = encryption.new_recovery_key(&recovery_key).await?;
+        /// The same for all keys of this user. Other devices need a new link. Unless this device has
+        /// the old keys, earlier messages stay unreadable.
+        new_keys(recovery_key: String) = encryption.new_keys(&recovery_key).await?;
         /// After new keys: returns once the old ones open no later message in any conversation.
         finish_rekeys() = encryption.finish_rekeys().await?;
         /// On a new device: the text for a QR code, which a device with keys approves.

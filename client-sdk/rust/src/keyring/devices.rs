@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_keys::{About, Created, Device, Error as KeysError, Id, Rows, Standing, Write};
+use folkmoot_keys::{About, Device, Error as KeysError, Id, Rows, Standing, Write};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, DevicesValue, GetOwnKeys, OwnKeys, SetDevices};
@@ -218,19 +218,34 @@ writes.set(DAMAGED.to_owned(), Vec::new());
         .await
     }
 
-    /// The same for a change that makes a recovery key.
-    pub(crate) async fn create(
-        &self,
-        replaces_all: bool,
-        create: impl Fn(&mut Device, &Rows, &About) -> Result<Created>,
-    ) -> Result<String> {
-        let creating = self.write_own(replaces_all, |device, rows, about, writes| {
-            let created = create(device, rows, about)?;
+    pub(crate) fn draw_recovery_key(&self) -> Result<String> {
+        Ok(self.vault.device()?.draw_recovery_key())
+    }
+
+    /// Returns the first recovery key.
+    pub(crate) async fn set_up(&self) -> Result<String> {
+        let key = self.draw_recovery_key()?;
+        let creating = self.write_own(false, |device, rows, about, writes| {
+            let created = device.create_keys(rows, about, false, &key)?;
             // Before the request: its answer may be lost, or the app may end.
             writes.set(UNSAVED.to_owned(), vec![1]);
             Ok((created.write, created.recovery_key))
         });
         creating.await
+    }
+
+    pub(crate) async fn new_keys(&self, key: &str) -> Result<()> {
+        self.write_own(true, |device, rows, about, _| {
+            Ok((device.create_keys(rows, about, true, key)?.write, ()))
+        })
+        .await?;
+        self.mark_recovery_key_saved().await
+    }
+
+    pub(crate) async fn new_recovery_key(&self, key: &str) -> Result<()> {
+        self.change_own(|device, _, about| Ok(device.new_recovery_key(about, key)?.write))
+            .await?;
+        self.mark_recovery_key_saved().await
     }
 
     pub(crate) fn is_recovery_key_unsaved(&self) -> bool {

@@ -185,6 +185,11 @@ impl Upkeep {
             // The user's list has changed.
             Event::Bump { group, .. } if group.self_user().is_some() => *group,
             Event::HistoryReset { group } if group.is_encrypted() => *group,
+            // One of them may have been such a bump.
+            Event::Missed(_) => match keyring.user() {
+                Ok(user) => user.self_group(),
+                Err(_) => return,
+            },
             _ => return,
         };
         if keyring.key_state() == KeyState::Ready {

@@ -1,6 +1,6 @@
 //! New, ended and lost devices.
 
-use folkmoot_client::{Code, DeviceId, KeyAccess, KeyChangeKind, KeyState};
+use folkmoot_client::{Code, DeviceId, KeyAccess, KeyChangeKind, KeyState, KeyStore};
 
 use super::phone::{Phone, is_refused, shows};
 use crate::node::Node;
@@ -49,7 +49,7 @@ pub async fn the_recovery_key_brings_all_back(node: &Node) {
     is_refused(
         new.keys.recover(&foreign_key).await,
         Code::Forbidden,
-        "another account",
+        "does not open",
     );
     let typed = key.replace('0', "O").replace('-', "  ").to_lowercase();
     new.keys
@@ -158,7 +158,8 @@ pub async fn somebody_loses_everything(node: &Node) {
     ida.client.close().await;
 
     let ida = Phone::new(node, "ida").await;
-    ida.keys.new_keys().await.expect("new keys");
+    let key = ida.keys.draw_recovery_key().expect("a key");
+    ida.keys.new_keys(&key).await.expect("new keys");
     ida.keys.finish_rekeys().await.expect("finished");
     // She was the only one with keys there.
     ida.keys.let_in(alone, &[jon.user()]).await.expect("let in");
@@ -200,4 +201,50 @@ pub async fn somebody_loses_everything(node: &Node) {
     for group in [alone, shared, chat] {
         ida.sees(group, &["BeforeKeys", "new"]).await;
     }
+}
+
+pub async fn a_device_is_lost_while_it_replaces_keys(node: &Node) {
+    let (mut phone, mut key) = Phone::with_keys(node, "gil").await;
+    let id = phone.group_with(&[]).await.id();
+    phone.says(id, "kept").await;
+    for replaces_all in [false, true] {
+        // Nothing else is left to write, so it stops when the node has the change.
+        for _ in 0..2 {
+            phone.keys.finish_rekeys().await.expect("finished");
+        }
+        phone.client.close().await;
+        let lost = Phone::on(node, "gil", &phone.storage.stopping_at(0)).await;
+        let drawn = lost.keys.draw_recovery_key().expect("a key");
+        let replacing = async {
+            match replaces_all {
+                true => lost.keys.new_keys(&drawn).await,
+                false => lost.keys.new_recovery_key(&drawn).await,
+            }
+        };
+        tokio::select! {
+        result = replacing => panic!("it has not stopped: {result:?}"),
+        () = lost.storage.stopped.notified() => lost.client.close().await,
+        }
+        phone = Phone::new(node, "gil").await;
+        if phone.keys.recover(&key).await.is_err() {
+            phone
+                .keys
+                .recover(&drawn)
+                .await
+                .expect("one of the two keys works");
+            key = drawn;
+        }
+        phone.sees(id, &["kept"]).await;
+    }
+}
+
+/// Whoever adds a user may have read their devices just before one of them ended.
+pub async fn an_idle_device_checks_a_new_conversation(node: &Node) {
+    let [host, idle] = Phone::several(node, ["hob", "ivy"]).await;
+    let name = format!("{}/checked", host.group_with(&[&idle]).await.id());
+    until("the check of its leaves", || async {
+        let mut stored = KeyStore::load(&idle.storage).await.expect("read");
+        stored.remove(&name).filter(|mark| !mark.is_empty())
+    })
+    .await;
 }

@@ -70,7 +70,8 @@ pub async fn a_device_gets_its_old_storage(node: &Node) {
     yan.says(id, "one").await;
     let old = yan.storage.copy().await;
     group.remove(abe.user()).await.expect("removed");
-    yan.keys.new_recovery_key().await.expect("replaced");
+    let key = yan.keys.draw_recovery_key().expect("a key");
+    yan.keys.new_recovery_key(&key).await.expect("replaced");
     yan.says(id, "two").await;
     yan.client.close().await;
 
