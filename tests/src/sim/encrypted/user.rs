@@ -141,7 +141,9 @@ impl User {
         self.lost.clear();
         self.stage.notes.lock().of_lost_keys.insert(old.0);
         let new = self.first();
-        let recovery_key = new.call("makes new keys", new.keys.new_keys()).await?;
+        let recovery_key = new.keys.draw_recovery_key()?;
+        new.call("makes new keys", new.keys.new_keys(&recovery_key))
+            .await?;
         new.call("gives up the leaves", new.keys.finish_rekeys())
             .await?;
         self.recovery_key = recovery_key;
