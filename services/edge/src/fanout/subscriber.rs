@@ -274,9 +274,9 @@ impl Subscriber {
         revocations: &Revocations,
         shared: &mut Shared,
     ) -> u64 {
+        // A late push of the join must not make the user wait again.
         if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
-// A late push of the join must not make the user wait again.
-&& (version >= self.member_version || !group.is_encrypted())
+            && (version >= self.member_version || !group.is_encrypted())
         {
             (self.visible_from, self.pushed_version) = (from, version);
         }
