@@ -32,8 +32,9 @@ describe("devices", { concurrency: 4 }, () => {
     const { ann, bob, id } = await pair();
     assert.equal(ann.keys.isRecoveryKeyUnsaved, true);
     await assert.rejects(ann.keys.endDevice(ann.client.device), { name: "last_device" });
-    const key = await ann.keys.newRecoveryKey();
-    await ann.keys.markRecoveryKeySaved();
+    const key = await ann.keys.drawRecoveryKey();
+    await assert.rejects(ann.keys.newRecoveryKey("chosen"), { name: "mistyped_recovery_key" });
+    await ann.keys.newRecoveryKey(key);
     assert.equal(ann.keys.isRecoveryKeyUnsaved, false);
     for (const { client } of [ann, bob]) client.close();
     const fresh = await device(node, ann.name);
@@ -100,7 +101,7 @@ describe("devices", { concurrency: 4 }, () => {
     await ann.keys.setCompared(bob.user, digits, true);
     bob.client.close();
     const phone = await device(node, bob.name);
-    await phone.keys.newKeys();
+    await phone.keys.newKeys(await phone.keys.drawRecoveryKey());
     await say(phone, alone.id, "anew");
     await shows(phone, alone.id, "[before_keys]", "anew");
     await eventually(async () => (await ann.keys.status(chat.id)).unconfirmed.includes(bob.user), "the warning");
@@ -147,13 +148,56 @@ describe("devices", { concurrency: 4 }, () => {
     const stolen = await device(node, ann.name);
     await stolen.keys.recover(ann.recoveryKey);
     await stolen.keys.finishRekeys();
-    await ann.keys.newKeys();
+    await ann.keys.newKeys(await ann.keys.drawRecoveryKey());
     await ann.keys.finishRekeys();
     await say(bob, id, "three");
     await shows(ann, id, "one", "two", "three");
     assert.notEqual(await stolen.keys.refresh(), "ready");
     stolen.wire.onAnswer = (body) => body.case === "ownKeys" && body.value.devices?.signed.fill(7, 1);
     assert.notEqual(await stolen.keys.refresh(), "ready");
+  });
+
+  for (const call of ["newRecoveryKey", "newKeys"] as const) {
+    test(`the drawn key opens everything if the answer to ${call} is lost, and then the device`, async () => {
+      const ann = await person(node);
+      const { id } = await groupOf(ann);
+      await say(ann, id, "one");
+      await ann.keys.refresh();
+      const key = await ann.keys.drawRecoveryKey();
+      ann.wire.onRequest = (request) => {
+        if (request.case === "setDevices") ann.wire.onAnswer = (body) => body.case === "ownKeys" && "cut";
+      };
+      await assert.rejects(ann.keys[call](key), { name: "disconnected" });
+      ann.client.close();
+      const fresh = await device(node, ann.name);
+      await fresh.keys.recover(key);
+      await shows(fresh, id, "one");
+    });
+  }
+
+  test("an ended device that an old list brings into a new conversation goes, although nobody opens it", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const lost = await device(node, bob.name);
+    await lost.keys.recover(bob.recoveryKey);
+    lost.client.close();
+    let oldList: object | undefined;
+    ann.wire.onAnswer = (body) => {
+      if (body.case !== "devices") return;
+      oldList ??= body.value;
+      Object.assign(body.value, oldList);
+    };
+    await ann.keys.hasKeys(bob.user);
+    await bob.keys.endDevice(lost.client.device);
+    const group = await groupOf(ann);
+    await bob.client.joinBy(await group.invites.link());
+    bob.client.closeGroup(group.id);
+    await eventually(() => bob.client.conversations.list.length === 1, "the list");
+    await bob.keys.finishRekeys();
+    await ann.keys.letIn(group.id, [bob.user]);
+    await eventually(
+      () => bob.keys.keyEvents.some(({ what }) => what.includes("0 devices added, 1 removed")),
+      "the rekey",
+    );
   });
 
   test("a bot with a folder answers what came while it was off", async () => {

@@ -1,5 +1,5 @@
 /** What members answered to the messages of a view: reactions, votes, and replies in threads. This module does no I/O. */
-import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.js";
+import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
 /** The members who reacted to a message with the same emoji. */

@@ -76,19 +76,38 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     return this.state;
   }
 
-  setUp(): Promise<string> {
-    return this.#createKeys(false);
-  }
-
-  newKeys(): Promise<string> {
-    return this.#createKeys(true);
-  }
-
-  async newRecoveryKey(): Promise<string> {
-    const made = await this.#device.write(async ({ own, about }) => {
-      return this.#unsaved(await this.#context.core.call("newRecoveryKey", { own, about }));
+  async setUp(): Promise<string> {
+    const recoveryKey = await this.drawRecoveryKey();
+    await this.#device.write(async (input) => {
+      const { own, value } = await this.#context.core.call("createKeys", { ...input, replace: false, recoveryKey });
+      // Before the request: its answer may be lost, or the page closed.
+      await this.#device.note(() => ({ isRecoveryKeyUnsaved: true }));
+      return { own, ...value };
     });
-    return made.recoveryKey;
+    return recoveryKey;
+  }
+
+  async drawRecoveryKey(): Promise<string> {
+    const { core } = this.#context;
+    // It depends on no device, so it needs neither the stored one nor a connection.
+    return core.call("drawRecoveryKey", {
+      own: await core.call("newDevice", { user: new Uint8Array(16), device: 0n }),
+    });
+  }
+
+  async newKeys(recoveryKey: string): Promise<void> {
+    await this.#device.write(async (input) => {
+      const { own, value } = await this.#context.core.call("createKeys", { ...input, replace: true, recoveryKey });
+      return { own, ...value };
+    }, true);
+    await this.markRecoveryKeySaved();
+  }
+
+  async newRecoveryKey(recoveryKey: string): Promise<void> {
+    await this.#device.write(({ own, about }) =>
+      this.#context.core.call("newRecoveryKey", { own, about, recoveryKey }),
+    );
+    await this.markRecoveryKeySaved();
   }
 
   async markRecoveryKeySaved(): Promise<void> {
@@ -199,19 +218,5 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     } catch {
       return undefined;
     }
-  }
-
-  async #createKeys(replace: boolean): Promise<string> {
-    const made = await this.#device.write(async (input) => {
-      const { own, value } = await this.#context.core.call("createKeys", { ...input, replace });
-      return this.#unsaved({ own, ...value });
-    }, replace);
-    return made.recoveryKey;
-  }
-
-  /** Before the node has a new recovery key: its answer may be lost, or the page closed. */
-  async #unsaved<T>(made: T): Promise<T> {
-    await this.#device.note(() => ({ isRecoveryKeyUnsaved: true }));
-    return made;
   }
 }

@@ -20,8 +20,6 @@ import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
 
 const KEY_EVENTS_MAX = 200;
-/** After a change of the user's list, whoever has added the user needs a moment to let them in. */
-const NEW_LIST_MS = 3_000;
 /** A session can last longer than a key package. */
 const RENEW_EVERY_MS = 86_400_000;
 
@@ -100,7 +98,7 @@ export class Engine {
   /** Takes a push at once, however long those before it take to open. */
   heard(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
-    if (body.case === "bump" && isSelfGroup(groupIdText(body.value.group))) this.#sweep.runInBackground(NEW_LIST_MS);
+    if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
     if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
     const group = groupIdText(body.value.group);
     this.#trees.changed(group);

@@ -7,6 +7,7 @@ import { asError, Code, encryptionError } from "../errors.ts";
 import { ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdText, hex, isEncrypted } from "../ids.ts";
+import { isSelfGroup } from "../moderator_notice.ts";
 import type { Device } from "./device.ts";
 import { ask, type Context } from "./host.ts";
 import { checkAccess, type Trees } from "./trees.ts";
@@ -18,12 +19,16 @@ const OVER: readonly number[] = [Code.NotFound, Code.Banned, Code.Dissolved];
 /** Has the generation of the own keys and the head of the log at the last check, by group. */
 const MARKS = "group.checked";
 
+/** Whoever has added the user needs a moment to let them in. */
+const NEW_LIST_MS = 1_000;
+
 export class Sweep {
   unfinished: readonly string[] = [];
   readonly #context: Context;
   readonly #device: Device;
   readonly #trees: Trees;
   readonly #changed: () => void;
+  #marks: Partial<Record<string, string>> = {};
 
   constructor(context: Context, device: Device, trees: Trees, changed: () => void) {
     this.#context = context;
@@ -36,6 +41,12 @@ export class Sweep {
     const { host, timers } = this.#context;
     if (host.leads() && !host.options.visit)
       timers.run("check all conversations", afterMs, async () => this.#device.state === "ready" && this.run());
+  }
+
+  /** News in the user's list, or in a conversation that was never checked, may mean that the user was let in. */
+  bumped(group: string): void {
+    if (isSelfGroup(group) || (isEncrypted(group) && !this.#marks[group]?.split(" ")[1]))
+      this.runInBackground(NEW_LIST_MS);
   }
 
   /** Rejects with `unfinished` if some conversations are left. */
@@ -53,6 +64,7 @@ export class Sweep {
   async #checkAll(generation: string): Promise<void> {
     const { vault } = this.#context;
     const [marks, heads] = await Promise.all([vault.getJson<Record<string, string>>(MARKS), this.#latestFirst()]);
+    this.#marks = marks;
     const due = [...new Set([...heads.keys(), ...Object.keys(marks)])].filter(
       (group) => !heads.get(group) || marks[group] !== `${generation} ${heads.get(group)}`,
     );
@@ -61,7 +73,8 @@ export class Sweep {
     for (const group of due) {
       const others = this.unfinished.filter((one) => one !== group);
       try {
-        marks[group] = (await this.#check(group, heads.has(group))) ? `${generation} ${heads.get(group)}` : undefined;
+        const head = await this.#check(group, heads.get(group));
+        marks[group] = head === undefined ? undefined : `${generation} ${head}`;
         this.#show(others);
       } catch (error) {
         obstacle = asError(error).message;
@@ -74,18 +87,22 @@ export class Sweep {
     if (left > 0) throw encryptionError("unfinished", `${left} conversations have no new key yet: ${obstacle}`, true);
   }
 
-  /** Returns false if the user has left the conversation, whose keys are then deleted. Its notes stay, to compare the readers. */
-  async #check(group: string, isListed: boolean): Promise<boolean> {
+  /**
+   * Returns the head that needs no further check: an empty one while the user waits. Undefined: the user has left the
+   * conversation, and its keys are deleted. Its notes stay, to compare the readers.
+   */
+  async #check(group: string, head: string | undefined): Promise<string | undefined> {
+    const isListed = head !== undefined;
     try {
       const status = await this.#trees.update(group);
       if (status.access !== "waiting" && status.access !== "alone") checkAccess(status);
-      return true;
+      return status.access === "waiting" ? "" : (head ?? "");
     } catch (error) {
       if (!OVER.includes(asError(error).code)) throw error;
     }
     for (const part of isListed ? [] : (["state", "keys"] as const))
       await this.#context.vault.set(nameOf(group, part), undefined);
-    return isListed;
+    return head;
   }
 
   /** The chain of each head; empty if its home does not answer. */

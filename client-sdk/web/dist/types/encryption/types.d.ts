@@ -92,7 +92,7 @@ export interface Encryption {
     /** Whether new conversations can be encrypted. `direct`: preselect it for direct chats. Undefined while disconnected. */
     readonly mode: "off" | "offer" | "direct" | undefined;
     readonly devices: readonly KeyDevice[];
-    /** This device has made a recovery key, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
+    /** `setUp` has run here, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
     readonly isRecoveryKeyUnsaved: boolean;
     /** Ids of the conversations that still need a new key after a change of the devices. */
     readonly unfinished: readonly string[];
@@ -103,16 +103,18 @@ export interface Encryption {
     refresh(): Promise<EncryptionState>;
     /** Makes the user's first keys. Returns the recovery key, which nothing stores. */
     setUp(): Promise<string>;
-    /** Replaces the recovery key. */
-    newRecoveryKey(): Promise<string>;
+    /** Changes nothing. Let the user save the key, then pass it to `newRecoveryKey` or `newKeys`. */
+    drawRecoveryKey(): Promise<string>;
+    /** Replaces the recovery key with a drawn one. After an error, one of the two works: repeat the call with the same key. */
+    newRecoveryKey(drawn: string): Promise<void>;
     markRecoveryKeySaved(): Promise<void>;
     /** Unlocks this device. Case, spaces and look-alike letters do not matter. */
     recover(recoveryKey: string): Promise<void>;
     /**
-     * Replaces the user's keys, ends all other devices, and returns a new recovery key. Unless this device is `ready`,
+     * Replaces the user's keys, ends all other devices, and includes `newRecoveryKey`. Unless this device is `ready`,
      * earlier messages stay unreadable, and the user waits to be let into each group again.
      */
-    newKeys(): Promise<string>;
+    newKeys(drawn: string): Promise<void>;
     /** On a new device: returns a text to put at the end of an address, for a QR code. Once it is approved, `state` is `ready`. */
     requestLink(): Promise<string>;
     /** On an old device: returns the name of the new one. Always ask the user before `approveLink`. */

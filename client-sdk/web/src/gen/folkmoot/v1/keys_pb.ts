@@ -758,7 +758,7 @@ export type DevicesValue = Message<"folkmoot.v1.DevicesValue"> & {
   identityKey: Uint8Array;
 
   /**
-   * the number of the history key; rises when a device is removed
+   * the number of the history key; never falls for one identity key
    *
    * @generated from field: uint64 history = 3;
    */

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-3RWK3AE6.js";import"./part-JMCJ2UOL.js";import"./part-OHG2VLUB.js";import"./part-GWWBES6S.js";import"./part-NUKVRRCK.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

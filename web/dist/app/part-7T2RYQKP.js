@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6VS2JH43.js";import"./part-G4JWJ7ZS.js";import"./part-XMI6T3ZN.js";import"./part-SXDWOQW6.js";import"./part-NUKVRRCK.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-IYXXKLHI.js";import"./part-CMNEQV43.js";import"./part-HJZGXO4E.js";import"./part-YNYSJUVA.js";import"./part-EGK4XNLF.js";import"./part-W4XQQZ6J.js";import"./part-GWWBES6S.js";import"./part-NUKVRRCK.js";export{r as Members,o as roleName};
