@@ -349,6 +349,155 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     suspend fun answerNotice(notice: ModeratorNotice, text: String): Unit {
         calls.call("Folkmoot.answer_notice", notice.origin.required().datum, Datum.Text(text))
     }
+
+    /** Whether this device has the keys of its user. All calls about keys need the option `encryption`. */
+    suspend fun keyState(): String {
+        val result = calls.call("Folkmoot.key_state")
+        return result.asText()
+    }
+
+    /** The same, and then each later state. */
+    fun watchKeyState(): Flow<String> {
+        return calls.stream("Folkmoot.watch_key_state").map { it.asText() }
+    }
+
+    /** Which new conversations the operator wants encrypted. */
+    suspend fun encryptionMode(): String {
+        val result = calls.call("Folkmoot.encryption_mode")
+        return result.asText()
+    }
+
+    /** Makes the first keys of this user. Returns the recovery key, which the user must save. */
+    suspend fun setUpKeys(): String {
+        val result = calls.call("Folkmoot.set_up_keys")
+        return result.asText()
+    }
+
+    /** Gives this device the keys. Case, spaces, and O for 0 do not matter. */
+    suspend fun recoverKeys(recoveryKey: String): Unit {
+        calls.call("Folkmoot.recover_keys", Datum.Text(recoveryKey))
+    }
+
+    /**
+     * A key for `newRecoveryKey` or `newKeys`. Let the user save it first, and keep the old one until that
+     * call has succeeded. After an error, repeat the call with the same key.
+     */
+    suspend fun drawRecoveryKey(): String {
+        val result = calls.call("Folkmoot.draw_recovery_key")
+        return result.asText()
+    }
+
+    /** Replaces the recovery key with one from `drawRecoveryKey`. */
+    suspend fun newRecoveryKey(recoveryKey: String): Unit {
+        calls.call("Folkmoot.new_recovery_key", Datum.Text(recoveryKey))
+    }
+
+    /**
+     * The same for all keys of this user. Other devices need a new link. Unless this device has the old keys,
+     * earlier messages stay unreadable.
+     */
+    suspend fun newKeys(recoveryKey: String): Unit {
+        calls.call("Folkmoot.new_keys", Datum.Text(recoveryKey))
+    }
+
+    /** After new keys: returns once the old ones open no later message in any conversation. */
+    suspend fun finishRekeys(): Unit {
+        calls.call("Folkmoot.finish_rekeys")
+    }
+
+    /** On a new device: the text for a QR code, which a device with keys approves. */
+    suspend fun requestDeviceLink(): String {
+        val result = calls.call("Folkmoot.request_device_link")
+        return result.asText()
+    }
+
+    /** The name that the device of a link has given itself. */
+    suspend fun readDeviceLink(link: String): String {
+        val result = calls.call("Folkmoot.read_device_link", Datum.Text(link))
+        return result.asText()
+    }
+
+    /** Lets the device of a link read everything. Always ask the user first. */
+    suspend fun approveDeviceLink(link: String): Unit {
+        calls.call("Folkmoot.approve_device_link", Datum.Text(link))
+    }
+
+    /** The devices of this user that have the keys. */
+    suspend fun keyDevices(): List<KeyDevice> {
+        val result = calls.call("Folkmoot.key_devices")
+        return result.asItems().map { readKeyDevice(it.asItems(), calls) }
+    }
+
+    /** The same, and then each later list. */
+    fun watchKeyDevices(): Flow<List<KeyDevice>> {
+        return calls.stream(
+            "Folkmoot.watch_key_devices"
+        ).map { it.asItems().map { readKeyDevice(it.asItems(), calls) } }
+    }
+
+    /** Clears `isNew` of a device. */
+    suspend fun markDeviceSeen(device: String): Unit {
+        calls.call("Folkmoot.mark_device_seen", Datum.Text(device))
+    }
+
+    /**
+     * Takes the keys from a device, and returns once it can read no later message. Call it for this device
+     * before the user signs out.
+     */
+    suspend fun endDevice(device: String): Unit {
+        calls.call("Folkmoot.end_device", Datum.Text(device))
+    }
+
+    /** Whether a user can take part in encrypted conversations. */
+    suspend fun hasKeys(user: String): Boolean {
+        val result = calls.call("Folkmoot.has_keys", Datum.Text(user))
+        return (result as Datum.Flag).value
+    }
+
+    /** The number to compare with a contact. */
+    suspend fun safetyNumber(user: String): SafetyNumber {
+        val result = calls.call("Folkmoot.safety_number", Datum.Text(user))
+        return readSafetyNumber(result.asItems(), calls)
+    }
+
+    /** Accepts the keys of the `digits` that the user has seen, and notes whether they were compared. */
+    suspend fun setCompared(user: String, digits: String, compared: Boolean = true): Unit {
+        calls.call("Folkmoot.set_compared", Datum.Text(user), Datum.Text(digits), Datum.Flag(compared))
+    }
+
+    /** Creates an encrypted group for up to 200 members. */
+    suspend fun createEncryptedGroup(name: String, open: Boolean = false, region: String = ""): Group {
+        val result = calls.call(
+            "Folkmoot.create_encrypted_group",
+            Datum.Text(name),
+            Datum.Flag(open),
+            Datum.Text(region)
+        )
+        return Group(calls, result.asText())
+    }
+
+    /** The encrypted conversation with one other user. */
+    suspend fun openEncryptedDirect(user: String): Group {
+        val result = calls.call("Folkmoot.open_encrypted_direct", Datum.Text(user))
+        return Group(calls, result.asText())
+    }
+
+    /** Whether this device has made a recovery key that the user may not have. Offer a new one. */
+    suspend fun isRecoveryKeyUnsaved(): Boolean {
+        val result = calls.call("Folkmoot.is_recovery_key_unsaved")
+        return (result as Datum.Flag).value
+    }
+
+    /** Notes that the user has saved the recovery key. */
+    suspend fun markRecoveryKeySaved(): Unit {
+        calls.call("Folkmoot.mark_recovery_key_saved")
+    }
+
+    /** What has happened to keys lately, without keys or texts, for a report of a problem. */
+    suspend fun keyEvents(): List<String> {
+        val result = calls.call("Folkmoot.key_events")
+        return result.asItems().map { it.asText() }
+    }
 }
 
 /** Most calls of [Group]. */
@@ -1195,6 +1344,27 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
     suspend fun deleteNote(id: Long): Unit {
         calls.call("Group.delete_note", Datum.Text(this.id), Datum.Whole(id.toULong()))
     }
+
+    /** In an encrypted conversation: whether this device can write, who waits, and what has changed. */
+    suspend fun keyStatus(): KeyStatus {
+        val result = calls.call("Group.key_status", Datum.Text(this.id))
+        return readKeyStatus(result.asItems(), calls)
+    }
+
+    /** The same, and then each later state. */
+    fun watchKeyStatus(): Flow<KeyStatus> {
+        return calls.stream("Group.watch_key_status", Datum.Text(this.id)).map { readKeyStatus(it.asItems(), calls) }
+    }
+
+    /** Lets waiting members read from now on. Ask the user first. */
+    suspend fun letIn(users: List<String>): Unit {
+        calls.call("Group.let_in", Datum.Text(this.id), Datum.Items(users.map { Datum.Text(it) }))
+    }
+
+    /** For admins: makes wholly new keys if the conversation is `stuck`. Nobody loses a message. */
+    suspend fun restartKeys(): Unit {
+        calls.call("Group.restart_keys", Datum.Text(this.id))
+    }
 }
 
 /** A user who has asked to join. */
@@ -1214,6 +1384,7 @@ private fun readApplicant(fields: List<Datum>, calls: Calls) = Applicant(
 
 /** A file of a group. */
 data class Attachment @JvmOverloads constructor(
+    /** That of an encrypted file contains its key: do not log it. */
     val id: String,
     val name: String,
     val mediaType: String,
@@ -1327,6 +1498,9 @@ data class Conversation @JvmOverloads constructor(
     val threadMentions: Int = 0,
     /** How many users wait for an answer of the admins. */
     val applicants: Int = 0,
+    val isEncrypted: Boolean = false,
+    /** Whether this user waits for a member to let them in. */
+    val isWaiting: Boolean = false,
 )
 
 private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
@@ -1347,7 +1521,9 @@ private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
     fields[14].asText(),
     fields[15].asLong().toInt(),
     fields[16].asLong().toInt(),
-    fields[17].asLong().toInt()
+    fields[17].asLong().toInt(),
+    (fields[18] as Datum.Flag).value,
+    (fields[19] as Datum.Flag).value
 )
 
 /** Internal: the ids of all conversations in their order, and those that this reader lacks. */
@@ -1538,6 +1714,61 @@ private fun readInvitation(fields: List<Datum>, calls: Calls) = Invitation(
     (fields[6] as Datum.Flag).value
 ).apply { origin = fields.getOrNull(7)?.let { Origin(calls, it) } }
 
+/** A change of who can read a conversation. */
+data class KeyChange(
+    /** `kind` is one of `joined`, `left`, `new_device`, `newKeys`, `intruder`. */
+    val kind: String,
+    val user: String,
+    /** The seq after which it appears. */
+    val behind: Long,
+)
+
+private fun readKeyChange(fields: List<Datum>, calls: Calls) = KeyChange(
+    fields[0].asText(),
+    fields[1].asText(),
+    fields[2].asLong()
+)
+
+/** A device of this user that has the keys. */
+data class KeyDevice(
+    val id: String,
+    val name: String,
+    val isThis: Boolean,
+    /** The user has not seen it here yet. Tell them. */
+    val isNew: Boolean,
+    /** A device in use renews this every 30 days. */
+    val renewedAt: Instant,
+)
+
+private fun readKeyDevice(fields: List<Datum>, calls: Calls) = KeyDevice(
+    fields[0].asText(),
+    fields[1].asText(),
+    (fields[2] as Datum.Flag).value,
+    (fields[3] as Datum.Flag).value,
+    Instant.ofEpochMilli(fields[4].asLong())
+)
+
+data class KeyStatus(
+    /** `access` is one of `ready`, `no_keys`, `waiting`, `unconfirmed`, `stuck`, `alone`. */
+    val access: String,
+    /** The users for whom this device encrypts. Show them: the list of members comes from a node. */
+    val readers: List<String>,
+    /** The members who read nothing until somebody lets them in. */
+    val waiting: List<String>,
+    /** The contacts whose new keys this user must confirm. */
+    val unconfirmed: List<String>,
+    /** Show them as lines: no node can hide them. */
+    val changes: List<KeyChange>,
+)
+
+private fun readKeyStatus(fields: List<Datum>, calls: Calls) = KeyStatus(
+    fields[0].asText(),
+    fields[1].asItems().map { it.asText() },
+    fields[2].asItems().map { it.asText() },
+    fields[3].asItems().map { it.asText() },
+    fields[4].asItems().map { readKeyChange(it.asItems(), calls) }
+)
+
 /** The sender can write anything into a preview: show the host of its address too. */
 data class LinkPreview(
     val url: String,
@@ -1631,6 +1862,18 @@ data class Message @JvmOverloads constructor(
     val forwardedFrom: String? = null,
     /** When its own timer ends. The group may delete it earlier. */
     val disappearsAt: Instant? = null,
+    /**
+     * `unreadable` is one of `no_keys`, `key_pending`, `before_keys`, `bad_key`, `forged`, `damaged`,
+     * `not_encrypted`. In an encrypted conversation: why this device cannot read the message.
+     */
+    val unreadable: String? = null,
+    /** The same in English, with what happens next. */
+    val unreadableText: String? = null,
+    /**
+     * `signedWith` is one of `current`, `former`, `unconfirmed`. The keys of its sender that have signed it.
+     * Mark the message unless they are the current ones.
+     */
+    val signedWith: String? = null,
 ) {
     @Transient internal var origin: Origin? = null
 
@@ -1691,8 +1934,11 @@ private fun readMessage(fields: List<Datum>, calls: Calls) = Message(
     (fields[22] as Datum.Flag).value,
     fields[23].asLong().toInt(),
     fields[24].unlessAbsent()?.let { it.asText() },
-    fields[25].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) }
-).apply { origin = fields.getOrNull(26)?.let { Origin(calls, it) } }
+    fields[25].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
+    fields[26].unlessAbsent()?.let { it.asText() },
+    fields[27].unlessAbsent()?.let { it.asText() },
+    fields[28].unlessAbsent()?.let { it.asText() }
+).apply { origin = fields.getOrNull(29)?.let { Origin(calls, it) } }
 
 /** A part of the history, the oldest message first. */
 data class MessagePage(
@@ -2067,6 +2313,19 @@ data class Replies(
 private fun readReplies(fields: List<Datum>, calls: Calls) = Replies(
     fields[0].asItems().map { readMessage(it.asItems(), calls) },
     (fields[1] as Datum.Flag).value
+)
+
+data class SafetyNumber(
+    val digits: String,
+    val isCompared: Boolean,
+    /** The compared contact has other keys. Nothing is sent until `setCompared`. */
+    val hasChanged: Boolean,
+)
+
+private fun readSafetyNumber(fields: List<Datum>, calls: Calls) = SafetyNumber(
+    fields[0].asText(),
+    (fields[1] as Datum.Flag).value,
+    (fields[2] as Datum.Flag).value
 )
 
 /** A message of this user that waits for its time. */

@@ -30,6 +30,9 @@ __all__ = [
     "GroupSettings",
     "Inbox",
     "Invitation",
+    "KeyChange",
+    "KeyDevice",
+    "KeyStatus",
     "LinkPreview",
     "Meeting",
     "Member",
@@ -54,6 +57,7 @@ __all__ = [
     "Receipts",
     "RedPacket",
     "Replies",
+    "SafetyNumber",
     "ScheduledMessage",
     "SearchHit",
     "SearchPage",
@@ -84,6 +88,7 @@ class Applicant:
 class Attachment(_data.Kept):
     """A file of a group."""
     id: str
+    """That of an encrypted file contains its key: do not log it."""
     name: str
     media_type: str
     size: int
@@ -201,6 +206,9 @@ class Conversation:
     thread_mentions: int = 0
     applicants: int = 0
     """How many users wait for an answer of the admins."""
+    is_encrypted: bool = False
+    is_waiting: bool = False
+    """Whether this user waits for a member to let them in."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Conversation:
@@ -222,7 +230,9 @@ class Conversation:
             fields[14].value,
             fields[15].value,
             fields[16].value,
-            fields[17].value
+            fields[17].value,
+            fields[18].value,
+            fields[19].value
         )
 
 
@@ -434,6 +444,58 @@ class Invitation(_data.Kept):
 
 
 @dataclass(frozen=True)
+class KeyChange:
+    """A change of who can read a conversation."""
+    kind: Literal["joined", "left", "new_device", "new_keys", "intruder"]
+    user: str
+    behind: int
+    """The seq after which it appears."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> KeyChange:
+        return KeyChange(fields[0].value, fields[1].value, fields[2].value)
+
+
+@dataclass(frozen=True)
+class KeyDevice:
+    """A device of this user that has the keys."""
+    id: str
+    name: str
+    is_this: bool
+    is_new: bool
+    """The user has not seen it here yet. Tell them."""
+    renewed_at: datetime
+    """A device in use renews this every 30 days."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> KeyDevice:
+        return KeyDevice(fields[0].value, fields[1].value, fields[2].value, fields[3].value, _data.to_time(fields[4]))
+
+
+@dataclass(frozen=True)
+class KeyStatus:
+    access: Literal["ready", "no_keys", "waiting", "unconfirmed", "stuck", "alone"]
+    readers: tuple[str, ...]
+    """The users for whom this device encrypts. Show them: the list of members comes from a node."""
+    waiting: tuple[str, ...]
+    """The members who read nothing until somebody lets them in."""
+    unconfirmed: tuple[str, ...]
+    """The contacts whose new keys this user must confirm."""
+    changes: tuple[KeyChange, ...]
+    """Show them as lines: no node can hide them."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> KeyStatus:
+        return KeyStatus(
+            fields[0].value,
+            tuple(item.value for item in fields[1].value),
+            tuple(item.value for item in fields[2].value),
+            tuple(item.value for item in fields[3].value),
+            tuple(KeyChange._read(item.value, calls) for item in fields[4].value)
+        )
+
+
+@dataclass(frozen=True)
 class LinkPreview(_data.Kept):
     """The sender can write anything into a preview: show the host of its address too."""
     url: str
@@ -530,6 +592,12 @@ class Message(_data.Kept):
     """The name of its first author, as the sender claims it."""
     disappears_at: datetime | None = None
     """When its own timer ends. The group may delete it earlier."""
+    unreadable: Literal["no_keys", "key_pending", "before_keys", "bad_key", "forged", "damaged", "not_encrypted"] | None = None
+    """In an encrypted conversation: why this device cannot read the message."""
+    unreadable_text: str | None = None
+    """The same in English, with what happens next."""
+    signed_with: Literal["current", "former", "unconfirmed"] | None = None
+    """The keys of its sender that have signed it. Mark the message unless they are the current ones."""
 
     async def answer(
         self,
@@ -586,8 +654,11 @@ class Message(_data.Kept):
             fields[22].value,
             fields[23].value,
             None if isinstance(fields[24], Datum.ABSENT) else fields[24].value,
-            None if isinstance(fields[25], Datum.ABSENT) else _data.to_time(fields[25])
-        )._keep(fields[26:], calls)
+            None if isinstance(fields[25], Datum.ABSENT) else _data.to_time(fields[25]),
+            None if isinstance(fields[26], Datum.ABSENT) else fields[26].value,
+            None if isinstance(fields[27], Datum.ABSENT) else fields[27].value,
+            None if isinstance(fields[28], Datum.ABSENT) else fields[28].value
+        )._keep(fields[29:], calls)
 
 
 @dataclass(frozen=True)
@@ -975,6 +1046,18 @@ class Replies:
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Replies:
         return Replies(tuple(Message._read(item.value, calls) for item in fields[0].value), fields[1].value)
+
+
+@dataclass(frozen=True)
+class SafetyNumber:
+    digits: str
+    is_compared: bool
+    has_changed: bool
+    """The compared contact has other keys. Nothing is sent until `set_compared`."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> SafetyNumber:
+        return SafetyNumber(fields[0].value, fields[1].value, fields[2].value)
 
 
 @dataclass(frozen=True)
@@ -1499,6 +1582,150 @@ class FolkmootCalls:
         """Objects to a decision with at most 300 characters. It needs `may_answer`, and ends it."""
         calls = self._calls
         await calls.call("Folkmoot.answer_notice", [_data.origin_of(notice).datum, Datum.TEXT(value=text)])
+
+    async def key_state(self) -> Literal["no_keys", "locked", "ended", "ready"]:
+        """Whether this device has the keys of its user. All calls about keys need the option `encryption`."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.key_state", [])
+        return result.value
+
+    def watch_key_state(self) -> AsyncIterator[Literal["no_keys", "locked", "ended", "ready"]]:
+        """The same, and then each later state."""
+        calls = self._calls
+        return calls.stream("Folkmoot.watch_key_state", [], lambda result: result.value)
+
+    async def encryption_mode(self) -> Literal["off", "offer", "direct"]:
+        """Which new conversations the operator wants encrypted."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.encryption_mode", [])
+        return result.value
+
+    async def set_up_keys(self) -> str:
+        """Makes the first keys of this user. Returns the recovery key, which the user must save."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.set_up_keys", [])
+        return result.value
+
+    async def recover_keys(self, recovery_key: str) -> None:
+        """Gives this device the keys. Case, spaces, and O for 0 do not matter."""
+        calls = self._calls
+        await calls.call("Folkmoot.recover_keys", [Datum.TEXT(value=recovery_key)])
+
+    async def draw_recovery_key(self) -> str:
+        """A key for `new_recovery_key` or `new_keys`. Let the user save it first, and keep the old one until that
+        call has succeeded. After an error, repeat the call with the same key."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.draw_recovery_key", [])
+        return result.value
+
+    async def new_recovery_key(self, recovery_key: str) -> None:
+        """Replaces the recovery key with one from `draw_recovery_key`."""
+        calls = self._calls
+        await calls.call("Folkmoot.new_recovery_key", [Datum.TEXT(value=recovery_key)])
+
+    async def new_keys(self, recovery_key: str) -> None:
+        """The same for all keys of this user. Other devices need a new link. Unless this device has the old keys,
+        earlier messages stay unreadable."""
+        calls = self._calls
+        await calls.call("Folkmoot.new_keys", [Datum.TEXT(value=recovery_key)])
+
+    async def finish_rekeys(self) -> None:
+        """After new keys: returns once the old ones open no later message in any conversation."""
+        calls = self._calls
+        await calls.call("Folkmoot.finish_rekeys", [])
+
+    async def request_device_link(self) -> str:
+        """On a new device: the text for a QR code, which a device with keys approves."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.request_device_link", [])
+        return result.value
+
+    async def read_device_link(self, link: str) -> str:
+        """The name that the device of a link has given itself."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.read_device_link", [Datum.TEXT(value=link)])
+        return result.value
+
+    async def approve_device_link(self, link: str) -> None:
+        """Lets the device of a link read everything. Always ask the user first."""
+        calls = self._calls
+        await calls.call("Folkmoot.approve_device_link", [Datum.TEXT(value=link)])
+
+    async def key_devices(self) -> list[KeyDevice]:
+        """The devices of this user that have the keys."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.key_devices", [])
+        return [KeyDevice._read(item.value, calls) for item in result.value]
+
+    def watch_key_devices(self) -> AsyncIterator[list[KeyDevice]]:
+        """The same, and then each later list."""
+        calls = self._calls
+        return calls.stream("Folkmoot.watch_key_devices", [], lambda result: [KeyDevice._read(item.value, calls) for item in result.value])
+
+    async def mark_device_seen(self, device: str) -> None:
+        """Clears `is_new` of a device."""
+        calls = self._calls
+        await calls.call("Folkmoot.mark_device_seen", [Datum.TEXT(value=device)])
+
+    async def end_device(self, device: str) -> None:
+        """Takes the keys from a device, and returns once it can read no later message. Call it for this device
+        before the user signs out."""
+        calls = self._calls
+        await calls.call("Folkmoot.end_device", [Datum.TEXT(value=device)])
+
+    async def has_keys(self, user: str) -> bool:
+        """Whether a user can take part in encrypted conversations."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.has_keys", [Datum.TEXT(value=user)])
+        return result.value
+
+    async def safety_number(self, user: str) -> SafetyNumber:
+        """The number to compare with a contact."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.safety_number", [Datum.TEXT(value=user)])
+        return SafetyNumber._read(result.value, calls)
+
+    async def set_compared(self, user: str, digits: str, compared: bool = True) -> None:
+        """Accepts the keys of the `digits` that the user has seen, and notes whether they were compared."""
+        calls = self._calls
+        await calls.call("Folkmoot.set_compared", [
+            Datum.TEXT(value=user),
+            Datum.TEXT(value=digits),
+            Datum.FLAG(value=compared)
+        ])
+
+    async def create_encrypted_group(self, name: str, open: bool = False, region: str = "") -> Group:
+        """Creates an encrypted group for up to 200 members."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.create_encrypted_group", [
+            Datum.TEXT(value=name),
+            Datum.FLAG(value=open),
+            Datum.TEXT(value=region)
+        ])
+        return calls.group(result.value)
+
+    async def open_encrypted_direct(self, user: str) -> Group:
+        """The encrypted conversation with one other user."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.open_encrypted_direct", [Datum.TEXT(value=user)])
+        return calls.group(result.value)
+
+    async def is_recovery_key_unsaved(self) -> bool:
+        """Whether this device has made a recovery key that the user may not have. Offer a new one."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.is_recovery_key_unsaved", [])
+        return result.value
+
+    async def mark_recovery_key_saved(self) -> None:
+        """Notes that the user has saved the recovery key."""
+        calls = self._calls
+        await calls.call("Folkmoot.mark_recovery_key_saved", [])
+
+    async def key_events(self) -> list[str]:
+        """What has happened to keys lately, without keys or texts, for a report of a problem."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.key_events", [])
+        return [item.value for item in result.value]
 
 
 class GroupCalls:
@@ -2354,3 +2581,29 @@ class GroupCalls:
         """Deletes a note. Its creator and admins can do this."""
         calls = self._calls
         await calls.call("Group.delete_note", [Datum.TEXT(value=self.id), Datum.WHOLE(value=id)])
+
+    async def key_status(self) -> KeyStatus:
+        """In an encrypted conversation: whether this device can write, who waits, and what has changed."""
+        calls = self._calls
+        result = await calls.call("Group.key_status", [Datum.TEXT(value=self.id)])
+        return KeyStatus._read(result.value, calls)
+
+    def watch_key_status(self) -> AsyncIterator[KeyStatus]:
+        """The same, and then each later state."""
+        calls = self._calls
+        return calls.stream("Group.watch_key_status", [
+            Datum.TEXT(value=self.id)
+        ], lambda result: KeyStatus._read(result.value, calls))
+
+    async def let_in(self, users: Iterable[str]) -> None:
+        """Lets waiting members read from now on. Ask the user first."""
+        calls = self._calls
+        await calls.call("Group.let_in", [
+            Datum.TEXT(value=self.id),
+            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(users, "users")])
+        ])
+
+    async def restart_keys(self) -> None:
+        """For admins: makes wholly new keys if the conversation is `stuck`. Nobody loses a message."""
+        calls = self._calls
+        await calls.call("Group.restart_keys", [Datum.TEXT(value=self.id)])

@@ -359,6 +359,167 @@ extension Folkmoot {
         _ = try await calls.call("Folkmoot.answer_notice", [Datum(origin: notice.origin), Datum.text(value: text)])
     }
 
+    /// Whether this device has the keys of its user. All calls about keys need the option `encryption`.
+    @discardableResult
+    public func keyState() async throws -> String {
+        let result = try await calls.call("Folkmoot.key_state", [])
+        return try result.asText()
+    }
+
+    /// The same, and then each later state.
+    public func watchKeyState() -> AsyncThrowingStream<String, Error> {
+        return calls.stream("Folkmoot.watch_key_state", []) { result, calls in try result.asText() }
+    }
+
+    /// Which new conversations the operator wants encrypted.
+    @discardableResult
+    public func encryptionMode() async throws -> String {
+        let result = try await calls.call("Folkmoot.encryption_mode", [])
+        return try result.asText()
+    }
+
+    /// Makes the first keys of this user. Returns the recovery key, which the user must save.
+    @discardableResult
+    public func setUpKeys() async throws -> String {
+        let result = try await calls.call("Folkmoot.set_up_keys", [])
+        return try result.asText()
+    }
+
+    /// Gives this device the keys. Case, spaces, and O for 0 do not matter.
+    public func recoverKeys(_ recoveryKey: String) async throws {
+        _ = try await calls.call("Folkmoot.recover_keys", [Datum.text(value: recoveryKey)])
+    }
+
+    /// A key for `newRecoveryKey` or `newKeys`. Let the user save it first, and keep the old one until that
+    /// call has succeeded. After an error, repeat the call with the same key.
+    @discardableResult
+    public func drawRecoveryKey() async throws -> String {
+        let result = try await calls.call("Folkmoot.draw_recovery_key", [])
+        return try result.asText()
+    }
+
+    /// Replaces the recovery key with one from `drawRecoveryKey`.
+    public func newRecoveryKey(_ recoveryKey: String) async throws {
+        _ = try await calls.call("Folkmoot.new_recovery_key", [Datum.text(value: recoveryKey)])
+    }
+
+    /// The same for all keys of this user. Other devices need a new link. Unless this device has the old keys,
+    /// earlier messages stay unreadable.
+    public func newKeys(_ recoveryKey: String) async throws {
+        _ = try await calls.call("Folkmoot.new_keys", [Datum.text(value: recoveryKey)])
+    }
+
+    /// After new keys: returns once the old ones open no later message in any conversation.
+    public func finishRekeys() async throws {
+        _ = try await calls.call("Folkmoot.finish_rekeys", [])
+    }
+
+    /// On a new device: the text for a QR code, which a device with keys approves.
+    @discardableResult
+    public func requestDeviceLink() async throws -> String {
+        let result = try await calls.call("Folkmoot.request_device_link", [])
+        return try result.asText()
+    }
+
+    /// The name that the device of a link has given itself.
+    @discardableResult
+    public func readDeviceLink(_ link: String) async throws -> String {
+        let result = try await calls.call("Folkmoot.read_device_link", [Datum.text(value: link)])
+        return try result.asText()
+    }
+
+    /// Lets the device of a link read everything. Always ask the user first.
+    public func approveDeviceLink(_ link: String) async throws {
+        _ = try await calls.call("Folkmoot.approve_device_link", [Datum.text(value: link)])
+    }
+
+    /// The devices of this user that have the keys.
+    @discardableResult
+    public func keyDevices() async throws -> [Folkmoot.KeyDevice] {
+        let result = try await calls.call("Folkmoot.key_devices", [])
+        return try result.asItems().map { try Folkmoot.KeyDevice($0.asItems(), calls) }
+    }
+
+    /// The same, and then each later list.
+    public func watchKeyDevices() -> AsyncThrowingStream<[Folkmoot.KeyDevice], Error> {
+        return calls.stream("Folkmoot.watch_key_devices", []) { result, calls in try result.asItems().map { try Folkmoot.KeyDevice($0.asItems(), calls) } }
+    }
+
+    /// Clears `isNew` of a device.
+    public func markDeviceSeen(_ device: String) async throws {
+        _ = try await calls.call("Folkmoot.mark_device_seen", [Datum.text(value: device)])
+    }
+
+    /// Takes the keys from a device, and returns once it can read no later message. Call it for this device
+    /// before the user signs out.
+    public func endDevice(_ device: String) async throws {
+        _ = try await calls.call("Folkmoot.end_device", [Datum.text(value: device)])
+    }
+
+    /// Whether a user can take part in encrypted conversations.
+    @discardableResult
+    public func hasKeys(_ user: String) async throws -> Bool {
+        let result = try await calls.call("Folkmoot.has_keys", [Datum.text(value: user)])
+        return try result.asFlag()
+    }
+
+    /// The number to compare with a contact.
+    @discardableResult
+    public func safetyNumber(_ user: String) async throws -> Folkmoot.SafetyNumber {
+        let result = try await calls.call("Folkmoot.safety_number", [Datum.text(value: user)])
+        return try Folkmoot.SafetyNumber(result.asItems(), calls)
+    }
+
+    /// Accepts the keys of the `digits` that the user has seen, and notes whether they were compared.
+    public func setCompared(_ user: String, digits: String, compared: Bool = true) async throws {
+        _ = try await calls.call("Folkmoot.set_compared", [
+            Datum.text(value: user),
+            Datum.text(value: digits),
+            Datum.flag(value: compared)
+        ])
+    }
+
+    /// Creates an encrypted group for up to 200 members.
+    @discardableResult
+    public func createEncryptedGroup(
+        _ name: String,
+        isOpen open: Bool = false,
+        region: String = ""
+    ) async throws -> Folkmoot.Group {
+        let result = try await calls.call("Folkmoot.create_encrypted_group", [
+            Datum.text(value: name),
+            Datum.flag(value: open),
+            Datum.text(value: region)
+        ])
+        return try Folkmoot.Group(id: result.asText(), calls: calls)
+    }
+
+    /// The encrypted conversation with one other user.
+    @discardableResult
+    public func openEncryptedDirect(with user: String) async throws -> Folkmoot.Group {
+        let result = try await calls.call("Folkmoot.open_encrypted_direct", [Datum.text(value: user)])
+        return try Folkmoot.Group(id: result.asText(), calls: calls)
+    }
+
+    /// Whether this device has made a recovery key that the user may not have. Offer a new one.
+    @discardableResult
+    public func isRecoveryKeyUnsaved() async throws -> Bool {
+        let result = try await calls.call("Folkmoot.is_recovery_key_unsaved", [])
+        return try result.asFlag()
+    }
+
+    /// Notes that the user has saved the recovery key.
+    public func markRecoveryKeySaved() async throws {
+        _ = try await calls.call("Folkmoot.mark_recovery_key_saved", [])
+    }
+
+    /// What has happened to keys lately, without keys or texts, for a report of a problem.
+    @discardableResult
+    public func keyEvents() async throws -> [String] {
+        let result = try await calls.call("Folkmoot.key_events", [])
+        return try result.asItems().map { try $0.asText() }
+    }
+
     /// A user who has asked to join.
     public struct Applicant: Equatable, Sendable {
         public let user: String
@@ -377,6 +538,7 @@ extension Folkmoot {
 
     /// A file of a group.
     public struct Attachment: Equatable, Sendable {
+        /// That of an encrypted file contains its key: do not log it.
         public let id: String
         public let name: String
         public let mediaType: String
@@ -493,9 +655,12 @@ extension Folkmoot {
         public let threadMentions: Int
         /// How many users wait for an answer of the admins.
         public let applicants: Int
+        public let isEncrypted: Bool
+        /// Whether this user waits for a member to let them in.
+        public let isWaiting: Bool
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 18 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 20 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             name = try fields[1].asText()
             peer = try fields[2].asOptional { try $0.asText() }
@@ -514,6 +679,8 @@ extension Folkmoot {
             unreadThreads = try Int(clamping: fields[15].asWhole())
             threadMentions = try Int(clamping: fields[16].asWhole())
             applicants = try Int(clamping: fields[17].asWhole())
+            isEncrypted = try fields[18].asFlag()
+            isWaiting = try fields[19].asFlag()
         }
     }
 
@@ -716,6 +883,64 @@ extension Folkmoot {
         }
     }
 
+    /// A change of who can read a conversation.
+    public struct KeyChange: Equatable, Sendable {
+        /// `kind` is one of `joined`, `left`, `new_device`, `newKeys`, `intruder`.
+        public let kind: String
+        public let user: String
+        /// The seq after which it appears.
+        public let behind: UInt64
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            kind = try fields[0].asText()
+            user = try fields[1].asText()
+            behind = try fields[2].asWhole()
+        }
+    }
+
+    /// A device of this user that has the keys.
+    public struct KeyDevice: Equatable, Sendable {
+        public let id: String
+        public let name: String
+        public let isThis: Bool
+        /// The user has not seen it here yet. Tell them.
+        public let isNew: Bool
+        /// A device in use renews this every 30 days.
+        public let renewedAt: Date
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 5 else { throw FolkmootError.wrongAnswer }
+            id = try fields[0].asText()
+            name = try fields[1].asText()
+            isThis = try fields[2].asFlag()
+            isNew = try fields[3].asFlag()
+            renewedAt = try Date(timeIntervalSince1970: fields[4].asSeconds())
+        }
+    }
+
+    public struct KeyStatus: Equatable, Sendable {
+        /// `access` is one of `ready`, `no_keys`, `waiting`, `unconfirmed`, `stuck`, `alone`.
+        public let access: String
+        /// The users for whom this device encrypts. Show them: the list of members comes from a node.
+        public let readers: [String]
+        /// The members who read nothing until somebody lets them in.
+        public let waiting: [String]
+        /// The contacts whose new keys this user must confirm.
+        public let unconfirmed: [String]
+        /// Show them as lines: no node can hide them.
+        public let changes: [Folkmoot.KeyChange]
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 5 else { throw FolkmootError.wrongAnswer }
+            access = try fields[0].asText()
+            readers = try fields[1].asItems().map { try $0.asText() }
+            waiting = try fields[2].asItems().map { try $0.asText() }
+            unconfirmed = try fields[3].asItems().map { try $0.asText() }
+            changes = try fields[4].asItems().map { try Folkmoot.KeyChange($0.asItems(), calls) }
+        }
+    }
+
     /// The sender can write anything into a preview: show the host of its address too.
     public struct LinkPreview: Equatable, Sendable {
         public let url: String
@@ -813,10 +1038,18 @@ extension Folkmoot {
         public let forwardedFrom: String?
         /// When its own timer ends. The group may delete it earlier.
         public let disappearsAt: Date?
+        /// `unreadable` is one of `no_keys`, `key_pending`, `before_keys`, `bad_key`, `forged`, `damaged`,
+        /// `not_encrypted`. In an encrypted conversation: why this device cannot read the message.
+        public let unreadable: String?
+        /// The same in English, with what happens next.
+        public let unreadableText: String?
+        /// `signedWith` is one of `current`, `former`, `unconfirmed`. The keys of its sender that have signed it.
+        /// Mark the message unless they are the current ones.
+        public let signedWith: String?
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 26 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 29 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             seq = try fields[1].asWhole()
             event = try fields[2].asText()
@@ -843,7 +1076,10 @@ extension Folkmoot {
             forwarded = try Int(clamping: fields[23].asWhole())
             forwardedFrom = try fields[24].asOptional { try $0.asText() }
             disappearsAt = try fields[25].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
-            origin = fields.dropFirst(26).first.map { Origin(calls: calls, datum: $0) }
+            unreadable = try fields[26].asOptional { try $0.asText() }
+            unreadableText = try fields[27].asOptional { try $0.asText() }
+            signedWith = try fields[28].asOptional { try $0.asText() }
+            origin = fields.dropFirst(29).first.map { Origin(calls: calls, datum: $0) }
         }
 
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
@@ -1263,6 +1499,20 @@ extension Folkmoot {
             guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
             messages = try fields[0].asItems().map { try Folkmoot.Message($0.asItems(), calls) }
             hasOlder = try fields[1].asFlag()
+        }
+    }
+
+    public struct SafetyNumber: Equatable, Sendable {
+        public let digits: String
+        public let isCompared: Bool
+        /// The compared contact has other keys. Nothing is sent until `setCompared`.
+        public let hasChanged: Bool
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            digits = try fields[0].asText()
+            isCompared = try fields[1].asFlag()
+            hasChanged = try fields[2].asFlag()
         }
     }
 
@@ -2353,5 +2603,32 @@ extension Folkmoot.Group {
     /// Deletes a note. Its creator and admins can do this.
     public func deleteNote(_ id: UInt64) async throws {
         _ = try await calls.call("Group.delete_note", [Datum.text(value: self.id), Datum.whole(value: id)])
+    }
+
+    /// In an encrypted conversation: whether this device can write, who waits, and what has changed.
+    @discardableResult
+    public func keyStatus() async throws -> Folkmoot.KeyStatus {
+        let result = try await calls.call("Group.key_status", [Datum.text(value: self.id)])
+        return try Folkmoot.KeyStatus(result.asItems(), calls)
+    }
+
+    /// The same, and then each later state.
+    public func watchKeyStatus() -> AsyncThrowingStream<Folkmoot.KeyStatus, Error> {
+        return calls.stream("Group.watch_key_status", [
+            Datum.text(value: self.id)
+        ]) { result, calls in try Folkmoot.KeyStatus(result.asItems(), calls) }
+    }
+
+    /// Lets waiting members read from now on. Ask the user first.
+    public func letIn(_ users: [String]) async throws {
+        _ = try await calls.call("Group.let_in", [
+            Datum.text(value: self.id),
+            Datum(list: users) { Datum.text(value: $0) }
+        ])
+    }
+
+    /// For admins: makes wholly new keys if the conversation is `stuck`. Nobody loses a message.
+    public func restartKeys() async throws {
+        _ = try await calls.call("Group.restart_keys", [Datum.text(value: self.id)])
     }
 }
