@@ -5,6 +5,8 @@ import { Browser } from "./browser.mjs";
 import { person, servePage, startNode } from "./encryption_page.mjs";
 import { Firefox } from "./firefox.mjs";
 
+const REKEY = 20;
+
 const node = await startNode();
 after(() => node.stop());
 
@@ -48,7 +50,7 @@ for (const Kind of process.env.BROWSERS === "both" ? [Browser, Firefox] : [Brows
     assert.equal(widths, "1280,640");
     assert.equal(
       await browser.value(
-        `${group(0)}.entries.filter(({ kind, sender }) => kind === "rekey" && sender === ${group(0)}.me).length`,
+        `${group(0)}.entries.filter(({ header, sender }) => header.kind === ${REKEY} && sender === ${group(0)}.me).length`,
       ),
       3,
       "no tab had to enter again",

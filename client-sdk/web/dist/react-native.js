@@ -5784,8 +5784,7 @@ var init_entry = __esm({
       [14 /* RECALL */]: "recall",
       [15 /* DISSOLVE */]: "dissolve",
       [16 /* LISTED */]: "listed",
-      [17 /* SLOW */]: "slow",
-      [20 /* REKEY */]: "rekey"
+      [17 /* SLOW */]: "slow"
     };
     userText = (id) => id.length === 0 ? "" : userIdText(id);
     EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
@@ -6026,7 +6025,7 @@ var init_view = __esm({
     shown = ({ text, fallback }) => fallback ? "" : text;
     isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
     isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
-    isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.kind === "rekey" || entry.erased && entry.header.eraseAtMs > 0n;
+    isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
     fillsPage = (entry) => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
     View = class _View extends Emitter {
       #messages = [];
@@ -6224,7 +6223,7 @@ async function readSeqAt(session, group, time) {
 }
 async function readMessages(session, group, seqs2) {
   const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
-  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
+  return messagesOf(await session.request({ case: "getMessages", value }, "messages")).filter(({ seq }) => seqs2.includes(seq));
 }
 var init_messages = __esm({
   "src/messages.ts"() {
@@ -9369,6 +9368,7 @@ async function searchStore(store, query, options, isAnswered) {
   const holds = holdsOf(options);
   const needsAll = group === void 0 && store.openEntries !== void 0;
   const isEnough = () => options.signal?.aborted === true || isAnswered() && !needsAll;
+  if (needsAll) await store.written;
   const found = await store.search(query, { group, limit, isEnough, isAnswered });
   return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
 }

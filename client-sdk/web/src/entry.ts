@@ -75,14 +75,14 @@ export function follows(sealed: SealedEntry, previous: Uint8Array): boolean {
 /** The kind of an entry, named as in `folkmoot log --json`. */
 export type EntryKind =
   | "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban"
-  | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "rekey" | "unknown";
+  | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";
 
 const KINDS: Record<number, EntryKind> = {
   [Kind.MESSAGE]: "message", [Kind.ACTION]: "action", [Kind.JOIN]: "join", [Kind.LEAVE]: "leave",
   [Kind.RENAME]: "rename", [Kind.NOTICE]: "notice", [Kind.CREATE]: "create", [Kind.ROLE]: "role",
   [Kind.MUTE]: "mute", [Kind.BAN]: "ban", [Kind.UNBAN]: "unban", [Kind.PROFILE]: "profile",
   [Kind.EDIT]: "edit", [Kind.RECALL]: "recall", [Kind.DISSOLVE]: "dissolve", [Kind.LISTED]: "listed",
-  [Kind.SLOW]: "slow", [Kind.REKEY]: "rekey",
+  [Kind.SLOW]: "slow",
 };
 
 /** One decoded entry of a group's log. */

@@ -44,5 +44,5 @@ export async function readSeqAt(session: Session, group: Uint8Array, time: numbe
 /** At most 100 messages, oldest first. Those that the user cannot see are missing. */
 export async function readMessages(session: Session, group: Uint8Array, seqs: readonly number[]): Promise<readonly Message[]> {
   const value = create(GetMessagesSchema, { group, seqs: seqs.map(BigInt) });
-  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
+  return messagesOf(await session.request({ case: "getMessages", value }, "messages")).filter(({ seq }) => seqs.includes(seq));
 }

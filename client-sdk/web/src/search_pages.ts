@@ -85,6 +85,7 @@ async function searchStore(store: Store | undefined, query: string, options: Sea
   // No server finds the messages of encrypted conversations.
   const needsAll = group === undefined && store.openEntries !== undefined;
   const isEnough = (): boolean => options.signal?.aborted === true || (isAnswered() && !needsAll);
+  if (needsAll) await store.written;
   const found = await store.search(query, { group, limit, isEnough, isAnswered });
   return found
     .filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after)

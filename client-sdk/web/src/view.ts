@@ -143,7 +143,7 @@ const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind 
 const isReply = (message: Message): message is Message & { readonly thread: number } =>
   message.thread !== undefined && (message.kind === "message" || message.kind === "action");
 /** Entries of newer kinds, those for programs, and messages whose timer has ended. */
-const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || entry.kind === "rekey" || (entry.erased && entry.header.eraseAtMs > 0n);
+const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
 
 /** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
 export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);

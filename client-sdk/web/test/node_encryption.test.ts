@@ -224,6 +224,7 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
       return (await bob.client.group(id).around(seq, 0)).map(({ text, unreadable }) => unreadable?.next ?? text);
     };
     assert.deepEqual(await altered({}), ["true"]);
+    assert.deepEqual(await altered({ seq: 999n }), [], "a message that was not asked for");
     assert.deepEqual(await altered({ clientMsgId: randomBytes(16) }), []);
     for (const fields of [
       { sender: bob.client.welcome?.user },

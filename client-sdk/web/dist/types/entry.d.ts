@@ -21,7 +21,7 @@ export declare function blanked({ header: whole, chain }: SealedEntry): SealedEn
 /** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
 export declare function follows(sealed: SealedEntry, previous: Uint8Array): boolean;
 /** The kind of an entry, named as in `folkmoot log --json`. */
-export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "rekey" | "unknown";
+export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";
 /** One decoded entry of a group's log. */
 export interface Entry {
     readonly seq: number;

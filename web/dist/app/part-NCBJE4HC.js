@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-NVE6FH7Q.js";import"./part-3L3VA5ED.js";import"./part-GQ52GIBS.js";import"./part-R7RPXM5C.js";import"./part-KNYTQJ7Q.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

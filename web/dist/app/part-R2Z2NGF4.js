@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-VREHHKEQ.js";import"./part-AURCGCCI.js";import"./part-O5S5EZJ4.js";import"./part-IEDXWH2K.js";import"./part-KNYTQJ7Q.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-IETN6UKK.js";import"./part-KNYTQJ7Q.js";export{o as toggleMark};

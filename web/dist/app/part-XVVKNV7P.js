@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-TZG6VFBE.js";import"./part-ICRNUV5R.js";import"./part-N55ZGVKB.js";import"./part-BDKYJQ7P.js";import"./part-4T3SC7RX.js";import"./part-XZRYMVOG.js";import"./part-R7RPXM5C.js";import"./part-KNYTQJ7Q.js";export{r as Members,o as roleName};
