@@ -35,6 +35,7 @@ export const errorsEn = byName([
   ["already_exists", "This already exists."],
   ["gone target_not_found", "This message is no longer there."],
   ["busy", "The server is busy. Try again in a moment."],
+  ["rekey_first old_key", "The keys of this conversation are changing. Try again in a moment."],
   ["deadline", "The server did not answer in time."],
   ["internal storage_failed", "The server had an error. Try again later."],
 ]);

@@ -25,6 +25,7 @@ export const errorsZh = byName([
   ["already_exists", "已经存在。"],
   ["gone target_not_found", "这条消息已不存在。"],
   ["busy", "服务器繁忙，请稍后再试。"],
+  ["rekey_first old_key", "此会话的密钥正在更新，请稍后再试。"],
   ["deadline", "服务器没有及时响应。"],
   ["internal storage_failed", "服务器出错，请稍后再试。"],
 ]);

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-B6M4AOUY.js";import"./part-35C7LXO4.js";import"./part-CAIZIMLY.js";import"./part-QQNA3ZNT.js";import"./part-VUORVZUD.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-WW2KGBU6.js";import"./part-NHRKAORE.js";import"./part-CWM7BBNS.js";import"./part-M7QVFUNK.js";import"./part-VUORVZUD.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

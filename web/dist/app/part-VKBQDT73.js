@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-JSBLY5QX.js";import"./part-QVKZNCQV.js";import"./part-6HUKLYQC.js";import"./part-YAVFPAX6.js";import"./part-RZGXVXTG.js";import"./part-XBURPWFQ.js";import"./part-M7QVFUNK.js";import"./part-VUORVZUD.js";export{r as Members,o as roleName};
