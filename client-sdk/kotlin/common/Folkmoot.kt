@@ -70,6 +70,7 @@ class Folkmoot internal constructor(
 
     private val pushKeys = PushKeyFile(folder)
     private val pushOwner = "$cluster/$user"
+    private val hasEncryption = options.encryption != null
 
     /** Whether the app is in front. If not, the client has a session only while a call needs one. Android sets it. */
     @Volatile
@@ -125,8 +126,14 @@ class Folkmoot internal constructor(
     /** Sends what waits, for up to 10 seconds, and ends the client. Unsent messages stay for the next client. */
     suspend fun close() = calls.close(erasesFiles = false)
 
-    /** Ends the push notifications of this device, closes the client, and deletes the user's files. */
+    /**
+     * Ends the push notifications of this device, closes the client, and deletes the user's files. With encryption, it
+     * fails and changes nothing unless [isRecoveryKeyUnsaved] answers false.
+     */
     suspend fun signOut(): Unit = withContext(NonCancellable + Dispatchers.IO) {
+        if (hasEncryption && isRecoveryKeyUnsaved()) {
+            throw FolkmootException("forbidden", "the recovery key is not marked as saved, so nothing was deleted")
+        }
         pushKeys.forgetIf { it == pushOwner }
         // Without a network the pushes continue, but nobody can open them.
         withTimeoutOrNull(5.seconds) { runCatching { removePush() } }

@@ -92,7 +92,10 @@ class Folkmoot(FolkmootCalls):
         """Sends what waits, for up to 10 seconds, and ends the client.
 
         Unsent messages stay in the local store for the next client, unless `erase` deletes it.
+        With encryption, `erase` fails and changes nothing unless `is_recovery_key_unsaved` answers false.
         """
+        if erase and self._settings.encryption is not None and await self.is_recovery_key_unsaved():
+            raise FolkmootError("forbidden", "the recovery key is not marked as saved, so nothing was deleted")
         await self._calls.close(erase)
 
     def incoming(self, *, start: Start = "joined", on_gap: OnGap = log_gap) -> AsyncIterator[Message]:

@@ -8,6 +8,7 @@ async def test_a_chat_with_a_file_reaches_a_linked_device_and_not_an_ended_one(c
     async with client("ann", encryption="Phone") as ann, client("bob", encryption="Phone") as bob, laptop:
         assert await ann.key_state() == "no_keys"
         await ann.set_up_keys()
+        assert (await error_of(ann.close(erase=True))).code == "forbidden"
         assert (await error_of(ann.open_encrypted_direct(await bob.connect()))).code == "forbidden"
         await bob.set_up_keys()
         chat = await ann.open_encrypted_direct(await bob.connect())

@@ -133,7 +133,8 @@ impl Encryption {
     /// [`Encryption::finish_rekeys`].
     ///
     /// # Errors
-    /// `invalid` unless the recovery key was [drawn](Encryption::draw_recovery_key).
+    /// `invalid` if the recovery key is mistyped. Pass a newly [drawn](Encryption::draw_recovery_key)
+    /// one, and never an earlier one: that would be accepted, and open everything again.
     pub async fn new_keys(&self, recovery_key: &str) -> Result<()> {
         let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
         to_the_end(async move { keyring.new_keys(&key).await }).await

@@ -17,12 +17,12 @@ public final class Folkmoot: Sendable {
         public var folder: URL?
         /// Turns encrypted conversations on, and names this device for the user's other ones.
         public var encryption: String?
-        /// 32 random bytes that encrypt the local store with its keys. Pass the same from its first day on.
-        public var storeKey: Data?
+        /// Returns 32 random bytes that encrypt the local store with its keys. Pass the same from its first day on.
+        public var storeKey: (@Sendable () -> Data)?
 
         public init(
             trustFingerprint: String? = nil, trustCa: String? = nil, keepAlive: TimeInterval? = nil, folder: URL? = nil,
-            encryption: String? = nil, storeKey: Data? = nil
+            encryption: String? = nil, storeKey: (@Sendable () -> Data)? = nil
         ) {
             self.trustFingerprint = trustFingerprint
             self.trustCa = trustCa
@@ -36,6 +36,7 @@ public final class Folkmoot: Sendable {
     let calls: Calls
     private let lifecycle: Lifecycle
     private let pushOwner: String
+    private let hasEncryption: Bool
 
     /// Starts a client. `cluster` is a name that leads to any node, with the port if it is not 7443. `user` is any text
     /// that tells the users of this device apart. The client calls `token` for each session.
@@ -53,11 +54,12 @@ public final class Folkmoot: Sendable {
             isInFront: Lifecycle.startsInFront,
             layer: "swift",
             encryption: options.encryption,
-            storeKey: options.storeKey
+            storeKey: options.storeKey?()
         )
         let calls = try Calls(settings: settings, getToken: token)
         self.calls = calls
         lifecycle = Lifecycle(calls: calls)
+        hasEncryption = options.encryption != nil
         pushOwner = "\(cluster)/\(user)"
     }
 
@@ -130,7 +132,15 @@ public final class Folkmoot: Sendable {
     }
 
     /// Ends the push notifications of this device, closes the client, and deletes the user's files.
+    /// With encryption, the files stay unless `isRecoveryKeyUnsaved` answers false: ask it first.
     public func signOut() async {
+        var keepsFiles = false
+        if hasEncryption {
+            keepsFiles = (try? await isRecoveryKeyUnsaved()) ?? true
+        }
+        if keepsFiles {
+            NSLog("Folkmoot keeps the files of this user: the recovery key may be unsaved")
+        }
         PushKeychain.forgetKey(of: pushOwner)
         // Without a network the pushes continue, but nobody can open them.
         let removal = Task { try await self.removePush() }
@@ -140,7 +150,7 @@ public final class Folkmoot: Sendable {
         }
         _ = await removal.result
         deadline.cancel()
-        await calls.close(erasesFiles: true)
+        await calls.close(erasesFiles: !keepsFiles)
     }
 
     /// Outside of backups: two devices with one local store would count as one.

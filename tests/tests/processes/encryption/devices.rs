@@ -208,33 +208,40 @@ pub async fn a_device_is_lost_while_it_replaces_keys(node: &Node) {
     let id = phone.group_with(&[]).await.id();
     phone.says(id, "kept").await;
     for replaces_all in [false, true] {
-        // Nothing else is left to write, so it stops when the node has the change.
-        for _ in 0..2 {
-            phone.keys.finish_rekeys().await.expect("finished");
-        }
-        phone.client.close().await;
-        let lost = Phone::on(node, "gil", &phone.storage.stopping_at(0)).await;
-        let drawn = lost.keys.draw_recovery_key().expect("a key");
-        let replacing = async {
-            match replaces_all {
-                true => lost.keys.new_keys(&drawn).await,
-                false => lost.keys.new_recovery_key(&drawn).await,
+        // It stops before one write after the other, until the node has the change.
+        for moment in (0..).step_by(2) {
+            for _ in 0..2 {
+                phone.keys.finish_rekeys().await.expect("finished");
             }
-        };
-        tokio::select! {
-        result = replacing => panic!("it has not stopped: {result:?}"),
-        () = lost.storage.stopped.notified() => lost.client.close().await,
+            phone.client.close().await;
+            let lost = Phone::on(node, "gil", &phone.storage.stopping_at(moment)).await;
+            let drawn = lost.keys.draw_recovery_key().expect("a key");
+            let replacing = async {
+                match replaces_all {
+                    true => lost.keys.new_keys(&drawn).await,
+                    false => lost.keys.new_recovery_key(&drawn).await,
+                }
+            };
+            tokio::select! {
+            result = replacing => result.expect("replaced"),
+            () = lost.storage.stopped.notified() => {}
+                }
+            lost.client.close().await;
+            phone = Phone::new(node, "gil").await;
+            let is_replaced = phone.keys.recover(&key).await.is_err();
+            if is_replaced {
+                phone
+                    .keys
+                    .recover(&drawn)
+                    .await
+                    .expect("one of the two keys works");
+                key = drawn;
+            }
+            phone.sees(id, &["kept"]).await;
+            if is_replaced {
+                break;
+            }
         }
-        phone = Phone::new(node, "gil").await;
-        if phone.keys.recover(&key).await.is_err() {
-            phone
-                .keys
-                .recover(&drawn)
-                .await
-                .expect("one of the two keys works");
-            key = drawn;
-        }
-        phone.sees(id, &["kept"]).await;
     }
 }
 
