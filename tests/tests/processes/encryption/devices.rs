@@ -223,9 +223,9 @@ pub async fn a_device_is_lost_while_it_replaces_keys(node: &Node) {
                 }
             };
             tokio::select! {
-            result = replacing => result.expect("replaced"),
-            () = lost.storage.stopped.notified() => {}
-                }
+                result = replacing => result.expect("replaced"),
+                () = lost.storage.stopped.notified() => {}
+            }
             lost.client.close().await;
             phone = Phone::new(node, "gil").await;
             let is_replaced = phone.keys.recover(&key).await.is_err();
