@@ -84,7 +84,7 @@ test("drafts and deleted messages follow bob, and ann notices nothing", { timeou
     await desk.press("More", ".conversation-head");
     await desk.press("Pause them for 8 hours", ".menu");
     await phone.press("Back", ".conversation-head");
-    await phone.sees(`document.querySelector('.entry [title="Notifications are off"]')`, "that the group is muted");
+    for (const device of [desk, phone]) await device.sees(`document.querySelector('.entry [title="Notifications are off"]')`, "that the group is muted");
     await desk.press("More", ".conversation-head");
     await desk.press("Turn notifications on", ".menu");
     await phone.sees(`!document.querySelector('.entry [title="Notifications are off"]')`, "that the group is no longer muted");
