@@ -1,12 +1,14 @@
 //! Encrypted conversations: the user's keys and devices, and who can read.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use folkmoot_keys::Error as KeysError;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{EncryptionMode, OpenDirect};
 use folkmoot_wire::{DeviceId, GroupId, UserId};
 use tokio::sync::watch;
+use tokio::time::timeout;
 
 use crate::client::Client;
 use crate::error::{ClientError, Result};
@@ -16,6 +18,9 @@ use crate::keyring::values::{KeyAccess, KeyDevice, KeyState, KeyStatus, SafetyNu
 use crate::keyring::{Keyring, Wish, to_the_end};
 use crate::keys::{Keys, turned_off};
 use crate::receipt::Sent;
+
+/// How often a device that waits for its keys asks for them: it can miss the node's push.
+const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
 
 /// The keys of a client. Once a conversation is encrypted, its [`Group`] works like any other.
 ///
@@ -223,7 +228,11 @@ impl Encryption {
     pub async fn wait_until_ready(&self) -> Result<()> {
         let mut updates = self.updates();
         while self.keyring.key_state() != KeyState::Ready {
-            updates.next().await.ok_or_else(|| self.client.ended())?;
+            if let Ok(update) = timeout(ASK_FOR_KEYS_EVERY, updates.next()).await {
+                update.ok_or_else(|| self.client.ended())?;
+            } else if let Err(error) = self.state().await {
+                tracing::debug!(%error, "cannot ask for the keys now: trying again");
+            }
         }
         Ok(())
     }
