@@ -41,7 +41,7 @@ records! {
         unapplied: (u64, Vec<u8>),
         /// Users and identity keys in the tree that no member has let in.
         intruders: Vec<(Id, Key)>,
-        /// Who did not fit into the last own rekey.
+        /// The users who did not fit into this device's last rekey.
         invited: Vec<Id>,
         /// The generation of the own keys for which `epoch` has passed all checks.
         checked: Option<u64>,
@@ -108,7 +108,7 @@ impl Conversation {
         leaves(self.members())
     }
 
-    /// Takes a rekey from the log, in any order. What cannot be applied is left to [`Self::next`].
+    /// Takes a rekey from the log, in any order. [`Self::next`] handles one that does not apply.
     pub fn follow(&mut self, device: &Device, rekey: &Commit) -> Vec<Change> {
         let is_own = |pending: &mut Pending| {
             pending.epoch.number == rekey.number

@@ -166,7 +166,7 @@ impl Device {
     /// Decrypts a message, and checks that its sender has signed it.
     ///
     /// # Errors
-    /// `WrongKey`: fetch the copy anew, once. `UnknownSigner`: fetch the sender's devices for
+    /// `WrongKey`: fetch the copy again, once. `UnknownSigner`: fetch the sender's devices for
     /// [`Self::see_devices`], once. `Forged` is final.
     pub fn open(&self, key: &Key, header: &Header, message: &Sealed) -> Result<Opened> {
         let bound = header.bound(message.number);

@@ -1,4 +1,4 @@
-//! What an SDK tells a conversation, and what it is told to do.
+//! The input that an SDK gives a conversation, and the steps that it gets back.
 
 use crate::codec::{Id, records};
 use crate::copies::KeyCopy;
@@ -94,9 +94,9 @@ records! {
     pub struct Next {
         pub step: Step,
         pub changes: Vec<Change>,
-        /// Who could not be let in, for lack of a device with keys.
+        /// The users who still wait because they have no device with keys.
         pub without_keys: Vec<Id>,
-        /// Who could not be let in, because the tree is full.
+        /// The users who still wait because the tree is full.
         pub no_room: Vec<Id>,
     }
 

@@ -261,7 +261,7 @@ impl Encryption {
     ///
     /// # Errors
     /// `target_not_found` for an unknown device, `forbidden` for the last one while the recovery key is
-    /// unsaved. If a conversation fails, the client goes on by itself,
+    /// unsaved. If a conversation fails, the client retries by itself,
     /// also after a restart: call this again to learn when it is done.
     pub async fn end_device(&self, device: DeviceId) -> Result<()> {
         let (keyring, is_this) = (self.keyring.clone(), device == self.client.device());

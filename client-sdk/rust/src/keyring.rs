@@ -1,6 +1,6 @@
 //! The keys of a client. `folkmoot-keys` decides; this module stores and sends.
 //!
-//! Whatever takes a lock or writes runs in a task of its own, so that no caller can stop it halfway.
+//! Each call that locks or writes runs in a task of its own, so that no caller can stop it halfway.
 //! The locks are taken in this order: a group, the self group, the vault.
 
 mod devices;

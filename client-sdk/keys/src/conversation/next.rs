@@ -385,7 +385,7 @@ impl Turn<'_> {
             contacts.entry(user).identity.get_or_insert(identity);
         }
         admitted.retain(|member| !contacts.trust(member.credential.owner()));
-        // Who could change the keys in this tree need not wait to be let in.
+        // A user who could change the keys in this tree need not wait.
         let renewed =
             owners(&admitted).filter(|owner| lists.iter().any(|list| list.succeeds(*owner)));
         add_missing(&mut self.renewed, renewed.map(|owner| owner.0));

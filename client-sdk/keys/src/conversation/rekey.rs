@@ -1,4 +1,4 @@
-//! What goes into one rekey, and how it is declared to the home.
+//! Builds one rekey, with the lists that the home reads.
 
 use std::cmp::Reverse;
 

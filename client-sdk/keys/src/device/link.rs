@@ -12,7 +12,7 @@ use crate::list::{DEVICES, Entry};
 use crate::own::{Label, Write};
 
 records! {
-    /// Who asks for the keys. The device has chosen its name itself.
+    /// The device that asks for the keys. It has chosen its name itself.
     #[derive(Debug)]
     pub struct Link {
         pub user: Id,

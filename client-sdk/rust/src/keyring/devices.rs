@@ -141,25 +141,26 @@ impl Keyring {
         self.state().has_rows = !rows.signed.is_empty();
         let taking = self.vault.change(|device, writes| {
             let refreshed = match device.refresh(rows, &self.about()) {
-// Whoever has the account can write nonsense there. A device with keys repairs it, and
-// for the others new keys must stay possible.
-Err(KeysError::Invalid) => {
-self.log("the rows of the own keys are invalid");
-if before.0 != KeyState::Ready {
-return Ok(None);
-}
-// The first byte names the format.
-if rows.signed.first() != device.save().first() {
-let detail = "the keys of this user are damaged, or from a newer version: update this app, or make new keys";
-return Err(Fault::new(Code::Invalid, detail).into());
-}
-device.refresh(&Rows::default(), &self.about())?
-}
+                // Any session of the user can write invalid rows. A device with keys repairs it, and
+                // for the others new keys must stay possible.
+                Err(KeysError::Invalid) => {
+                    self.log("the rows of the own keys are invalid");
+                    if before.0 != KeyState::Ready {
+                        return Ok(None);
+                    }
+                    // The first byte names the format.
+                    if rows.signed.first() != device.save().first() {
+                        let detail = "the keys of this user are damaged, or from a newer version: \
+                            update this app, or make new keys";
+                        return Err(Fault::new(Code::Invalid, detail).into());
+                    }
+                    device.refresh(&Rows::default(), &self.about())?
+                }
                 refreshed => refreshed?,
             };
             self.add_to_list(NEW, &refreshed.new_devices, writes);
             if refreshed.standing == Standing::Ended {
-writes.set(DAMAGED.to_owned(), Vec::new());
+                writes.set(DAMAGED.to_owned(), Vec::new());
                 for group in self.vault.groups() {
                     self.vault.forget(group, writes);
                 }

@@ -1,5 +1,5 @@
 //! What a device does for its keys without being asked: it enters the trees of its conversations, and
-//! removes the leaves of ended devices and former members. This goes on after a restart.
+//! removes the leaves of ended devices and former members. It resumes after a restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

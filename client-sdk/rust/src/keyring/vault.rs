@@ -113,7 +113,7 @@ impl Vault {
         })
     }
 
-    /// A damaged conversation begins again, and enters its tree anew.
+    /// A damaged conversation starts empty, and rejoins its tree.
     pub(super) fn conversation(&self, group: GroupId) -> Conversation {
         Conversation::load(&self.get(&name(group, STATE)))
             .unwrap_or_else(|_| Conversation::new(*group.as_bytes()))
