@@ -4,7 +4,9 @@
 //! row, and a kind of entry that has no rule.
 
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, Command, FenceCuts, ForApplication, Kind, SetApplyVersion};
+use folkmoot_wire::proto::{
+    Append, Command, FenceCuts, ForApplication, Kind, Reported, SetApplyVersion,
+};
 use folkmoot_wire::{Code, Fault, GroupId, version};
 
 use crate::answer::{Answer, done, refuse};
@@ -14,7 +16,7 @@ use crate::rules::{
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
     roles, row_commands, settings, slow, timers, tombstones,
 };
-use crate::rules::{case_notices, cases, erasure, freeze, holds, sweeps};
+use crate::rules::{case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -115,6 +117,8 @@ commands! {
         SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS, "not all nodes support quiet times yet: try again after the upgrade";
         SetOff:         features::set_off,          APPLY_TEAMS, "not all nodes can turn features off yet: try again after the upgrade";
         Refuse:         dedup::refusals::refuse_once, APPLY_MODERATION, "not all nodes support word lists yet: try again after the upgrade";
+        Reported:       append_reported,            APPLY_MODERATION, "not all nodes support word lists yet: try again after the upgrade";
+        SettleFiles:    rule_reports::settle_files, APPLY_MODERATION, NO_OPERATION;
         Freeze:         freeze::set,                APPLY_MODERATION, "not all nodes can freeze groups yet: try again after the upgrade";
         SetThread:      threads::mark,              APPLY_THREADS, "not all nodes support followed threads yet: try again after the upgrade";
         SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
@@ -201,6 +205,17 @@ fn append_for_user(group: &mut Group, op: Append) -> Answer {
 fn append_for_application(group: &mut Group, op: ForApplication) -> Answer {
     let (op, source) = application::check(group, op)?;
     append(group, op, &source)
+}
+
+#[allow(clippy::boxed_local, reason = "the schema has the box")]
+fn append_reported(group: &mut Group, op: Box<Reported>) -> Answer {
+    let outcome = match (op.for_application, op.append) {
+        (Some(asked), _) => append_for_application(group, asked)?,
+        (None, Some(append)) => append_for_user(group, append)?,
+        (None, None) => done()?,
+    };
+    rule_reports::store(group, op.report.unwrap_or_default(), &outcome)?;
+    Ok(outcome)
 }
 
 /// Judges an append, unless an earlier attempt already has its answer.

@@ -225,7 +225,12 @@ impl<'a> Planner<'a> {
         let expired = self.last_expired(newest.min(floor + CUT_ENTRIES), self.now_ms)?;
         let only_newest_is_left = floor + 1 >= newest;
         if only_newest_is_left && self.has_rows_to_remove() {
-            return Ok(Plan::Cut(Step::Rows(CUT_ROWS)));
+            // These rows keep the files of reports that still wait for their cases.
+            let awaited = log::read_rows_of(self.read, &self.group, RowKind::AwaitedFile, &[], 1)?;
+            return Ok(match awaited.is_empty() {
+                true => Plan::Cut(Step::Rows(CUT_ROWS)),
+                false => Plan::Wait(self.now_ms + SCAN_EVERY_MS),
+            });
         }
         let is_bare = expired > floor && only_newest_is_left && !self.newest_has_text()?;
         if expired == floor || is_bare {

@@ -44,7 +44,7 @@ pub use rules::posting::{begins_thread, may_post, may_set, needs_home};
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
 pub use shard::directory::{PUSH_TOKEN_REALM, check_token_age, directory_place};
-pub use state::dues::{Due, SWEEPS_MS, dues, task_id};
+pub use state::dues::{Due, REPORTS_MS, SWEEPS_MS, dues, task_id};
 pub use state::home_records::{
     HomeRecord, away, away_groups, home_record, home_records, moved_groups,
 };

@@ -8,6 +8,7 @@
 pub(crate) mod access;
 pub(crate) mod applicants;
 pub(crate) mod application;
+pub(crate) mod awaited_files;
 pub(crate) mod balances;
 pub(crate) mod bots;
 pub(crate) mod case_notices;
@@ -45,6 +46,7 @@ pub(crate) mod records;
 pub(crate) mod rekeys;
 pub(crate) mod roles;
 pub(crate) mod row_commands;
+pub(crate) mod rule_reports;
 pub(crate) mod scheduled;
 mod sessions;
 pub(crate) mod settings;

@@ -36,10 +36,10 @@ use crate::health::text_purge::TextPurge;
 use crate::join::Joining;
 use crate::join::address_announcer::AddressAnnouncer;
 use crate::leader::auto_rehome::AutoRehome;
-use crate::leader::held_copies;
 use crate::leader::placement_driver::PlacementDriver;
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
+use crate::leader::{held_copies, reports};
 use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
 use crate::peers::tunnel_server::TunnelServer;
@@ -219,6 +219,10 @@ impl Cluster {
         let copies = held_copies::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
         self.tasks
             .spawn(self.stop.clone().run_until_cancelled_owned(copies));
+        let (shared, port) = (Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
+        let files = reports::copy_awaited_files(shared, port);
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(files));
         let renewal = LeaseRenewal {
             shared: Arc::clone(&self.shared),
             edge_port: Weak::clone(edge_port),

@@ -93,7 +93,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: Word lists and the check open no more cases
+              summary: Reports of word lists and the check wait for room in the queue
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#reports-that-wait
 
   - name: each finding raises one alert, and advice none

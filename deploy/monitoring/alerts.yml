@@ -194,7 +194,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Word lists and the check open no more cases"
+          summary: "Reports of word lists and the check wait for room in the queue"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
         expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0

@@ -29,6 +29,10 @@ impl proto::command::Op {
         match self {
             Self::Append(append) => Some(append),
             Self::ForApplication(asked) => asked.append.as_ref(),
+            Self::Reported(reported) => match &reported.for_application {
+                Some(asked) => asked.append.as_ref(),
+                None => reported.append.as_ref(),
+            },
             _ => None,
         }
     }

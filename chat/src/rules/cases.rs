@@ -3,7 +3,8 @@
 
 use bytes::Bytes;
 use folkmoot_wire::limits::reports::{
-    CASE_COPIES, CASE_HISTORY, CASE_REPORTERS, CASE_REPORTS, DAY_MS, OPEN_CASES, REPORT_TEXT_MAX,
+    CASE_COPIES, CASE_HISTORY, CASE_REPORTERS, CASE_REPORTS, DAY_MS, EVIDENCE_FILES, OPEN_CASES,
+    QUEUE_FULL_RETRY_MS, REPORT_TEXT_MAX,
 };
 use folkmoot_wire::proto::{
     AnswerCase, AuthorCasesValue, CaseCountValue, CaseDecision, CaseId, CasePlaceValue, CaseReport,
@@ -14,7 +15,7 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use prost::Message;
 
-use super::{case_notices, records};
+use super::{awaited_files, case_notices, records};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::sequence::committed;
@@ -23,8 +24,8 @@ use crate::state::sequence::committed;
 pub const OPEN_PLACES: u64 = 0;
 /// ...and the decided ones.
 const DECIDED_PLACES: u64 = 1;
-/// How often files can follow their reports into one case.
-const LATE_COPIES: usize = 4 * CASE_COPIES;
+/// The entries with files that a case names: the first half of them, and the latest ones.
+const LATE_COPIES: usize = 2 * EVIDENCE_FILES;
 
 /// Whether a report must bring evidence. Exactly these reports open a case.
 #[must_use]
@@ -42,11 +43,28 @@ pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool 
         {
             return true;
         }
+        // The report of a rule may have the only copy of a recalled text.
+        if file.judged > 0
+            && !case.texts.contains(&file.judged)
+            && (case.texts.len() < CASE_COPIES || file.judged == id.seq)
+        {
+            return true;
+        }
         // Otherwise an author could make a rule copy large files with each edit.
         return file.edit > case.copied_edit && !(case.open && reporter.is_empty());
     }
     // Unlike a message, a person or a group can do something new after a decision.
-    !case.open && (!case.reporters.contains(&reporter) || now_ms >= case.news_ms + DAY_MS)
+    let is_news = file.report.as_ref().is_some_and(|new| is_news(case, new));
+    !case.open && (is_news || now_ms >= case.news_ms + DAY_MS)
+}
+
+/// Whether a report adds something to a case. A person counts once, and rules once for each text.
+fn is_news(case: &CaseValue, report: &CaseReport) -> bool {
+    let is_same = |known: &CaseReport| known.reporter.is_empty() && known.text == report.text;
+    match report.reporter.is_empty() {
+        true => !case.reports.iter().any(is_same),
+        false => !case.reporters.contains(&report.reporter),
+    }
 }
 
 /// Checks that a region with so many open cases takes another one.
@@ -60,7 +78,7 @@ pub fn check_room(open: u32, report: &CaseReport) -> Result<(), Fault> {
     };
     if open >= most {
         let detail = "too many reports wait for the moderators: report this again later";
-        return Err(Fault::new(Code::Busy, detail).retry_after(DAY_MS / 24));
+        return Err(Fault::new(Code::Busy, detail).retry_after(QUEUE_FULL_RETRY_MS));
     }
     Ok(())
 }
@@ -148,19 +166,17 @@ fn count_place(record: &mut Group, place: RowKey, change: i32) -> Result<(), App
 }
 
 /// Adds a report to its case. Answers with the entry if it has stored the evidence.
-/// A command without a report brings files that an earlier one could not wait for.
 pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     let mut case = Case::read(record, file.id.clone())?;
     let now_ms = record.proposed().millis();
     let needs_evidence = needs_evidence(&case.value, &file, now_ms);
-    let Some(mut report) = file.report else {
-        return add_files(record, case, &file.evidence);
-    };
+    let mut report = file
+        .report
+        .ok_or_else(|| invalid("the report is missing"))?;
     report.at_ms = now_ms;
     check_length("text", &report.text, REPORT_TEXT_MAX)?;
     if !needs_evidence {
-        let reporters = &case.value.reporters;
-        if reporters.len() < CASE_REPORTERS && !reporters.contains(&report.reporter) {
+        if case.value.reporters.len() < CASE_REPORTERS && is_news(&case.value, &report) {
             add_report(&mut case.value, report);
             if !case.value.open {
                 case_notices::tell_reporters(record, &case.id, &mut case.value);
@@ -180,6 +196,7 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     // Two encoded messages in a row decode as one with the fields of both.
     let body = [&case.news("reported")[..], &file.evidence[..]].concat();
     let header = records::append_evidence(record, body.into())?;
+    awaited_files::add(record, &case.id, &file.files)?;
     if case.value.author != file.author {
         // The group has a new owner.
         list_for_author(record, &case, false)?;
@@ -195,7 +212,12 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
         value.copies.remove(first + 1);
     }
     value.copies.push(header.seq);
-    (value.open, value.copied_ms, value.copied_edit) = (true, now_ms, file.edit);
+    (value.open, value.copied_ms) = (true, now_ms);
+    value.copied_edit = value.copied_edit.max(file.edit);
+    value.texts.extend(file.texts);
+    value.texts.sort_unstable();
+    value.texts.dedup();
+    value.texts.truncate(CASE_COPIES);
     (value.author, value.author_name, value.name) = (file.author, file.author_name, file.name);
     make_room(value, &report.reporter);
     add_report(value, report);
@@ -212,12 +234,14 @@ fn late_copies(case: &CaseValue) -> usize {
 }
 
 /// Neither opens the case nor moves it in the queue.
-fn add_files(record: &mut Group, mut case: Case, evidence: &[u8]) -> Answer {
+pub(super) fn add_files(record: &mut Group, id: CaseId, evidence: &[u8]) -> Answer {
+    let mut case = Case::read(record, Some(id))?;
     if case.place.is_none() {
-        return refuse(Code::NotFound, "there is no such case");
+        // It has expired meanwhile.
+        return done();
     }
     if late_copies(&case.value) >= LATE_COPIES {
-        return refuse(Code::TooLarge, "the case takes no further files");
+        case.value.copies.remove(LATE_COPIES / 2 - 1);
     }
     let body = [&case.news("copied")[..], evidence].concat();
     let header = records::append_evidence(record, body.into())?;
@@ -244,7 +268,9 @@ fn add_report(case: &mut CaseValue, report: CaseReport) {
         case.by_reason.resize(reason + 1, 0);
     }
     case.by_reason[reason] = case.by_reason[reason].saturating_add(1);
-    case.reporters.push(report.reporter.clone());
+    if !case.reporters.contains(&report.reporter) {
+        case.reporters.push(report.reporter.clone());
+    }
     if case.reports.len() >= CASE_REPORTS {
         match case.reports.iter().rposition(|kept| kept.text.is_empty()) {
             Some(position) if !report.text.is_empty() => drop(case.reports.remove(position)),

@@ -1,5 +1,5 @@
-//! Tasks with a time: the payments that follow from applied commands, and scheduled messages. The
-//! leader of the shard does them, at least once, and in no particular order.
+//! Tasks with a time: the payments that follow from applied commands, scheduled messages, and the
+//! reports of rules. The leader of the shard does them, at least once, and in no particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
@@ -7,12 +7,17 @@
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
 use folkmoot_wire::proto::{ScheduledMessage, SendScheduled, StoredDue};
 use folkmoot_wire::{GroupId, ShardId, UserId};
+use prost::Message;
 
 use super::State;
 
 /// The time under which the tasks of sweeps are stored. It never comes: they take long, so the leader
 /// does them apart from the others. Erasures that only wait for their certificate have the next time.
 pub const SWEEPS_MS: u64 = 1 << 62;
+
+/// What the times of the tasks with reports begin from. They may have to wait for moderators, so the
+/// leader does them apart from the others.
+pub const REPORTS_MS: u64 = 1 << 61;
 
 /// A task with its time.
 #[derive(Debug, Clone, PartialEq)]
@@ -26,6 +31,15 @@ pub struct Due {
 /// What tells a task from the others of the same time.
 #[must_use]
 pub fn task_id(task: &StoredDue) -> Vec<u8> {
+    if let Some(report) = &task.report {
+        let hash = blake3::hash(&report.encode_to_vec());
+        return [
+            &task.group[..],
+            &task.seq.to_be_bytes()[..],
+            &hash.as_bytes()[..8],
+        ]
+        .concat();
+    }
     match (&task.payment, &task.scheduled) {
         (Some(payment), _) => payment.id.to_vec(),
         (None, Some(send)) => {

@@ -7,7 +7,9 @@ use folkmoot_wire::proto::{
     DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
-use folkmoot_wire::proto::{AuthorCasesValue, CaseCountValue, CasePlaceValue, CaseValue};
+use folkmoot_wire::proto::{
+    AuthorCasesValue, AwaitedFileValue, CaseCountValue, CasePlaceValue, CaseValue,
+};
 use folkmoot_wire::proto::{
     DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue,
 };
@@ -46,6 +48,7 @@ row_values! {
     Account(AccountValue),
     Applicant(ApplicantValue),
     AuthorCases(AuthorCasesValue),
+    AwaitedFile(AwaitedFileValue),
     Bots(BotsValue),
     Case(CaseValue),
     CaseCount(CaseCountValue),

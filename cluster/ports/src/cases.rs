@@ -1,29 +1,27 @@
 //! Files reports in the record of this node's region, so that a region that is cut off takes them.
 
-mod late_copies;
-
-use std::sync::Arc;
+pub mod awaited_files;
 
 use bytes::Bytes;
 use folkmoot_chat::{check_room, needs_evidence};
 use folkmoot_crdt::profile::Profile;
-use folkmoot_wire::limits::reports::{EDIT_PAGES, EDITS_BYTES, EVIDENCE_WAIT, REPORT_TEXT_MAX};
+use folkmoot_wire::limits::reports::{
+    EDIT_PAGES, EDITS_BYTES, EVIDENCE_FILES, EVIDENCE_WAIT, REPORT_TEXT_MAX,
+};
 use folkmoot_wire::proto::{
     CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind, ReportReason,
-    ReportedProfile, SealedEntry, command, outcome, row,
+    ReportedProfile, RuleReport, SealedEntry, StoredDue, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, limits, text};
-use futures_util::future::{join, join_all};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, limits, text};
 use prost::Message;
 use tokio::sync::Mutex;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::evidence::{self, is_message, one_message, original_files, own_region, seq_of};
 use crate::{ClusterPort, MediaService};
 
 pub use folkmoot_chat::OPEN_PLACES;
-pub use late_copies::{LateCopies, resume_late_copies};
 
 /// A report. The caller has checked that the reporter may see the group.
 #[derive(Debug, Clone)]
@@ -41,6 +39,8 @@ pub struct NewReport {
     pub quote: String,
     /// Of an encrypted message: what the reporter's device has opened, with the signature.
     pub proof: Bytes,
+    /// The entry `seq` as a rule has seen it. The group may have lost it since.
+    pub judged: Option<SealedEntry>,
 }
 
 /// The records with the reports of all regions.
@@ -97,23 +97,28 @@ pub async fn count_open(port: &dyn ClusterPort, record: GroupId) -> Result<u32, 
     )
 }
 
-/// Reports in the name of a word list or of the check. `group` and `seq`: as in [`NewReport`].
+/// Files the report of a word list or of the check, which this task has kept.
 ///
 /// # Errors
 /// As [`file()`].
 pub async fn report_by_rule(
-    port: &Arc<dyn ClusterPort>,
-    media: Option<&Arc<dyn MediaService>>,
-    group: GroupId,
-    seq: u64,
-    text: &str,
+    port: &dyn ClusterPort,
+    media: Option<&dyn MediaService>,
+    task: &StoredDue,
+    report: &RuleReport,
 ) -> Result<(), Fault> {
+    let about = if task.seq > 0 {
+        &task.group
+    } else {
+        &report.about
+    };
+    let group = GroupId::from_slice(about).map_err(|_| Code::Invalid)?;
     let new = NewReport {
         group,
-        seq,
+        seq: task.seq,
         report: CaseReport {
             reason: ReportReason::Rule as i32,
-            text: text::cut(text, REPORT_TEXT_MAX).to_owned(),
+            text: text::cut(&report.text, REPORT_TEXT_MAX).to_owned(),
             ..CaseReport::default()
         },
         visible_from: 1,
@@ -121,6 +126,7 @@ pub async fn report_by_rule(
         with_context: group.is_group(),
         quote: String::new(),
         proof: Bytes::new(),
+        judged: task.entry.clone(),
     };
     file(port, media, new, &Mutex::new(())).await
 }
@@ -132,15 +138,14 @@ pub async fn report_by_rule(
 /// `target_not_found` for a message that the reporter cannot see, `invalid` for their own, `busy` if
 /// the queue is full; or when the group or the record does not answer.
 pub async fn file(
-    port: &Arc<dyn ClusterPort>,
-    media: Option<&Arc<dyn MediaService>>,
+    port: &dyn ClusterPort,
+    media: Option<&dyn MediaService>,
     new: NewReport,
     copying: &Mutex<()>,
 ) -> Result<(), Fault> {
-    let record = GroupId::reports(own_region(&**port)?);
-    let store = media.map(|media| &**media);
+    let record = GroupId::reports(own_region(port)?);
     let mut filing = Filing {
-        port: &**port,
+        port,
         record,
         op: FileReport::default(),
         evidence: Evidence::default(),
@@ -153,19 +158,19 @@ pub async fn file(
         let waited = timeout_at(Instant::now() + EVIDENCE_WAIT, copying.lock()).await;
         if filing.lacks_evidence().await? {
             turn = waited.ok();
-            filing.complete_evidence(store).await;
+            filing.complete_evidence().await;
         }
     }
     let outcome = port
         .propose(record, command::Op::FileReport(filing.op))
         .await?;
     drop(turn);
-    evidence::name_copies(store, &filing.evidence, &outcome);
-    let NewReport { group, seq, .. } = filing.new;
-    if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result)
-        && let Some(late) = LateCopies::of(record, group, seq, &[filing.evidence])
-    {
-        late.keep_trying(Arc::clone(port), Arc::clone(media));
+    // The record awaits the files from here on, so their store can take its time.
+    if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result) {
+        let NewReport { group, seq, .. } = filing.new;
+        let files = original_files(&filing.evidence);
+        let copies = awaited_files::copy(port, media, record, (group, seq), files);
+        let _ = timeout(EVIDENCE_WAIT, copies).await;
     }
     Ok(())
 }
@@ -186,8 +191,10 @@ impl Filing<'_> {
 
     async fn read_subject(&mut self) -> Result<(), Fault> {
         let group = self.new.group;
-        let Some(row::Value::Group(value)) = self.row(RowKey::Group).await? else {
-            return Err(Code::NotFound.into());
+        let value = match self.row(RowKey::Group).await? {
+            Some(row::Value::Group(value)) => value,
+            _ if self.new.judged.is_some() => GroupValue::default(),
+            _ => return Err(Code::NotFound.into()),
         };
         if group.is_group() {
             self.op.name.clone_from(&value.name);
@@ -251,22 +258,27 @@ impl Filing<'_> {
         let (port, group, visible_from) = (self.port, self.new.group, self.new.visible_from);
         let read = |seq| port.messages(group, one_message(group, seq), visible_from);
         let mut found = read(self.new.seq).await?;
-        if let Some(edited) = found.entries.first().and_then(SealedEntry::edited_message) {
+        let judged = self.new.judged.clone();
+        let named = judged.as_ref().or(found.entries.first());
+        if let Some(edited) = named.and_then(SealedEntry::edited_message) {
             self.new.seq = edited;
             found = read(edited).await?;
         }
-        let message = found
-            .entries
-            .pop()
-            .filter(is_message)
-            .ok_or(Code::TargetNotFound)?;
-        let header = message.decode_header().map_err(|_| Code::TargetNotFound)?;
-        let edit = found
-            .changes
-            .pop()
-            .filter(|change| change.kind() == Kind::Edit);
-        let edit = edit.filter(|_| !message.is_erased());
-        let shown = edit.as_ref().unwrap_or(&message);
+        let mut versions = Vec::from_iter(found.entries.pop().filter(is_message));
+        if versions.iter().any(|message| !message.is_erased()) {
+            let edit = found.changes.pop();
+            versions.extend(edit.filter(|change| change.kind() == Kind::Edit));
+        }
+        if let Some(judged) = judged {
+            self.op.judged = seq_of(&judged);
+            versions.retain(|version| seq_of(version) != seq_of(&judged));
+            versions.push(judged);
+            versions.sort_by_key(seq_of);
+        }
+        let (Some(first), Some(shown)) = (versions.first(), versions.last()) else {
+            return Err(Code::TargetNotFound.into());
+        };
+        let header = first.decode_header().map_err(|_| Code::TargetNotFound)?;
         if shown.is_erased() || shown.decode_header().is_ok_and(|header| header.cipher != 0) {
             self.evidence.quote.clone_from(&self.new.quote);
             if group.is_encrypted() {
@@ -274,8 +286,8 @@ impl Filing<'_> {
             }
         }
         (self.op.author, self.op.author_name) = (header.sender, header.nick);
-        self.op.edit = edit.as_ref().map_or(0, seq_of);
-        self.evidence.versions = [message].into_iter().chain(edit).collect();
+        self.op.edit = shown.edited_message().map_or(0, |_| seq_of(shown));
+        self.evidence.versions = versions;
         Ok(())
     }
 
@@ -290,34 +302,36 @@ impl Filing<'_> {
         Ok(lacks)
     }
 
-    /// Adds what can be had in time. A report without its files is better than none: they follow
-    /// as [`LateCopies`].
-    async fn complete_evidence(&mut self, media: Option<&dyn MediaService>) {
+    /// Adds what can be had in time.
+    async fn complete_evidence(&mut self) {
         let deadline = Instant::now() + EVIDENCE_WAIT;
-        let (group, record) = (self.new.group, self.record);
+        let needed = self.evidence.versions.clone();
         if let Ok(Ok(edits)) = timeout_at(deadline - EVIDENCE_WAIT / 2, self.earlier_edits()).await
         {
             self.evidence.versions.extend(edits);
             self.evidence.versions.sort_by_key(seq_of);
+            self.evidence
+                .versions
+                .dedup_by_key(|version| seq_of(version));
         }
-        let mut copies = Vec::new();
-        // Those of the message and of its latest edit fit, each with a preview.
-        let mut files = original_files(&self.evidence);
-        while files.len() > 4 * limits::ATTACHMENTS_MAX && self.evidence.versions.len() > 2 {
-            self.evidence.versions.remove(1);
-            files = original_files(&self.evidence);
+        while original_files(&self.evidence).len() > EVIDENCE_FILES {
+            let versions = &mut self.evidence.versions;
+            let optional = versions
+                .iter()
+                .position(|version| !needed.contains(version));
+            // Of a message, a judged edit and a later one, the message goes.
+            versions.remove(optional.unwrap_or(0));
         }
-        for file in files {
-            copies.push(async move {
-                let copy = timeout_at(deadline, media?.copy_into(group, file, record)).await;
-                Some((file, copy.ok()?.ok()?))
-            });
-        }
-        let (copies, context) = join(join_all(copies), timeout_at(deadline, self.context())).await;
-        for (file, copy) in copies.into_iter().flatten() {
-            evidence::add_copy(&mut self.evidence, file, copy);
-        }
+        let context = timeout_at(deadline, self.context()).await;
         self.evidence.context = context.ok().and_then(Result::ok).unwrap_or_default();
+        let files = original_files(&self.evidence);
+        self.op.files = files.iter().map(ObjectId::to_bytes).collect();
+        let texts = self
+            .evidence
+            .versions
+            .iter()
+            .filter(|version| !version.is_erased());
+        self.op.texts = texts.map(seq_of).collect();
         self.op.evidence = self.evidence.encode_to_vec().into();
     }
 

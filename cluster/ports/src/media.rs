@@ -74,8 +74,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault>;
 
-    /// Copies a file of this group into a record. Returns the id of the copy, which an entry of the
-    /// record must name within a day.
+    /// Copies a file of this group into a record, also one that only waits for its deletion. Returns
+    /// the id of the copy, which an entry of the record must name within a day.
     ///
     /// # Errors
     /// As [`MediaService::describe`]; `not_found` also for a file that has left with its node.
@@ -89,7 +89,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// The entry `seq` names these files from now on. Does not wait.
     fn named(&self, seq: u64, files: Vec<ObjectId>);
 
-    /// The entries `seqs`, which named these files, were recalled. Does not wait.
+    /// The entries `seqs`, which named these files, were recalled. Without `seqs`: a report no longer
+    /// delays their deletion. Does not wait.
     fn recalled(&self, seqs: Vec<u64>, files: Vec<ObjectId>);
 
     /// Answers another node about a file of this node.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, Outcome};
+use folkmoot_wire::proto::{Append, Outcome, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use crate::ClusterPort;
@@ -18,6 +18,10 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
 
     /// For how long people count as new, in milliseconds; 0: not at all.
     fn new_user_ms(&self) -> u64;
+
+    /// Whether the operator has removed all rules that have made this report. `false` while this node
+    /// may not know them yet.
+    fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
     /// Whether these commands must go through [`ModerationService::propose_many`].
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;

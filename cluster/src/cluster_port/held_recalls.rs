@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use folkmoot_ports::{ClusterPort, LogRange, MediaService, evidence};
+use folkmoot_ports::{ClusterPort, EdgePort, LogRange, MediaService, evidence};
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, ForApplication, Head, HoldCheck, Kind, Outcome};
@@ -53,10 +53,15 @@ fn lacks_copy(result: &Result<Outcome, Fault>) -> bool {
 }
 
 impl NodePort {
+    /// The edge of this node, while it runs.
+    pub(crate) fn edge_port(&self) -> Result<Arc<dyn EdgePort>, Fault> {
+        let edge_port = self.edge_port.get().and_then(std::sync::Weak::upgrade);
+        edge_port.ok_or_else(|| Code::Unavailable.into())
+    }
+
     /// The files of this node, if it has any.
     pub(crate) fn media_service(&self) -> Result<Option<Arc<dyn MediaService>>, Fault> {
-        let edge_port = self.edge_port.get().and_then(std::sync::Weak::upgrade);
-        Ok(edge_port.ok_or(Code::Unavailable)?.media())
+        Ok(self.edge_port()?.media())
     }
 
     /// As [`ClusterPort::propose_many`]. A recall that needs a copy comes after the other commands.

@@ -36,7 +36,7 @@ const READ_AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from
 /// What the sweeps of one node share.
 pub(crate) struct Sweeper {
     shared: Arc<Shared>,
-    port: Arc<NodePort>,
+    pub(crate) port: Arc<NodePort>,
     pub(crate) edge_port: OnceLock<Weak<dyn EdgePort>>,
     steps: Semaphore,
     /// A step in the directory keeps its shard busy for a moment, so a node does one at a time.

@@ -13,6 +13,7 @@ use folkmoot_storage::{Batch, StoreError, Table, keys};
 use folkmoot_wire::proto::DirectoryRange;
 use folkmoot_wire::version;
 use folkmoot_wire::{ShardId, safeguard};
+use tokio::sync::watch;
 
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
@@ -22,8 +23,10 @@ use crate::leader::event_stream::EventStream;
 use crate::leader::ledger_tasks::LedgerTasks;
 use crate::leader::outbox::Outbox;
 use crate::leader::rehome::Rehomer;
+use crate::leader::reports::RuleReports;
 use crate::leader::split::Splitter;
 use crate::leader::succession;
+use crate::leader::tasks::Tasks;
 use crate::leader::tombstone_gc::TombstoneGc;
 use crate::leader::version_raiser::VersionRaiser;
 use crate::replica::change_feed::Applied;
@@ -239,15 +242,14 @@ impl Reconciler {
             view: Arc::clone(&self.shared.view),
         };
         let ledger_tasks = LedgerTasks {
-            voter: voter.clone(),
-            added: work.dues.subscribe(),
             read_router: Arc::clone(&self.shared.read_router),
-            store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
             stamps: Arc::clone(&self.shared.stamps),
             ledger: Arc::clone(&self.ledger),
         };
+        let ledger_tasks = self.tasks_of(&voter, work.dues.subscribe(), ledger_tasks);
+        let port = Arc::clone(&self.sweeper.port);
+        let reports = self.tasks_of(&voter, work.dues.subscribe(), RuleReports { port });
         let sweeper = Arc::clone(&self.sweeper);
         let sweeps = sweeper.run(voter.clone(), work.dues.subscribe(), stop.clone());
         let events = EventStream {
@@ -309,6 +311,7 @@ impl Reconciler {
         self.tasks.spawn(rehomer.run(stop.clone()));
         self.tasks.spawn(outbox.run(stop.clone()));
         self.tasks.spawn(ledger_tasks.run(stop.clone()));
+        self.tasks.spawn(reports.run(stop.clone()));
         self.tasks.spawn(sweeps);
         self.tasks.spawn(events.run(stop.clone()));
         match is_upgraded {
@@ -316,6 +319,18 @@ impl Reconciler {
             false => self.tasks.spawn(mover.run(stop)),
         };
         Ok(())
+    }
+
+    fn tasks_of<W>(&self, voter: &LocalReplica, added: watch::Receiver<u64>, work: W) -> Tasks<W> {
+        Tasks {
+            voter: voter.clone(),
+            added,
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
+            stamps: Arc::clone(&self.shared.stamps),
+            work,
+        }
     }
 
     /// The first slots of an empty replica. During a split, the replica may have to apply the

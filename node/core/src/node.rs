@@ -100,7 +100,7 @@ impl Node {
             cluster.absent.serve(Arc::downgrade(&service));
         }
         let service = |(media, _): &(Arc<Media>, _)| Arc::clone(media) as Arc<dyn MediaService>;
-        let moderation = Moderation::open(Arc::clone(&cluster_port), media.as_ref().map(service));
+        let moderation = Moderation::open(Arc::clone(&cluster_port));
         let options = EdgeOptions {
             moderation: Some(Arc::clone(&moderation) as Arc<dyn ModerationService>),
             media: media.as_ref().map(service),

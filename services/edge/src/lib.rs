@@ -47,6 +47,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use folkmoot_ports::access::{Credential, SessionClaim, judge};
+use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::presence::States;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
@@ -286,6 +287,10 @@ impl EdgePort for Edge {
 
     fn media(&self) -> Option<Arc<dyn MediaService>> {
         self.core.options.media.clone()
+    }
+
+    fn moderation(&self) -> Option<Arc<dyn ModerationService>> {
+        self.core.options.moderation.clone()
     }
 
     fn sessions(&self) -> Sessions {

@@ -37,6 +37,13 @@ impl Media {
                 {
                     let files = vec![(file, record)];
                     self.search_group(group, files, u64::MAX).await?;
+                    // What a report awaits is evidence, which an erasure leaves.
+                    let left = self.records.read(&file).await;
+                    if left.is_ok_and(|record| record.withdrawn_ms > 0)
+                        && !self.is_awaited(group, file).await?
+                    {
+                        return Err(failed(format!("{file} is not deleted yet")));
+                    }
                 }
             }
         }

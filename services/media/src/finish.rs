@@ -147,6 +147,7 @@ impl Media {
             attachment: Some(attachment),
             seqs: Vec::new(),
             searched: upload.head,
+            ..StoredObject::default()
         }
     }
 

@@ -20,6 +20,7 @@ mod service;
 #[cfg(test)]
 mod tests;
 mod uploads;
+mod withdrawal;
 
 pub use answer::Refusal;
 pub use folkmoot_object_store::Objects;
@@ -78,6 +79,8 @@ pub struct Media {
     /// Limits the news about files that wait for a slow store or a distant node.
     telling: Arc<Semaphore>,
     log_searches: Semaphore,
+    /// When a region last failed to say whether a file was reported.
+    unanswered_at: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
 
 impl fmt::Debug for Media {
@@ -108,6 +111,7 @@ impl Media {
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
             pictures: Semaphore::new(1),
+            unanswered_at: std::sync::Mutex::default(),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),
         }))

@@ -133,6 +133,7 @@ impl Media {
             recalled.extend(self.without_text(group, seqs).await?);
         }
         files.retain(|(_, record)| match record.seqs.is_empty() {
+            _ if record.withdrawn_ms > 0 => true,
             true => record.made_ms < before_ms,
             false => record.seqs.iter().any(|seq| recalled.contains(seq)),
         });
@@ -186,15 +187,20 @@ impl Media {
         let mut found = self.naming_entries(group, after, &wanted).await?;
         for file in wanted {
             let seqs = found.seqs.remove(&file).unwrap_or_default();
-            let update = |record: &mut StoredObject| {
-                record.seqs.extend(seqs);
-                record.seqs.retain(|seq| !recalled.contains(seq));
+            let is_named = |record: &mut StoredObject| {
+                record.seqs.extend(&seqs);
                 record.seqs.sort_unstable();
                 record.seqs.dedup();
                 record.searched = record.searched.max(found.searched);
-                !record.seqs.is_empty() || (recalled.is_empty() && !found.is_complete)
+                // A withdrawn file keeps its entries: a restored backup can bring them back.
+                let is_named = record.seqs.iter().any(|seq| !recalled.contains(seq));
+                if is_named {
+                    record.seqs.retain(|seq| !recalled.contains(seq));
+                }
+                let may_be_named = recalled.is_empty() && !found.is_complete;
+                is_named || (may_be_named && record.withdrawn_ms == 0)
             };
-            match self.records.change(&file, update).await {
+            match self.withdraw_unless(group, file, is_named).await {
                 // Another search has deleted it.
                 Err(fault) if fault.code == Code::NotFound => {}
                 changed => changed?,

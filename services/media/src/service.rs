@@ -72,7 +72,10 @@ impl MediaService for Media {
         if has_left && !self.records.objects.is_shared() {
             return Err(missing());
         }
-        let original = self.record_in(group, &file).await?;
+        let original = self.record(&file).await?;
+        if original.group != group.to_bytes() {
+            return Err(missing());
+        }
         let uploader = UserId::from_slice(&original.user).map_err(|e| invalid(e.to_string()))?;
         self.copy(file, record, uploader).await
     }
@@ -131,14 +134,14 @@ impl Media {
         }
     }
 
-    /// The record of a file, if it belongs to the group.
+    /// The record of a file, if it belongs to the group and its members may still read it.
     pub(crate) async fn record_in(
         &self,
         group: GroupId,
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.record(file).await?;
-        match record.group == group.to_bytes() {
+        match record.group == group.to_bytes() && record.withdrawn_ms == 0 {
             true => Ok(record),
             false => Err(missing()),
         }
@@ -246,6 +249,7 @@ impl Media {
             }),
             seqs: Vec::new(),
             searched: wanted.head,
+            ..StoredObject::default()
         };
         self.records.write(&id, record.clone()).await?;
         Ok(record)
@@ -330,8 +334,13 @@ impl Media {
             media_request::What::Unname(UnnameObject { seqs }) => {
                 let record = self.records.read(&file).await?;
                 let group = GroupId::from_slice(&record.group).map_err(|_| missing())?;
-                let recalled = seqs.into_iter().collect();
-                self.release(group, vec![(file, record)], &recalled).await?;
+                if record.withdrawn_ms > 0 {
+                    self.search_group(group, vec![(file, record)], u64::MAX)
+                        .await?;
+                } else if !seqs.is_empty() {
+                    let recalled = seqs.into_iter().collect();
+                    self.release(group, vec![(file, record)], &recalled).await?;
+                }
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Copy(wanted) => {

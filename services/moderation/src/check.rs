@@ -263,8 +263,8 @@ fn verdicts(body: &[u8], messages: usize) -> Result<Vec<Verdict>, String> {
         let given = text::clean_name(&decision.text.unwrap_or_default());
         match (decision.action, text::cut(&given, limits::REASON_MAX)) {
             (CheckAction::Allow, _) => Verdict::Allow,
-            (CheckAction::Report, "") => Verdict::Report("the check".to_owned()),
-            (CheckAction::Report, why) => Verdict::Report(format!("the check: {why}")),
+            (CheckAction::Report, "") => Verdict::report(None, "the check".to_owned()),
+            (CheckAction::Report, why) => Verdict::report(None, format!("the check: {why}")),
             (CheckAction::Refuse, "") => {
                 Verdict::Refuse("this message is not allowed here".to_owned())
             }

@@ -9,17 +9,17 @@ use arc_swap::ArcSwapOption;
 use async_trait::async_trait;
 use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
+use folkmoot_ports::evidence::own_region;
 use folkmoot_ports::moderation::ModerationService;
-use folkmoot_ports::{ClusterPort, MediaService, restored};
+use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse};
+use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
-use futures_util::future::{join, join_all};
 use parking_lot::Mutex;
 use prost::Message;
 
 use crate::check::{Checker, Question};
-use crate::reports::{Report, Reports};
+use crate::reports;
 use crate::settings::{self, Action, Check, Settings};
 use crate::texts::{self, has_content, judged_append};
 use crate::verdict::Verdict;
@@ -49,12 +49,13 @@ pub struct Figures {
 pub struct Moderation {
     cluster_port: Arc<dyn ClusterPort>,
     is_on: AtomicBool,
+    /// This node cannot read the newest rules.
+    is_outdated: AtomicBool,
     rules: ArcSwapOption<Rules>,
     /// The setting from which the rules were made.
     source: Mutex<String>,
     matches: Mutex<BTreeMap<String, u64>>,
     checker: OnceLock<Checker>,
-    reports: Reports,
 }
 
 impl fmt::Debug for Moderation {
@@ -66,14 +67,11 @@ impl fmt::Debug for Moderation {
 impl Moderation {
     /// Begins with the rules that the node knows now.
     #[must_use]
-    pub fn open(
-        cluster_port: Arc<dyn ClusterPort>,
-        media: Option<Arc<dyn MediaService>>,
-    ) -> Arc<Self> {
+    pub fn open(cluster_port: Arc<dyn ClusterPort>) -> Arc<Self> {
         let moderation = Self {
-            reports: Reports::new(Arc::clone(&cluster_port), media),
             cluster_port,
             is_on: AtomicBool::new(false),
+            is_outdated: AtomicBool::new(false),
             rules: ArcSwapOption::empty(),
             source: Mutex::default(),
             matches: Mutex::default(),
@@ -93,12 +91,8 @@ impl Moderation {
         Ok(())
     }
 
-    /// Keeps the rules up to date, for ever. Also resumes the copies of reported files.
+    /// Keeps the rules up to date, for ever.
     pub async fn follow(self: Arc<Self>) {
-        join(self.follow_rules(), self.reports.resume_copies()).await;
-    }
-
-    async fn follow_rules(&self) {
         loop {
             self.cluster_port.placement_newer_than(self.refresh()).await;
         }
@@ -112,7 +106,9 @@ impl Moderation {
         let setting = restored::setting(state, settings::KEY);
         if *source != setting {
             setting.clone_into(&mut source);
-            if let Err(fault) = Settings::of(state).and_then(|settings| self.take(settings)) {
+            let taken = Settings::of(state).and_then(|settings| self.take(settings));
+            self.is_outdated.store(taken.is_err(), Ordering::Release);
+            if let Err(fault) = taken {
                 tracing::error!(%fault, "this node keeps its former word lists and check: upgrade it");
             }
         }
@@ -216,17 +212,17 @@ impl Moderation {
         Ok(())
     }
 
-    /// Opens the case that a list wants for the name of a new account.
-    pub async fn report_name(&self, user: UserId, name: &str) {
-        if let Some(rules) = self.rules.load_full()
-            && let Verdict::Report(why) = self.by_words(&rules, None, &[name])
-        {
-            let Some(report) = self.reports.reserve(why) else {
-                tracing::warn!(%user, "too many reports wait: moderators get no case for this name");
-                return;
-            };
-            report.about_person(user, name).open_afterwards().await;
-        }
+    /// Stores the report that a list wants for the name of a new account. Call it before the account
+    /// is created.
+    ///
+    /// # Errors
+    /// `busy` if the report is not stored.
+    pub async fn report_name(&self, user: UserId, name: &str) -> Result<(), Fault> {
+        self.admit_texts(user, None, &[name]).await
+    }
+
+    fn meta_version(&self) -> u64 {
+        self.cluster_port.placement().state().version
     }
 
     fn question_id(&self) -> String {
@@ -249,9 +245,11 @@ impl Moderation {
         let mut verdict = Verdict::Allow;
         for (name, Match { list, word }) in found {
             *self.matches.lock().entry(name.to_owned()).or_default() += 1;
-            verdict = verdict.max(match (list.action, list.message.trim()) {
+            verdict = verdict.and(match (list.action, list.message.trim()) {
                 (Action::Count, _) => Verdict::Allow,
-                (Action::Report, _) => Verdict::Report(format!("word list {name}: {word}")),
+                (Action::Report, _) => {
+                    Verdict::report(Some(name), format!("word list {name}: {word}"))
+                }
                 (Action::Refuse, "") => {
                     Verdict::Refuse("this contains a word that is not allowed here".to_owned())
                 }
@@ -286,7 +284,7 @@ impl Moderation {
         if let Some(check) = &rules.check {
             let answers = self.by_check(check, group, sub, &messages).await;
             for (verdict, answer) in undecided.into_iter().zip(answers) {
-                *verdict = answer.max(verdict.clone());
+                *verdict = answer.and(verdict.clone());
             }
         }
         verdicts
@@ -330,10 +328,12 @@ impl Moderation {
     ) -> Result<(), Fault> {
         match verdict {
             Verdict::Allow => Ok(()),
-            Verdict::Report(why) => {
-                let report = self.reports.reserve(why).ok_or_else(busy)?;
-                let case = report.about_person(author, &texts());
-                case.open_first().await.then_some(()).ok_or_else(busy)
+            Verdict::Report(reasons) => {
+                let port = &*self.cluster_port;
+                let report = reports::of_reasons(&reasons, self.meta_version());
+                let op = reports::about_person(report, author, &texts());
+                let stored = port.propose(GroupId::reports(own_region(port)?), op).await;
+                stored.map(drop).map_err(|_| busy())
             }
             Verdict::Wait => Err(busy()),
             Verdict::Refuse(why) => Err(Fault::new(Code::Forbidden, why)),
@@ -371,6 +371,20 @@ impl ModerationService for Moderation {
             .map_or(0, |rules| rules.new_user_ms)
     }
 
+    fn has_dropped_rules_of(&self, report: &RuleReport) -> bool {
+        let still_reports = |rules: &Arc<Rules>| {
+            let mut lists = report
+                .lists
+                .iter()
+                .filter_map(|name| rules.words.list(name));
+            lists.any(|list| list.action != Action::Count)
+                || (report.by_check && rules.check.is_some())
+        };
+        self.refresh() >= report.meta_version
+            && !self.is_outdated.load(Ordering::Acquire)
+            && !self.rules.load().as_ref().is_some_and(still_reports)
+    }
+
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool {
         self.is_on()
             && self.rules.load().as_ref().is_some_and(|rules| {
@@ -389,43 +403,39 @@ impl ModerationService for Moderation {
         let appends: Vec<_> = ops.iter().map(judged_append).collect();
         let verdicts = self.review(group, sub, &appends).await;
         let count = ops.len();
-        // Only the home refuses for good, and a report needs a seq.
+        // Only the home refuses for good, and only the home stores a report.
         let tentative = tentative && verdicts.iter().all(|verdict| *verdict == Verdict::Allow);
-        let (mut proposed, mut reports) = (Vec::with_capacity(count), Vec::new());
+        let (mut proposed, mut reported) = (Vec::with_capacity(count), Vec::new());
         for (op, verdict) in ops.into_iter().zip(verdicts) {
             match (verdict, judged_append(&op)) {
                 (Verdict::Wait, _) => break,
                 (Verdict::Refuse(detail), Some(append)) => {
                     proposed.push(refusal(&op, append, detail));
                 }
-                (Verdict::Report(why), Some(append)) => {
-                    let Some(report) = self.reports.reserve(why) else {
-                        break;
-                    };
-                    reports.push((proposed.len(), append.clone(), report));
-                    proposed.push(op);
+                (Verdict::Report(reasons), Some(_)) => {
+                    let report = reports::of_reasons(&reasons, self.meta_version());
+                    reported.push(proposed.len());
+                    proposed.push(reports::with_command(report, group, op));
                 }
                 (Verdict::Allow, _) | (_, None) => proposed.push(op),
             }
         }
-        if let Some(&(first, ..)) = reports.first()
-            && self.reports.are_unreachable().await
-        {
-            proposed.truncate(first);
-            reports.clear();
-        }
-        let mut results = if proposed.is_empty() {
-            Vec::new()
-        } else if reports.is_empty() {
-            self.cluster_port
-                .propose_many(group, proposed, tentative)
-                .await
-        } else {
-            // In a task of its own, so that a sender who hangs up does not escape the report.
-            let cluster_port = Arc::clone(&self.cluster_port);
-            let task = tokio::spawn(propose_and_report(cluster_port, group, proposed, reports));
-            task.await.unwrap_or_default()
+        let mut results = match proposed.is_empty() {
+            true => Vec::new(),
+            false => {
+                self.cluster_port
+                    .propose_many(group, proposed, tentative)
+                    .await
+            }
         };
+        for place in reported {
+            // The shards of a new region take a moment to reach the newest apply version.
+            if let Some(Err(fault)) = results.get_mut(place)
+                && fault.code == Code::UnknownRequest
+            {
+                *fault = busy();
+            }
+        }
         results.resize_with(count, || Err(busy()));
         results
     }
@@ -455,31 +465,6 @@ impl ModerationService for Moderation {
         let verdict = self.by_words(&rules, group, texts);
         self.admit(verdict, author, || texts.join(" ")).await
     }
-}
-
-/// Each report comes with the place of its command, and its append.
-async fn propose_and_report(
-    cluster_port: Arc<dyn ClusterPort>,
-    group: GroupId,
-    ops: Vec<Op>,
-    reports: Vec<(usize, Append, Report)>,
-) -> Vec<Result<Outcome, Fault>> {
-    let mut results = cluster_port.propose_many(group, ops, false).await;
-    let mut openings = Vec::new();
-    for (place, append, report) in reports {
-        if let Some(Ok(outcome)) = results.get(place)
-            && let Some(case) = report.about_entry(group, &append, outcome)
-        {
-            openings.push(async move { (place, case.open_afterwards().await) });
-        }
-    }
-    for (place, is_open) in join_all(openings).await {
-        if !is_open {
-            // Unlike `busy`, this says that the command may have succeeded.
-            results[place] = Err(Code::Deadline.into());
-        }
-    }
-    results
 }
 
 fn is_encrypted(append: &Append) -> bool {

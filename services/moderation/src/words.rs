@@ -53,6 +53,12 @@ impl Words {
         })
     }
 
+    /// The list with this name.
+    pub(crate) fn list(&self, name: &str) -> Option<&WordList> {
+        let mut lists = self.lists.iter().map(|compiled| &compiled.list);
+        lists.find(|list| list.name == name)
+    }
+
     /// Whether any list holds in this group.
     pub(crate) fn cover(&self, group: GroupId) -> bool {
         self.lists.iter().any(|list| list.covers(Some(group)))

@@ -107,20 +107,22 @@ impl SignIn {
         })
     }
 
-    /// Creates an account with a link, and joins its group.
+    /// Creates an account with a link, and joins its group. `admit` gets the user before anybody can
+    /// see them.
     ///
     /// # Errors
-    /// [`Refusal::LinkEnded`], [`Refusal::NameTaken`], `too_many_requests`, the refusal of the group,
-    /// or when a shard is unreachable.
-    pub async fn use_invitation(
+    /// [`Refusal::LinkEnded`], [`Refusal::NameTaken`], `too_many_requests`, the refusal of the group
+    /// or of `admit`, or when a shard is unreachable.
+    pub async fn use_invitation<F: Future<Output = Result<(), Fault>>>(
         &self,
         link: &str,
         new: &NewAccount,
         client: Option<IpAddr>,
+        admit: impl FnOnce(UserId) -> F,
     ) -> Result<Entered, Refusal> {
         let attempt = Attempt::by(client);
         self.guesses.count(&attempt, Instant::now())?;
-        let entered = self.enter(link, new).await;
+        let entered = self.enter(link, new, admit).await;
         // A whole office may join from one address. Only guesses of links and of names count.
         if !matches!(entered, Err(Refusal::LinkEnded | Refusal::NameTaken)) {
             self.guesses.forgive(&attempt);
@@ -128,7 +130,12 @@ impl SignIn {
         entered
     }
 
-    async fn enter(&self, link: &str, new: &NewAccount) -> Result<Entered, Refusal> {
+    async fn enter<F: Future<Output = Result<(), Fault>>>(
+        &self,
+        link: &str,
+        new: &NewAccount,
+        admit: impl FnOnce(UserId) -> F,
+    ) -> Result<Entered, Refusal> {
         let invitation = self.invitation(link).await?;
         if invitation.kind != kinds::GUEST {
             self.check_passwords_are_open()?;
@@ -145,6 +152,7 @@ impl SignIn {
             });
         }
         let hash = self.hash(&new.password).await?;
+        admit(user).await?;
         self.give_kind(&invitation, user).await?;
         // The join comes before the account, because it counts the use of the link.
         let joined = self.join(&invitation, user, &new.nick).await;

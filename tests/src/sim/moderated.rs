@@ -1,5 +1,6 @@
-//! An operator who refuses a word, holds people and groups, removes the messages of one author and
-//! erases two. They act during the faults, in the histories without [expiring](super::expiring) groups.
+//! An operator who refuses a word, has the messages of one author reported, holds people and groups,
+//! removes the messages of one author and erases two. They act during the faults, in the histories
+//! without [expiring](super::expiring) groups.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_ports::access::By;
+use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, erasure, holds};
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
@@ -27,7 +29,7 @@ use super::draw::Draw;
 use super::expiring::STEP;
 use super::invariants::answers::{Answers, REFUSAL, WORD};
 use super::invariants::holds::{Holds, all_copies};
-use super::invariants::{End, erased};
+use super::invariants::{End, cases, erased};
 use super::oracle::Oracle;
 use super::raw::Author;
 use super::sometimes::State;
@@ -39,13 +41,17 @@ const HELD: usize = 0;
 const ERASED: usize = 1;
 const SWEPT: usize = 2;
 const BYSTANDER: usize = 3;
+/// Has groups of their own: a case also copies the messages of others, and no erasure removes those.
+const WATCHED: usize = 4;
 /// The members of each group, with its owner first. The last groups of the authors, which they try to
-/// leave, are the third and the fourth.
-const GROUPS: [&[usize]; 4] = [
+/// leave, are the third, the fourth and the sixth.
+const GROUPS: [&[usize]; 6] = [
     &[ERASED, HELD, SWEPT, BYSTANDER],
     &[ERASED, SWEPT],
     &[BYSTANDER, HELD, SWEPT],
     &[BYSTANDER, ERASED, SWEPT],
+    &[WATCHED],
+    &[WATCHED],
 ];
 /// The hold of people, and one of the first two groups, which ends during the faults.
 const LONG_HOLD: &str = "people";
@@ -70,7 +76,7 @@ enum Order {
 struct Cast {
     authors: Vec<UserId>,
     /// An erased author signs in no more: that would make a new user with the same name.
-    is_leaving: [AtomicBool; 4],
+    is_leaving: [AtomicBool; 5],
     long_hold: RetentionHold,
     covered: Vec<GroupId>,
     check: Arc<Holds>,
@@ -101,7 +107,7 @@ impl Moderated {
         // Before the shards have today's rules, they do not note who leaves a group.
         wait_for_newest_rules(world).await?;
         let answers = Arc::default();
-        let authors = (HELD..=BYSTANDER).map(|number| Author::new(seed, number, world, &answers));
+        let authors = (HELD..=WATCHED).map(|number| Author::new(seed, number, world, &answers));
         let (mut authors, mut groups) = (try_join_all(authors).await?, Vec::new());
         for members in GROUPS {
             let group = authors[members[0]].create().await?;
@@ -115,6 +121,13 @@ impl Moderated {
         // The first messages have the word, and their authors will repeat them.
         wait(world, async |cluster| {
             Ok(cluster.change_meta(word_list(true)).await?)
+        })
+        .await?;
+        // A node judges by the lists that it knows.
+        wait(world, async |_| {
+            let have_lists = world.nodes().all(|(_, node)| node.moderation.is_on());
+            ensure!(have_lists, "a node lacks the lists");
+            Ok(())
         })
         .await?;
         let short_hold = RetentionHold {
@@ -218,7 +231,7 @@ impl Moderated {
         !self.authors.iter().all(JoinHandle::is_finished)
     }
 
-    /// After the faults: waits for the orders, and for the sweeps that no hold stops.
+    /// After the faults: waits for the orders, the cases, and the sweeps that no hold stops.
     pub(super) async fn finish(&mut self, world: &World) -> anyhow::Result<()> {
         let end = Instant::now() + WITHIN;
         while self.are_writing() || !self.orders.is_empty() {
@@ -229,6 +242,12 @@ impl Moderated {
             );
             self.step(world);
             sleep(STEP).await;
+        }
+        for group in &self.groups[4..] {
+            wait(world, async |cluster| {
+                cases::check(&*cluster.cluster_port, *group).await
+            })
+            .await?;
         }
         self.wait_for_sweep(world, SWEPT).await?;
         self.wait_for_sweep(world, ERASED).await
@@ -377,10 +396,12 @@ async fn fence(cluster: &Cluster, meta_version: u64) -> Result<(), Fault> {
 }
 
 fn word_list(refuses: bool) -> meta_command::Op {
-    let list = refuses.then(|| json!({ "name": "ads", "words": [WORD], "message": REFUSAL }));
+    let watched = erased::trace_of(WATCHED);
+    let mut lists = vec![json!({ "name": "watch", "action": "report", "parts": [watched] })];
+    lists.extend(refuses.then(|| json!({ "name": "ads", "words": [WORD], "message": REFUSAL })));
     let setting = Setting {
         key: "moderation".into(),
-        value: json!({ "lists": list.as_slice() }).to_string(),
+        value: json!({ "lists": lists }).to_string(),
     };
     meta_command::Op::SetSetting(SetSetting {
         setting: Some(setting),

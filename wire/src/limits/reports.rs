@@ -13,8 +13,11 @@ pub const QUOTE_MAX: usize = 4_000;
 pub const REPORTS_PER_DAY: u64 = 20;
 /// Users whose reports a node counts. Beyond it, it forgets those with the fewest.
 pub const COUNTED_REPORTERS: usize = 100_000;
-/// Open cases in a region. Beyond it: `busy`. Rules stop at the half, which leaves room for people.
+/// Open cases in a region. Beyond it: `busy`. The reports of rules wait from the half on, which
+/// leaves room for people.
 pub const OPEN_CASES: u32 = 10_000;
+/// The wait that a full queue asks for, in milliseconds.
+pub const QUEUE_FULL_RETRY_MS: u64 = DAY_MS / 24;
 /// Reporters of one case. Further ones are neither counted nor told.
 pub const CASE_REPORTERS: usize = 1_000;
 /// Texts of reports in one case. Further ones are only counted.
@@ -35,6 +38,12 @@ pub const EDIT_PAGES: usize = 4;
 pub const EDITS_BYTES: usize = 32 * 1024;
 /// Size of one copy without its files, in bytes. Beyond it: `too_large`.
 pub const EVIDENCE_MAX: usize = 384 * 1024;
-/// How long a report waits for the files, earlier edits and neighbours of its message. Then it goes
-/// without them.
+/// How long a report waits for the earlier edits and the neighbours of its message, and then its
+/// sender for the copies of the files. The report goes without the former, and the copies follow it.
 pub const EVIDENCE_WAIT: Duration = Duration::from_secs(4);
+/// Files of one copy: those of a message and of its latest edit, each with a preview. Beyond it,
+/// earlier edits are left out.
+pub const EVIDENCE_FILES: usize = 4 * super::ATTACHMENTS_MAX;
+/// How long the deletion of a file waits for a region that does not say whether it was reported, in
+/// milliseconds. Then the file goes.
+pub const SILENT_REGION_MS: u64 = 7 * DAY_MS;

@@ -14,9 +14,6 @@ pub const LIST_NAME_MAX: usize = 32;
 pub const WORD_MAX: usize = 100;
 /// Size of a file with words, in bytes. Beyond it: `too_large`.
 pub const FILE_BYTES: usize = 1024 * 1024;
-/// Reports of lists and of the check that wait on one node. Further messages that need one get
-/// `busy`.
-pub const REPORTS_WAITING: usize = 4_096;
 
 /// Most messages in one call of the check. Further ones get another call.
 pub const CHECK_MESSAGES: usize = 20;

@@ -1,7 +1,7 @@
 //! The types that can follow the kind in a row key.
 
 use crate::id::IdError;
-use crate::{GroupId, UserId};
+use crate::{GroupId, ObjectId, UserId};
 
 /// A part of a row key. Its bytes have a fixed length, and sort like its values.
 pub(super) trait KeyPart: Sized {
@@ -46,6 +46,16 @@ impl KeyPart for GroupId {
 
     fn read(reader: &mut KeyReader) -> Result<Self, IdError> {
         Self::from_slice(&reader.take::<{ GroupId::LEN }>()?)
+    }
+}
+
+impl KeyPart for ObjectId {
+    fn write(&self, key: &mut Vec<u8>) {
+        key.extend_from_slice(&self.to_bytes());
+    }
+
+    fn read(reader: &mut KeyReader) -> Result<Self, IdError> {
+        Self::from_slice(&reader.take::<{ ObjectId::LEN }>()?)
     }
 }
 

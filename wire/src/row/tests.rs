@@ -62,6 +62,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::CasePlace(0, 7),
         RowKey::AuthorCases(user(1)),
         RowKey::CaseCount,
+        RowKey::AwaitedFile(crate::ObjectId::new(crate::NodeId(1), [7; 16])),
         RowKey::Sweep,
         RowKey::Forgotten(user(1)),
         RowKey::Trace(user(1).self_group(), user(2)),
@@ -301,6 +302,11 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                 RowKey::AuthorCases(_) => Value::AuthorCases(crate::proto::AuthorCasesValue {
                     changed: seq,
                     cases: vec![crate::proto::CaseId::default(); other as usize],
+                }),
+                RowKey::AwaitedFile(_) => Value::AwaitedFile(crate::proto::AwaitedFileValue {
+                    changed: seq,
+                    seqs: vec![other],
+                    ..Default::default()
                 }),
                 RowKey::CaseCount => Value::CaseCount(crate::proto::CaseCountValue {
                     changed: seq,

@@ -3,9 +3,10 @@ use folkmoot_wire::limits::reports::CASE_KEEP_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
-    CaseNotice, CaseVerdict, Command, CutLog, OutboxAck, ReportReason, RetentionLimits, row,
+    CaseNotice, CaseVerdict, Command, CutLog, OutboxAck, ReportReason, RetentionLimits,
+    SettleFiles, row,
 };
-use folkmoot_wire::{RegionId, Slot, version};
+use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, version};
 
 use super::*;
 use crate::cut_plan::{Plan, Planner};
@@ -42,6 +43,26 @@ fn report_of(seq: u64, reporter: Option<UserId>) -> FileReport {
         author: user(1).to_bytes(),
         ..FileReport::default()
     }
+}
+
+fn photo(number: u8) -> ObjectId {
+    ObjectId::new(NodeId(1), [number; 16])
+}
+
+fn with_photo(seq: u64, edit: u64, number: u8) -> FileReport {
+    FileReport {
+        edit,
+        files: vec![photo(number).to_bytes()],
+        ..report_of(seq, Some(user(2)))
+    }
+}
+
+fn copied(seq: u64, number: u8) -> Op {
+    Op::SettleFiles(SettleFiles {
+        id: Some(id(seq)),
+        files: vec![photo(number).to_bytes()],
+        evidence: Bytes::from_static(EVIDENCE),
+    })
 }
 
 /// Applies a command to the record, and delivers its notices.
@@ -283,30 +304,75 @@ fn cases_go_with_their_evidence_after_180_days() {
 }
 
 #[test]
-fn late_files_open_no_case_and_push_out_no_copy() {
+fn a_file_is_awaited_until_each_of_its_cases_has_a_copy() {
     let mut home = new_home();
-    let late = || {
-        Op::FileReport(FileReport {
-            report: None,
-            ..report_of(7, None)
-        })
-    };
-    run(&mut home, late());
-    assert!(home.row(record(), RowKey::Case(group(1), 7)).is_none());
-    file(&mut home, 7, 2);
-    judge(&mut home, 7, CaseDecision::Remove);
-    for _ in 0..=LATE_COPIES {
-        run(&mut home, late());
+    let is_awaited = |home: &Home| home.row(record(), RowKey::AwaitedFile(photo(1))).is_some();
+    for seq in [7, 8] {
+        run(&mut home, Op::FileReport(with_photo(seq, 0, 1)));
     }
-    let kept = case(&home, 7).copies;
-    assert_eq!((open_cases(&home), kept.len()), (0, LATE_COPIES + 1));
-    let edited = |edit| FileReport {
-        edit,
-        ..report_of(7, Some(user(2)))
-    };
-    file_all(&mut home, (8..20).map(edited));
+    judge(&mut home, 7, CaseDecision::Remove);
+    assert!(matches!(run(&mut home, copied(7, 1)), Got::Seq(_)));
+    assert_eq!(run(&mut home, copied(7, 1)), Got::Done);
+    assert_eq!((open_cases(&home), case(&home, 7).copies.len()), (1, 2));
+    assert!(is_awaited(&home));
+    run(&mut home, copied(8, 1));
+    assert!(!is_awaited(&home));
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_case_keeps_its_first_and_its_latest_files() {
+    let mut home = new_home();
+    let mut entries = Vec::new();
+    for number in 1..=LATE_COPIES as u8 + 9 {
+        run(
+            &mut home,
+            Op::FileReport(with_photo(7, number.into(), number)),
+        );
+        run(&mut home, copied(7, number));
+        entries.push(home.head(record()).seq);
+    }
     let copies = case(&home, 7).copies;
-    assert!(copies.starts_with(&kept) && copies.len() == LATE_COPIES + CASE_COPIES);
+    assert_eq!(copies.len(), LATE_COPIES + CASE_COPIES);
+    for kept in [1, entries[0], entries[entries.len() - 1]] {
+        assert!(copies.contains(&kept), "{kept}");
+    }
+}
+
+#[test]
+fn a_rule_adds_a_text_that_the_case_lacks_but_not_every_edit() {
+    let mut home = new_home();
+    // A person reports the message after its recall, while the report of the rule still waits.
+    file(&mut home, 7, 2);
+    let is_copied = |seq| {
+        let judged = Op::FileReport(FileReport {
+            judged: seq,
+            texts: vec![seq],
+            ..report_of(7, None)
+        });
+        matches!(run(&mut home, judged), Got::Seq(_))
+    };
+    let copied = [8, 8, 9, 10, 11, 12, 13, 7, 7].map(is_copied);
+    assert_eq!(
+        copied,
+        [true, false, true, true, true, true, false, true, false]
+    );
+}
+
+#[test]
+fn each_new_text_that_a_rule_finds_reaches_the_case_of_its_person() {
+    let mut home = new_home();
+    let find = |home: &mut Home, text: &str| {
+        let mut found = report_of(0, None);
+        found.report.get_or_insert_default().text = text.into();
+        run(home, Op::FileReport(found));
+        (open_cases(home), case(home, 0).reports.len())
+    };
+    let counts = ["pills", "pills", "more pills"].map(|text| find(&mut home, text));
+    assert_eq!(counts, [(1, 1), (1, 1), (1, 2)]);
+    judge(&mut home, 0, CaseDecision::Dismiss);
+    let counts = ["pills", "cheap pills"].map(|text| find(&mut home, text));
+    assert_eq!(counts, [(0, 2), (1, 3)]);
 }
 
 #[test]

@@ -346,13 +346,14 @@ async fn use_invitation(
         form.account(&running)?,
         client_address(&running, peer, &headers),
     );
-    let entered = running.sign_in.use_invitation(&form.link, &account, client);
+    let report = |user| running.node.moderation.report_name(user, &form.name);
+    let entered = running
+        .sign_in
+        .use_invitation(&form.link, &account, client, report);
     let entered = entered.await?;
     let group = entered.group.to_string();
     let entry = Entry::by_person(entered.user, "account.create").target(group.as_str());
     record(&running, entry.from(client)).await;
-    let moderation = &running.node.moderation;
-    moderation.report_name(entered.user, &form.name).await;
     let extra = json!({ "group": group, "asked": entered.asked });
     begin(&running, &headers, entered.user, entered.proof, extra).await
 }

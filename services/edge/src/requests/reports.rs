@@ -83,12 +83,13 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         with_context: wants_context && visible_from.is_some(),
         quote: request.quote,
         proof: request.proof,
+        judged: None,
     };
     let (media, copying) = (
-        core.options.media.as_ref(),
+        core.options.media.as_deref(),
         core.report_quota.copying(group, seq),
     );
-    cases::file(&core.cluster_port, media, new, copying).await
+    cases::file(&*core.cluster_port, media, new, copying).await
 }
 
 /// The first entry that the user sees. `None`: the user sees only a name and a picture.

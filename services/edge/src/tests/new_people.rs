@@ -34,6 +34,10 @@ impl ModerationService for OnlyLimits {
         NEW_FOR.as_millis() as u64
     }
 
+    fn has_dropped_rules_of(&self, _: &folkmoot_wire::proto::RuleReport) -> bool {
+        false
+    }
+
     fn must_review(&self, _: GroupId, _: &[Op]) -> bool {
         false
     }

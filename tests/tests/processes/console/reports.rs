@@ -3,6 +3,8 @@
 use std::sync::mpsc;
 
 use folkmoot_client::{Carrier, Client, Code, GroupId, Post, Report, Upload};
+use folkmoot_ports::media::object_name;
+use folkmoot_wire::ObjectId;
 use folkmoot_wire::proto::ReportReason::Spam;
 use serde_json::json;
 use tokio::runtime::Runtime;
@@ -55,6 +57,12 @@ fn download(runtime: &Runtime, node: &Node, file: &Value) -> (String, Vec<u8>) {
     })
 }
 
+/// Whether a node has the bytes of a file that it owns.
+fn has_file(node: &Node, id: &[u8]) -> bool {
+    let name = object_name(&ObjectId::from_slice(id).expect("an id"));
+    node.data.join("media").join(name).exists()
+}
+
 #[test]
 fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
     let mut cluster = Cluster::start(&["eu", "us"], &["--shards=1", "--purge-every=1"]);
@@ -87,6 +95,7 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
     let file = runtime
         .block_on(eve.group(id).upload(&mut upload))
         .expect("uploaded");
+    let original = file.object.clone();
     let message = Post::text("and more").attach(file);
     let later = runtime
         .block_on(eve.group(id).post(message))
@@ -151,9 +160,15 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
 
     let is_copied = |case: &Value| case["versions"][0]["files"][0]["copied"] == true;
     assert!(!is_copied(&case));
-    // The attempts outlast the node that has taken the report.
+    // The author deletes the photo while its owner cannot know of the report.
     cluster.nodes[1].kill();
     cluster.nodes[0].again();
+    let eve = runtime.block_on(connect(&cluster.nodes[0], "eve", Carrier::Quic));
+    let recall = eve.group(id);
+    runtime.block_on(recall.recall(later)).expect("recalled");
+    let download_original = || runtime.block_on(eve.group(id).download(&original));
+    until("the end of the original", || download_original().err());
+    assert!(has_file(&cluster.nodes[0], &original));
     cluster.nodes[1].again();
     let us = &cluster.nodes[1];
     let case = page(us, &path, is_copied);
@@ -161,6 +176,10 @@ fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
         download(&runtime, us, &case["versions"][0]["files"][0]).0,
         "image/png"
     );
+    assert!(download_original().is_err());
+    until("the deletion of the original", || {
+        (!has_file(&cluster.nodes[0], &original)).then_some(())
+    });
 }
 
 #[test]

@@ -66,15 +66,12 @@ fn join_with_full_lists(cluster: &mut Cluster) {
     first_rule(cluster.join("us", &[]), &["words", "rm", "full"]);
 }
 
-/// Does not wait: a case is stored before its sender has the answer.
 #[track_caller]
 fn assert_case(node: &Node, group: GroupId, seq: u64) {
-    let queue = page(node, "/v1/cases", |_| true);
     let id = format!("{group}/{seq}");
-    assert!(
-        texts(&queue["cases"], "id").contains(&id.as_str()),
-        "{queue}"
-    );
+    page(node, "/v1/cases", |queue| {
+        texts(&queue["cases"], "id").contains(&id.as_str())
+    });
 }
 
 fn change_one_list_together(nodes: [&Node; 2]) {
@@ -151,6 +148,7 @@ fn the_lists_judge_the_name_of_a_new_account() {
         );
         accounts::ok(eve.accept(&invitation, "Best Pills").await);
         let user = eve.connect(&node).await.user();
+        assert_case(&node, user.self_group(), 0);
         let case = json!({ "decision": "dismiss" });
         accounts::as_owner(
             &node,
@@ -305,7 +303,7 @@ fn nobody_receives_a_refused_word_and_each_message_keeps_its_answer() {
         page(eu, "/v1/moderation", |all| all["lists"][1]["matches"] == 1);
         us.json(&["words", "rm", "ads"]);
         assert!(send(&mut raw, &late).await.is_err());
-        // As after a crash: the message is stored, and only its repetition can open the case.
+        // A check may answer only at the repetition of a message.
         us.json(&["words", "set", "watch", "--add", "--words=early"]);
         assert_eq!(send(&mut raw, &early).await.map(|sent| sent.seq), Ok(seq));
         assert_case(us, id, seq);

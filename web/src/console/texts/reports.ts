@@ -83,8 +83,8 @@ export const reports = {
   ),
 
   tooManyForRules: text(
-    "While a region has 5,000 open cases, what word lists and the check report there is delivered without a case.",
-    "某个区域有 5,000 条待处理举报时，词表和检查在该区域标记的消息仍会送达，但不再生成举报。",
+    "While a region has 5,000 open cases, what word lists and the check report there is delivered, and its case waits for room.",
+    "某个区域有 5,000 条待处理举报时，词表和检查在该区域标记的消息仍会送达，举报要等队列有空位后才会出现。",
   ),
   terms: text("With your decision", "处理选项"),
   toAuthor: text("Words for the author", "给作者的说明"),

@@ -7,11 +7,10 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Extension, Path, State};
 use folkmoot_ports::access::{self, Change};
-use folkmoot_ports::cases::LateCopies;
 use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
 use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
-use folkmoot_wire::limits::reports::{DAY_MS, EVIDENCE_WAIT, REPORT_TEXT_MAX};
+use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
@@ -179,7 +178,6 @@ pub(in crate::admin) async fn decide(
         case: &case,
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
-    Box::pin(measures.copy_missing_files()).await;
     Box::pin(measures.take(&verdict, since_ms)).await?;
     if decision == Decision::RemoveAll {
         // These come first, so that they do not push this case out of the author's history.
@@ -329,20 +327,6 @@ impl Measures<'_> {
         Ok(())
     }
 
-    /// The node that took the report may have stopped before it had all files. A store that does not
-    /// answer must not keep abuse visible, so the measure follows in any case.
-    async fn copy_missing_files(&self) {
-        let (Subject { group, seq }, record) = (self.case.subject, self.case.parts[0].0);
-        let copies = self.case.evidence(self.lookup).await.unwrap_or_default();
-        let kept: Vec<_> = copies.into_iter().map(|(_, evidence)| evidence).collect();
-        if let Some((media, _)) = &self.admin.running.node.media
-            && let Some(mut late) = LateCopies::of(record, group, seq, &kept)
-            && timeout(EVIDENCE_WAIT, late.attempt(self.port(), &**media)).await != Ok(true)
-        {
-            tracing::warn!(%group, seq, "a case is decided without a copy of some of its files");
-        }
-    }
-
     async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
         let append = Append {
             kind: kind as i32,
@@ -407,7 +391,6 @@ impl Measures<'_> {
             .iter()
             .find_map(|(_, copy)| copy.versions.first()?.decode_header().ok());
         if header.is_some_and(|header| header.time_ms() >= since_ms) {
-            Box::pin(self.copy_missing_files()).await;
             Box::pin(self.remove_message()).await?;
             note(self.lookup, self.case, removal, false).await?;
         }

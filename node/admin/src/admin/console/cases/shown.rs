@@ -159,7 +159,7 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
     })
 }
 
-/// Each entry once and in order, from its first copy: a later one may be erased.
+/// Each entry once and in order, from its first copy that is not erased.
 fn lines<'a>(
     entries: impl Iterator<Item = &'a SealedEntry>,
     file: &dyn Fn(&Attachment) -> Value,
@@ -190,7 +190,12 @@ fn lines<'a>(
             "files": files,
             "extras": extras(content),
         });
-        by_seq.entry(header.seq).or_insert(line);
+        if by_seq
+            .get(&header.seq)
+            .is_none_or(|known: &Value| known["deleted"] == true)
+        {
+            by_seq.insert(header.seq, line);
+        }
     }
     by_seq.into_values().collect()
 }
