@@ -3,14 +3,12 @@
 //! The id of a group says whether it is encrypted, so other groups read no row for any of this.
 
 use folkmoot_wire::keys::WAITING;
-use folkmoot_wire::limits::keys::{CUT_COPIES, FILES, MEMBERS, RESTART_MS, RESTART_USERS};
+use folkmoot_wire::limits::keys::{CUT_COPIES, FILES, MEMBERS};
 use folkmoot_wire::proto::{
     Append, Cipher, EncryptedParts, GroupKeysValue, KeyCopiesValue, Kind, SettingsChange,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{
-    Code, Fault, GroupId, ObjectId, UserId, expiry, limits, safeguard, version, without,
-};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, expiry, safeguard, version, without};
 
 use crate::answer::{ApplyError, Checked, invalid, refuse};
 use crate::state::group::Group;
@@ -128,32 +126,7 @@ pub(super) fn check_message(group: &mut Group, request: &Request) -> Checked<()>
     if parts.key < keys.number && copies(group, parts.key)?.check != parts.key_check {
         return Err(Code::OldKey.into());
     }
-    if is_restarting(group, &keys)? {
-        let fault = Fault::new(Code::Busy, "the members are getting new keys: try again");
-        return Err(fault.retry_after(limits::BUSY_RETRY_MS).into());
-    }
     Ok(())
-}
-
-/// Whether a restart has just left members out for lack of room. They would never get the key of a
-/// message from before the rekeys that follow it.
-fn is_restarting(group: &mut Group, keys: &GroupKeysValue) -> Result<bool, ApplyError> {
-    if keys.waiting.is_empty() || keys.restarted <= 1 || keys.holders.len() < RESTART_USERS {
-        return Ok(false);
-    }
-    let seq = copies(group, keys.restarted)?.seq;
-    let began_ms = group.header(seq)?.map_or(0, |restart| restart.hlc_ms());
-    if group.proposed().millis() >= began_ms + RESTART_MS {
-        return Ok(false);
-    }
-    for id in &keys.waiting {
-        if let Ok(user) = UserId::from_slice(id)
-            && !group.member(user)?.authority.waits_for_keys()
-        {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 /// Notes a new member, who would see the entries from `first_seq` on. Returns their `visible_from`.

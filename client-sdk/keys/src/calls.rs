@@ -45,8 +45,11 @@ fn call(args: &mut Arguments<'_>) -> Result<Vec<u8>> {
         "describe" => {
             let conversation = args.conversation()?;
             encode(&(
-                conversation.number(),
-                (conversation.key(), conversation.readers()),
+                (conversation.number(), conversation.key()),
+                (
+                    conversation.readers(),
+                    conversation.known_readers().to_vec(),
+                ),
             ))
         }
         "readLink" => encode(&read_link(&args.text()?)?),
@@ -60,7 +63,6 @@ fn ask_device(name: &str, mut device: Device, args: &mut Arguments<'_>) -> Resul
     Ok(match name {
         "status" => encode(&device.status()),
         "drawRecoveryKey" => encode(&device.draw_recovery_key()),
-        "newRecoveryKey" => encode(&device.new_recovery_key(&args.take()?, &args.text()?)?),
         "approveLink" => encode(&device.approve_link(&args.text()?, &args.take()?)?),
         "endDevice" => encode(&device.end_device(args.take()?, &args.take()?)?),
         "contact" => encode(&device.contact(args.take()?)),
@@ -104,6 +106,11 @@ fn change_device(name: &str, device: &mut Device, args: &mut Arguments<'_>) -> R
             args.take()?,
             &args.text()?,
         )?),
+        "newRecoveryKey" => encode(&device.new_recovery_key(&args.take()?, &args.text()?)?),
+        "finishKeyChange" => {
+            device.finish_key_change();
+            Vec::new()
+        }
         "recover" => encode(&device.recover(&args.take()?, &args.text()?, &args.take()?)?),
         "linkRequest" => encode(&device.link_request(&args.take()?)?),
         "seeDevices" => encode(&device.see_devices(args.take()?, &args.bytes()?)?),

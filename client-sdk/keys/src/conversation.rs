@@ -5,14 +5,17 @@ mod rekey;
 
 use std::fmt;
 
-use crate::codec::{Id, Key, add_missing, pack, records, unpack};
+use crate::codec::{Id, Key, add_missing, keep_last, pack, records, unpack};
 use crate::credential::Leaf;
 use crate::crypto::{hash, key_check};
 use crate::device::Device;
 use crate::error::{Error, Result};
-use crate::mls::{Epoch, Member};
+use crate::mls::{Applied, Epoch, Member};
 use crate::sealing::{Header, Sealed};
 use crate::steps::{Change, ChangeKind, Commit};
+
+/// Readers that a conversation remembers. Beyond it, the earliest is forgotten.
+const KNOWN_READERS: usize = 2_000;
 
 records! {
     #[derive(Copy)]
@@ -26,6 +29,8 @@ records! {
     struct Pending {
         commit_hash: Key,
         epoch: Epoch,
+        /// The users whose leaves it adds, or finds in a tree that this device has not followed.
+        added: Vec<Id>,
     }
 
     /// Store it after each call that changes it, before sending anything.
@@ -43,6 +48,10 @@ records! {
         intruders: Vec<(Id, Key)>,
         /// The users who did not fit into this device's last rekey.
         invited: Vec<Id>,
+        /// The users whose lists of devices were not read since their leaves were added. Whoever
+        /// added them may have used a list with a device that was ended in the meantime.
+        unchecked: Vec<Id>,
+        known_readers: Vec<Id>,
         /// The generation of the own keys for which `epoch` has passed all checks.
         checked: Option<u64>,
     }
@@ -108,6 +117,13 @@ impl Conversation {
         leaves(self.members())
     }
 
+    /// The users whom this device has seen in a tree, except intruders. A node can make a copy of a
+    /// key of its own, so the messages of anybody else may be from the node.
+    #[must_use]
+    pub fn known_readers(&self) -> &[Id] {
+        &self.known_readers
+    }
+
     /// Takes a rekey from the log, in any order. [`Self::next`] handles one that does not apply.
     pub fn follow(&mut self, device: &Device, rekey: &Commit) -> Vec<Change> {
         let is_own = |pending: &mut Pending| {
@@ -115,7 +131,7 @@ impl Conversation {
                 && pending.commit_hash == hash("commit", &rekey.commit)
         };
         if let Some(pending) = self.pending.take_if(is_own) {
-            return self.advance(pending.epoch);
+            return self.advance(pending.epoch, pending.added);
         }
         if rekey.number <= self.number() {
             return Vec::new();
@@ -129,7 +145,12 @@ impl Conversation {
             let own = device.own().ok().filter(|_| !rekey.restart);
             let applied =
                 own.and_then(|own| device.mls(own).apply(self.group, epoch, &rekey.commit).ok());
-            if let Some((next, author)) = applied {
+            if let Some(Applied {
+                epoch: next,
+                author,
+                added,
+            }) = applied
+            {
                 let known: Vec<_> = owners(&epoch.members).collect();
                 if !known.contains(&author.owner()) || self.intruders.contains(&author.owner()) {
                     add_missing(
@@ -137,7 +158,7 @@ impl Conversation {
                         owners(&next.members).filter(|owner| !known.contains(owner)),
                     );
                 }
-                return self.advance(next);
+                return self.advance(next, added);
             }
             self.cut_off = true;
         }
@@ -176,7 +197,7 @@ impl Conversation {
         self.epoch.as_ref().map_or(&[], |epoch| &epoch.members)
     }
 
-    fn advance(&mut self, next: Epoch) -> Vec<Change> {
+    fn advance(&mut self, next: Epoch, added: Vec<Id>) -> Vec<Change> {
         self.intruders
             .retain(|intruder| owners(&next.members).any(|owner| owner == *intruder));
         let changes = if self.epoch.is_some() {
@@ -185,6 +206,11 @@ impl Conversation {
             Vec::new()
         };
         self.invited.retain(|user| !has_user(&next.members, *user));
+        add_missing(&mut self.unchecked, added);
+        self.unchecked.retain(|user| has_user(&next.members, *user));
+        let admitted = owners(&next.members).filter(|owner| !self.intruders.contains(owner));
+        add_missing(&mut self.known_readers, admitted.map(|owner| owner.0));
+        keep_last(&mut self.known_readers, KNOWN_READERS);
         self.epoch = Some(next);
         self.cut_off = false;
         self.pending = None;
@@ -236,6 +262,10 @@ fn leaves(members: &[Member]) -> Vec<Leaf> {
 
 fn owners(members: &[Member]) -> impl Iterator<Item = (Id, Key)> {
     members.iter().map(|member| member.credential.owner())
+}
+
+fn users(members: &[Member]) -> Vec<Id> {
+    owners(members).map(|owner| owner.0).collect()
 }
 
 fn has_user(members: &[Member], user: Id) -> bool {

@@ -94,6 +94,8 @@ records! {
         /// A locked device keeps them: a node must not be able to destroy keys.
         own: Option<Own>,
         contacts: Contacts,
+        /// The mark of the recovery key of a change that the user may have to repeat.
+        unfinished: Option<u64>,
     }
 }
 
@@ -125,6 +127,7 @@ impl Device {
             standing: Standing::NoKeys,
             own: None,
             contacts: Contacts::default(),
+            unfinished: None,
         };
         Self {
             stored,

@@ -44,6 +44,7 @@ errors! {
     RefreshFirst, "refresh_first", "this user's keys have changed, and this device does not have the new ones yet: try again";
     MistypedRecoveryKey, "mistyped_recovery_key", "this is not a recovery key: check its 28 letters and digits";
     WrongRecoveryKey, "wrong_recovery_key", "this recovery key does not open the keys that the server has for this account: try a later one, or an earlier one if a change failed or the server was restored from a backup";
+    UsedRecoveryKey, "used_recovery_key", "this recovery key was used before, and would open everything again: draw a new one";
     BadLink, "bad_link", "this link is incomplete or used up: let the new device show another one";
     OtherUser, "other_user", "the new device is signed in to another account";
     TooManyDevices, "too_many_devices", "10 devices have keys already: end one first";

@@ -10,6 +10,8 @@ pub(crate) const DEVICES: usize = 10;
 pub(crate) const ENDED: usize = 100;
 /// Earlier identity keys of a user. The messages of still earlier ones have an unknown signer.
 pub(crate) const FORMER: usize = 32;
+/// Recovery keys that a list remembers. Beyond it, the earliest could be used again.
+pub(crate) const RECOVERY_KEYS: usize = 256;
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// A device renews its key package at this age.
 pub(crate) const RENEW_MS: u64 = 30 * DAY_MS;
@@ -31,6 +33,9 @@ records! {
         pub ended: Vec<Key>,
         /// Of the other row, so that the signature covers both.
         pub own_keys_hash: Key,
+        /// The marks of the present and the earlier recovery keys. They are here so that a device
+        /// without keys knows them too.
+        pub recovery_marks: Vec<u64>,
     }
 
     #[derive(Default)]
@@ -64,6 +69,7 @@ impl List {
             && list.devices.len() <= DEVICES
             && list.ended.len() <= ENDED
             && list.former_identities.len() <= FORMER
+            && list.recovery_marks.len() <= RECOVERY_KEYS
             && list.devices.iter().all(|entry| {
                 list.entry(entry.device)
                     .is_some_and(|first| std::ptr::eq(first, entry))
@@ -98,6 +104,14 @@ impl List {
 
     pub fn needs_history_key(&self) -> bool {
         self.spent >= self.history.number
+    }
+
+    /// Whether a leaf of this user must be replaced because an ended device or recovery key would
+    /// read on. `in_tree`: the history key that gets the user's copies.
+    pub fn outdates(&self, device_key: &Key, in_tree: Option<&History>) -> bool {
+        // A device that has ended itself keeps its leaf until the user has a new history key.
+        in_tree.is_some_and(|history| history.number < self.history.number)
+            || (self.ended.contains(device_key) && !self.needs_history_key())
     }
 
     pub fn spend_history_key(&mut self) {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use mls_rs::client_builder::{BaseConfig, WithCryptoProvider, WithIdentityProvider};
+use mls_rs::group::proposal::Proposal;
 use mls_rs::group::{CommitEffect, ExportedTree, ReceivedMessage, Roster};
 use mls_rs::identity::SigningIdentity;
 use mls_rs::mls_rules::{CommitOptions, DefaultMlsRules};
@@ -45,6 +46,15 @@ pub(crate) struct Committed {
     pub group: Group,
     pub commit: Vec<u8>,
     pub welcome: Vec<u8>,
+}
+
+/// What the commit of another device has done.
+pub(crate) struct Applied {
+    pub epoch: Epoch,
+    /// The credential with which it was signed.
+    pub author: Credential,
+    /// The users for whom it has used key packages.
+    pub added: Vec<Id>,
 }
 
 /// One device with one credential.
@@ -199,25 +209,32 @@ impl Mls {
         self.epoch(id, number, &mut group)
     }
 
-    /// The next epoch, and the credential with which its commit was signed.
-    pub fn apply(&self, id: Id, epoch: &Epoch, commit: &[u8]) -> Result<(Epoch, Credential)> {
+    pub fn apply(&self, id: Id, epoch: &Epoch, commit: &[u8]) -> Result<Applied> {
         let mut group = self.load(id, epoch, false)?;
-        let applied = match group.process_incoming_message(MlsMessage::from_bytes(commit)?)? {
-            ReceivedMessage::Commit(applied)
-                if matches!(applied.effect, CommitEffect::NewEpoch(_)) =>
-            {
-                applied
-            }
-            _ => return Err(Error::Invalid),
+        let received = group.process_incoming_message(MlsMessage::from_bytes(commit)?)?;
+        let ReceivedMessage::Commit(applied) = received else {
+            return Err(Error::Invalid);
         };
+        let CommitEffect::NewEpoch(effect) = &applied.effect else {
+            return Err(Error::Invalid);
+        };
+        let mut added = Vec::new();
+        for info in &effect.applied_proposals {
+            if let Proposal::Add(add) = &info.proposal {
+                added.push(Credential::of(add.signing_identity())?.leaf.user);
+            }
+        }
         let next = self.epoch(id, epoch.number.saturating_add(1), &mut group)?;
         let signed_in = if applied.is_external { &next } else { epoch };
         let author = signed_in
             .members
             .iter()
             .find(|member| member.index == applied.committer);
-        let author = author.ok_or(Error::Invalid)?.credential;
-        Ok((next, author))
+        Ok(Applied {
+            author: author.ok_or(Error::Invalid)?.credential,
+            epoch: next,
+            added,
+        })
     }
 }
 

@@ -6,7 +6,7 @@ use crate::codec::{Key, add_missing, decode, encode, keep_last, records};
 use crate::credential::History;
 use crate::crypto::{Random, Secret, decrypt, encrypt, hash, labelled};
 use crate::error::{Error, Result};
-use crate::list::{ENDED, FORMER, List};
+use crate::list::{ENDED, FORMER, List, RECOVERY_KEYS};
 use crate::recovery::Recovery;
 use crate::suite::Suite;
 
@@ -111,6 +111,7 @@ impl Own {
         } = self;
         keep_last(&mut list.ended, ENDED);
         keep_last(&mut list.former_identities, FORMER);
+        keep_last(&mut list.recovery_marks, RECOVERY_KEYS);
         keep_last(&mut secrets.former_identities, FORMER);
         keep_last(&mut secrets.history_keys, HISTORY_KEYS);
         secrets
@@ -205,6 +206,11 @@ impl Own {
         keys.append(&mut self.secrets.history_keys);
         keep_last(&mut keys, HISTORY_KEYS);
         self.secrets.history_keys = keys;
+        let mut marks = known.list.recovery_marks.clone();
+        marks.retain(|mark| !self.list.recovery_marks.contains(mark));
+        marks.append(&mut self.list.recovery_marks);
+        keep_last(&mut marks, RECOVERY_KEYS);
+        self.list.recovery_marks = marks;
     }
 
     fn remember_devices(&mut self, known: &Self) {

@@ -1,7 +1,7 @@
 //! The recovery key: 26 random characters (130 bits), and two that show a typing mistake.
 
 use crate::codec::{Id, Key, records};
-use crate::crypto::{Random, Secret, hash};
+use crate::crypto::{Random, Secret, first, hash};
 use crate::error::{Error, Result};
 
 const ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -66,6 +66,11 @@ impl RecoveryKey {
 
     pub fn decryption_key(&self, user: Id) -> Secret {
         self.derive("decryption", &user)
+    }
+
+    /// Recognises this key, and tells nothing about it.
+    pub fn mark(&self, user: Id) -> u64 {
+        u64::from_be_bytes(first(&self.derive("mark", &user).0))
     }
 
     pub fn approval(&self, identity: &Key) -> Key {

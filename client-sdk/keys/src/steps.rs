@@ -22,7 +22,8 @@ records! {
         /// Empty until [`Step::NeedTree`], like `tree`.
         pub info: Vec<u8>,
         pub tree: Vec<u8>,
-        /// All answers to [`Step::NeedDevices`] so far.
+        /// All answers to [`Step::NeedDevices`] since `number` was read: earlier ones may have a
+        /// device that was ended before that rekey.
         pub lists: Vec<Listed>,
         /// The members whom this user wants to let in.
         pub let_in: Vec<Id>,

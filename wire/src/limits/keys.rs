@@ -6,10 +6,6 @@ pub const MEMBERS: u32 = super::SMALL_GROUP;
 pub const DEVICES: usize = 10;
 /// Leaves of one tree.
 pub const LEAVES: usize = 400;
-/// Users that fit into one rekey in any case. A restart with so many may need further rekeys...
-pub const RESTART_USERS: usize = 32;
-/// ...for which messages wait with `busy`, at most for this time, in milliseconds.
-pub const RESTART_MS: u64 = 30_000;
 /// Bytes of `info` and `tree` together. With the body and the copies, a rekey must also fit into a frame.
 pub const TREE_MAX: usize = 192 * 1024;
 /// Bytes of one copy of a group key.

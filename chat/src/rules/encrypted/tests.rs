@@ -316,28 +316,6 @@ fn a_message_that_is_encrypted_again_stands_once() {
 }
 
 #[test]
-fn messages_wait_a_while_for_the_rest_of_a_large_restart() {
-    let mut chat = Chat::without_keys();
-    let all: Vec<(u8, u64)> = (1..=40).map(|who| (who, 1)).collect();
-    for who in 4..=41 {
-        seq(chat.act(Kind::Join, who, who));
-    }
-    seq(chat.rekey(1, &all, &[]));
-    let (first, rest) = all.split_at(RESTART_USERS);
-    for is_continued in [true, false] {
-        let restart = chat.prepare(1, first, &[], |body, _| body.restart = true);
-        seq(chat.send(restart));
-        assert_eq!(chat.say(2, chat.keys().number), Got::No(Code::Busy));
-        if is_continued {
-            seq(chat.rekey(1, rest, &[]));
-        } else {
-            chat.home.ms += RESTART_MS;
-        }
-        seq(chat.say(2, chat.keys().number));
-    }
-}
-
-#[test]
 fn a_group_stays_small_and_hides_its_past() {
     let mut chat = Chat::of_three();
     let value = chat.home.group_value(chat.id);

@@ -1,8 +1,8 @@
 //! What a device must do before it may write: get into the current tree, and then see to it that
 //! only the right devices are there.
 
-use super::rekey::{LEAVES, Plan, describe};
-use super::{Conversation, Pending, has_user, leaves, owners};
+use super::rekey::{LEAVES, Plan, RENEWED, describe};
+use super::{Conversation, Pending, has_user, leaves, owners, users};
 use crate::codec::{Id, Key, add_missing};
 use crate::copies::history_keys;
 use crate::crypto::{hash, key_check};
@@ -40,7 +40,7 @@ struct Turn<'a> {
     view: &'a View,
     own: Own,
     me: Id,
-    /// Users whose leaves are replaced by those of their new keys.
+    /// Users whose leaves are replaced by those of their present devices and keys.
     renewed: Vec<Id>,
     next: Next,
 }
@@ -71,6 +71,7 @@ impl Conversation {
             Ok(()) => {
                 turn.conversation.checked = Some(turn.device.generation());
                 turn.conversation.invited.clear();
+                turn.conversation.unchecked.clear();
             }
             Err(Stop::At(step)) => turn.next.step = *step,
             Err(Stop::Failed(error)) => return Err(error),
@@ -95,6 +96,9 @@ impl Turn<'_> {
             return self.restart_or(Step::Waiting);
         }
         self.reach_current_epoch()?;
+        if self.conversation.unchecked.contains(&self.me) {
+            self.need_lists(&[self.me])?;
+        }
         self.put_own_leaves_right()?;
         self.put_tree_right()
     }
@@ -165,7 +169,7 @@ impl Turn<'_> {
         if let Some(pending) = self.conversation.pending.take_if(|pending| {
             (pending.epoch.number, Some(pending.epoch.key.0)) == (view.number, key)
         }) {
-            let changes = self.conversation.advance(pending.epoch);
+            let changes = self.conversation.advance(pending.epoch, pending.added);
             self.report(changes);
         }
         let device_key = self.device.device_key();
@@ -210,9 +214,9 @@ impl Turn<'_> {
         let epoch = mls
             .join(*group, self.view.number, welcome, &self.view.tree)
             .ok();
-        let changes = self
-            .conversation
-            .advance(epoch.filter(|epoch| Some(epoch.key.0) == key)?);
+        let epoch = epoch.filter(|epoch| Some(epoch.key.0) == key)?;
+        let everybody = users(&epoch.members);
+        let changes = self.conversation.advance(epoch, everybody);
         self.report(changes);
         Some(())
     }
@@ -245,8 +249,8 @@ impl Turn<'_> {
             .device
             .mls_as(&self.own, identity.unwrap_or(&secrets.identity));
         let plan = Plan {
+            enters: true,
             removed: replaced.into_iter().copied().collect(),
-
             ..Plan::default()
         };
         let Ok(committed) = mls.enter(&self.view.info, &self.view.tree, replaced) else {
@@ -378,28 +382,48 @@ impl Turn<'_> {
         let mut doubted = Vec::new();
         let untrusted = owners(&admitted).filter(|owner| !self.device.contacts().trust(*owner));
         add_missing(&mut doubted, untrusted.map(|owner| owner.0));
+        let admitted_users = users(&admitted).into_iter();
+        add_missing(
+            &mut doubted,
+            admitted_users.filter(|user| self.conversation.unchecked.contains(user)),
+        );
         let lists = self.lists(&doubted)?;
         let contacts = self.device.contacts_mut();
         for (user, identity) in owners(&admitted) {
             // A restored cluster may have lost the list.
             contacts.entry(user).identity.get_or_insert(identity);
         }
-        admitted.retain(|member| !contacts.trust(member.credential.owner()));
-        // A user who could change the keys in this tree need not wait.
-        let renewed =
-            owners(&admitted).filter(|owner| lists.iter().any(|list| list.succeeds(*owner)));
-        add_missing(&mut self.renewed, renewed.map(|owner| owner.0));
+        let history = history_keys(&admitted);
+        admitted.retain(|member| {
+            let owner @ (user, _) = member.credential.owner();
+            let list = lists.iter().find(|list| list.user == user);
+            let is_trusted = contacts.trust(owner);
+            // A user who could change the keys in this tree need not wait.
+            let is_renewed = list.is_some_and(|list| match is_trusted {
+                true => list.outdates(&member.device_key, history.get(&user)),
+                false => list.succeeds(owner),
+            });
+            if is_renewed && self.renewed.len() < RENEWED {
+                add_missing(&mut self.renewed, [user]);
+            }
+            match is_renewed {
+                true => self.renewed.contains(&user),
+                false => !is_trusted,
+            }
+        });
         wrong.append(&mut admitted);
         Ok(wrong)
     }
 
-    fn newcomers(&self, mut users: Vec<Id>, present: &[Member]) -> Vec<Id> {
+    /// The renewed users come first, so that they fit into the rekey that removes their leaves.
+    fn newcomers(&self, invited: Vec<Id>, present: &[Member]) -> Vec<Id> {
         let asked = if self.view.direct {
             &self.view.members
         } else {
             &self.view.let_in
         };
-        add_missing(&mut users, asked.iter().chain(&self.renewed).copied());
+        let mut users = self.renewed.clone();
+        add_missing(&mut users, invited.iter().chain(asked).copied());
         users.retain(|user| {
             *user != self.me && self.view.members.contains(user) && !has_user(present, *user)
         });
@@ -479,10 +503,15 @@ impl Turn<'_> {
         let epoch = mls.epoch(group, number, &mut committed.group)?;
         let copies = self.device.copies(group, &epoch)?;
         let rekey = describe(committed, &epoch, before, &plan, self.view, copies)?;
+        let added = match plan.enters {
+            true => users(&epoch.members),
+            false => rekey.added.iter().map(|leaf| leaf.user).collect(),
+        };
         add_missing(&mut self.conversation.invited, plan.left_over);
         self.conversation.pending = Some(Pending {
             commit_hash: hash("commit", &rekey.commit),
             epoch,
+            added,
         });
         Ok(Step::Send(rekey))
     }

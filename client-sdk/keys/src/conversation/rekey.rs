@@ -6,7 +6,7 @@ use super::leaves;
 use crate::codec::Id;
 use crate::copies::{KeyCopy, history_keys};
 use crate::credential::Leaf;
-use crate::crypto::key_check;
+use crate::crypto::{hash, key_check};
 use crate::error::Result;
 use crate::list::{Entry, List};
 use crate::mls::{Committed, Epoch, Member, Mls};
@@ -24,10 +24,14 @@ const PATH_BYTES: usize = 84;
 const PACKAGE_MAX: usize = 480;
 /// Bytes that an added device takes in commit, welcome and list.
 const ADDED_BYTES: usize = PACKAGE_MAX + 190;
+/// Users whose leaves one rekey replaces. They always fit, so none is without a key in between.
+pub(super) const RENEWED: usize = (BODY - LEAVES * PATH_BYTES) / ADDED_BYTES;
 
 #[derive(Default)]
 pub(super) struct Plan {
     pub restart: bool,
+    /// It is an external commit.
+    pub enters: bool,
     pub renews_path: bool,
     pub removed: Vec<Member>,
     pub packages: Vec<Vec<u8>>,
@@ -46,7 +50,11 @@ impl Plan {
         } else {
             0
         };
-        let fitting = (BODY - path) / ADDED_BYTES;
+        // A restart sends no key packages: see `describe`.
+        let fitting = match self.restart {
+            true => MEMBERS,
+            false => (BODY - path) / ADDED_BYTES,
+        };
         let mut further = Vec::new();
         let kept = leaves - self.removed.len();
         for list in lists {
@@ -111,7 +119,11 @@ pub(super) fn describe(
     Ok(Rekey {
         number: epoch.number,
         check: key_check(&epoch.key.0),
-        commit: committed.commit,
+        // Nobody applies the commit of a restart. Without it, all members fit into one rekey.
+        commit: match plan.restart {
+            true => hash("restart", &committed.commit).to_vec(),
+            false => committed.commit,
+        },
         welcome: committed.welcome,
         added: after
             .into_iter()

@@ -30,10 +30,10 @@ impl Device {
     }
 
     /// Makes the user's keys. With `replace`, new ones that no other device has; this device brings
-    /// along the history that it can read.
+    /// along the history that it can read. Then call [`Self::finish_key_change`].
     ///
     /// # Errors
-    /// `HasKeys`, `MistypedRecoveryKey`.
+    /// `HasKeys`, `MistypedRecoveryKey`, `UsedRecoveryKey`.
     pub fn create_keys(
         &mut self,
         rows: &Rows,
@@ -47,9 +47,15 @@ impl Device {
         let user = self.leaf().user;
         let identity = self.suite.0.secret();
         let recovery_key = RecoveryKey::parse(recovery_key)?;
+        let replaced = List::verified(user, &rows.signed).ok();
+        let recovery_marks = self.marks_with(&recovery_key, replaced.as_ref())?;
+        if replace {
+            self.stored.unfinished = Some(recovery_key.mark(user));
+        }
         let mut list = List {
             user,
             identity: identity.verifying_key(),
+            recovery_marks,
             ..List::default()
         };
         if self.stored.own.is_some() {
@@ -76,7 +82,7 @@ impl Device {
         }
         // Only the node knows the keys that the user has lost.
         if self.own().is_err()
-            && let Ok(replaced) = List::verified(user, &rows.signed)
+            && let Some(replaced) = replaced
         {
             let former = replaced
                 .former_identities
@@ -90,13 +96,16 @@ impl Device {
         })
     }
 
-    /// Replaces the recovery key, and the history key that the old one opens.
+    /// Replaces the recovery key, and the history key that the old one opens. Then call
+    /// [`Self::finish_key_change`].
     ///
     /// # Errors
-    /// `NoKeys`, `MistypedRecoveryKey`.
-    pub fn new_recovery_key(&self, about: &About, recovery_key: &str) -> Result<Created> {
+    /// `NoKeys`, `MistypedRecoveryKey`, `UsedRecoveryKey`.
+    pub fn new_recovery_key(&mut self, about: &About, recovery_key: &str) -> Result<Created> {
         let mut own = self.own()?.clone();
         let key = RecoveryKey::parse(recovery_key)?;
+        own.list.recovery_marks = self.marks_with(&key, None)?;
+        self.stored.unfinished = Some(key.mark(own.list.user));
         let number = own.secrets.recovery.number.saturating_add(1);
         own.secrets.recovery = key.for_devices(own.list.user, &own.list.identity, number);
         own.list.spend_history_key();
@@ -104,6 +113,30 @@ impl Device {
             write: self.write(own, about)?,
             recovery_key: key.text(),
         })
+    }
+
+    /// Notes that the user has heard of the success of a change. Until then, this device may repeat
+    /// it with the same recovery key.
+    pub fn finish_key_change(&mut self) {
+        self.stored.unfinished = None;
+    }
+
+    /// The marks of all recovery keys of the user, with that of a new one.
+    fn marks_with(&self, key: &RecoveryKey, on_node: Option<&List>) -> Result<Vec<u64>> {
+        let user = self.leaf().user;
+        let known = self.stored.own.as_ref().map(|own| &own.list);
+        let mut marks = Vec::new();
+        for list in known.into_iter().chain(on_node) {
+            add_missing(&mut marks, list.recovery_marks.iter().copied());
+        }
+        let (mark, public) = (key.mark(user), key.decryption_key(user).encryption_key());
+        let is_repeated = self.stored.unfinished == Some(mark)
+            && (self.own()).is_ok_and(|own| own.secrets.recovery.encryption_key == public);
+        if marks.contains(&mark) && !is_repeated {
+            return Err(Error::UsedRecoveryKey);
+        }
+        add_missing(&mut marks, [mark]);
+        Ok(marks)
     }
 
     /// Adds this device with the recovery key. In a full list it ends an overdue or the last device:

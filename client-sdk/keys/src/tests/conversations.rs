@@ -22,6 +22,7 @@ fn people_read_from_being_let_in_until_they_go() {
     world.assert_shut_out(&mut cem, &bob);
     world.assert_shut_out(&mut ann, &bob);
     assert!(ann.saw(ChangeKind::Joined, CEM) && ann.saw(ChangeKind::Left, BOB));
+    assert_eq!(ann.conversation.known_readers(), [ANN, BOB, CEM]);
 }
 
 #[test]
@@ -129,20 +130,58 @@ fn a_silent_device_loses_its_leaf_and_no_message() {
 }
 
 #[test]
-fn a_full_group_restarts_in_rekeys_that_fit() {
+fn a_full_group_restarts_in_one_rekey_that_fits() {
     let mut world = World::default();
     let mut apps: Vec<_> = (1..=200).map(|user| world.join([user; 16])).collect();
     world.leaves = apps.iter().map(|app| app.device.leaf()).collect();
     let first = world.rekey(&mut apps[0], &[], false);
     world.log.push(first);
     let restart = world.rekey(&mut apps[0], &[], true);
+    assert!(restart.commit.len() + restart.welcome.len() + 30 * restart.added.len() < 48_000);
     world.accept(restart);
-    let message = world.say(&mut apps[0]);
+    // Whoever has restarted is gone.
+    let message = world.say(&mut apps[1]);
     assert_eq!(world.read(&mut apps[199], &message), Ok(Signer::Current));
-    assert_eq!(world.leaves.len(), 200);
-    for rekey in &world.log {
-        assert!(rekey.commit.len() + rekey.welcome.len() + 30 * rekey.added.len() < 48_000);
+    assert_eq!((world.leaves.len(), world.log.len()), (200, 2));
+}
+
+#[test]
+fn a_device_that_ends_while_its_user_is_added_reads_nothing() {
+    for (restarts, writer) in [(false, 0), (false, 1), (false, 2), (true, 0), (true, 1)] {
+        let (mut world, [mut ann, bob]) = World::with([ANN, BOB]);
+        let laptop = world.link(&mut ann, 2);
+        let mut cem = world.join(CEM);
+        let lost = world.link(&mut cem, 2);
+        let rekey = world.rekey(&mut ann, &[CEM], restarts);
+        world.end(&mut cem, 2);
+        world.accept(rekey);
+        // Cem stays away. The writer has made the rekey, follows it, or enters later. It knows Cem.
+        let writer = &mut [ann, bob, laptop][writer];
+        let rows = world.rows(CEM);
+        writer.device.see_devices(CEM, &rows.signed).unwrap();
+        world.assert_shut_out(writer, &lost);
+        assert!(!world.leaves.contains(&lost.device.leaf()));
+        world.assert_reaches(writer, &mut cem);
+        world.assert_reaches(&mut cem, writer);
     }
+}
+
+#[test]
+fn nobody_is_without_a_key_while_many_outdated_leaves_are_replaced() {
+    let (mut world, [mut ann]) = World::with([ANN]);
+    let mut apps: Vec<_> = (2..=70).map(|user| world.join([user; 16])).collect();
+    let everybody = world.members.clone();
+    let rekey = world.rekey(&mut ann, &everybody, false);
+    for app in &mut apps {
+        let key = app.device.draw_recovery_key();
+        let created = app.device.new_recovery_key(&app.about, &key).unwrap();
+        world.write(app, created.write);
+    }
+    world.accept(rekey);
+    world.say(&mut ann);
+    assert!(world.log[1..].iter().all(|rekey| rekey.copies.len() == 70));
+    let copies = &world.log.last().unwrap().copies;
+    assert!(copies[1..].iter().all(|copy| copy.history == 2));
 }
 
 fn random_history(steps: usize) -> Vec<Rekey> {

@@ -41,6 +41,7 @@ fn who_enters_unasked_is_removed_before_the_next_message() {
         assert_eq!(ann.seal(), Err(Error::NotReady));
         world.assert_shut_out(&mut ann, &intruder);
         assert_eq!(ann.conversation.readers().len(), 2);
+        assert_eq!(ann.conversation.known_readers(), [ANN, BOB]);
         world.assert_reaches(&mut ann, &mut bob);
     }
 }

@@ -261,6 +261,7 @@ fn the_fullest_rows_fit() {
     world.refresh(&mut ann);
     let mut own = ann.device.own().unwrap().clone();
     (own.list.ended, own.list.former_identities) = (vec![seed(); 1000], vec![seed(); 1000]);
+    own.list.recovery_marks = vec![1; 1000];
     own.secrets.history_keys = vec![Secret(seed()); 1000];
     own.secrets.former_identities = vec![Secret(seed()); 1000];
     let rows = own.write(&ann.device.suite).unwrap().rows;
@@ -316,6 +317,37 @@ fn the_user_has_a_working_recovery_key_wherever_a_change_breaks_off() {
             world.rows.insert(ANN, rows);
             let mut new = world.recover(ANN, 2, key).unwrap();
             assert_eq!(world.read(&mut new, &message), Ok(Signer::Current));
+        }
+    }
+}
+
+#[test]
+fn no_recovery_key_serves_twice_but_an_unfinished_change_can_be_repeated() {
+    for all_keys in [true, false] {
+        let (mut world, [mut ann]) = World::with([ANN]);
+        let change = |world: &mut World, app: &mut App, key: &str| {
+            let rows = world.rows(ANN);
+            let created = match all_keys {
+                true => app.device.create_keys(&rows, &app.about, true, key),
+                false => app.device.new_recovery_key(&app.about, key),
+            };
+            created.map(|created| world.write(app, created.write))
+        };
+        let (first, second) = (ann.recovery_key.clone(), ann.device.draw_recovery_key());
+        let backup = world.rows.clone();
+        let used = Err(Error::UsedRecoveryKey);
+        assert_eq!(change(&mut world, &mut ann, &first), used);
+        for _ in 0..2 {
+            assert_eq!(change(&mut world, &mut ann, &second), Ok(Standing::Ready));
+        }
+        ann.device.finish_key_change();
+        world.rows = backup;
+        world.refresh(&mut ann);
+        for key in [first, second] {
+            assert_eq!(change(&mut world, &mut ann, &key.to_lowercase()), used);
+            let mut locked = App::new(ANN, 2);
+            let created = (locked.device).create_keys(&world.rows(ANN), &locked.about, true, &key);
+            assert_eq!(created, Err(Error::UsedRecoveryKey));
         }
     }
 }

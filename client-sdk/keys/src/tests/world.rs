@@ -107,6 +107,7 @@ impl World {
             .unwrap();
         app.recovery_key = created.recovery_key;
         assert_eq!(self.write(app, created.write), Standing::Ready);
+        app.device.finish_key_change();
     }
 
     pub fn write(&mut self, app: &mut App, write: Write) -> Standing {

@@ -52,8 +52,10 @@ test("the other calls pass their arguments, results and errors", () => {
   });
   world.refresh(ann, keys.endDevice({ ...ann, device, about }));
   assert.deepEqual([world.refresh(laptop), keys.status(ann).history], ["ended", 2]);
-  const { write, recoveryKey } = keys.newRecoveryKey({ ...ann, about, recoveryKey: keys.drawRecoveryKey(ann) });
+  const { write, recoveryKey } = world.change(ann, "newRecoveryKey", { recoveryKey: keys.drawRecoveryKey(ann) });
   world.refresh(ann, write);
+  ann.own = keys.finishKeyChange(ann);
+  assert.throws(() => world.change(ann, "newRecoveryKey", { recoveryKey }), { code: "used_recovery_key" });
   assert.throws(() => world.change(laptop, "recover", { typed: ann.recoveryKey }), { code: "wrong_recovery_key" });
   assert.equal(world.refresh(laptop, world.change(laptop, "recover", { typed: recoveryKey })), "ready");
   assert.deepEqual(keys.openDraft({ ...laptop, group, bytes: keys.sealDraft({ ...ann, group, bytes: hello }) }), hello);
@@ -66,7 +68,7 @@ test("the other calls pass their arguments, results and errors", () => {
     [world.settle(ann), world.settle(bob), world.settle(ann, [bob.user])],
     ["ready", "waiting", "ready"],
   );
-  assert.deepEqual(keys.describe(ann), { number: 2, key: ann.key, readers: world.leaves });
+  assert.deepEqual(keys.describe(ann), { number: 2, key: ann.key, readers: world.leaves, knownReaders: world.members });
   const [header, content] = [{ ...headerOf(user), mentions: [bob.user], files: [hello] }, new Uint8Array(20_000)];
   const sealed = keys.seal({ ...ann, header, content, keepMs: 5000 });
   const [{ value }] = keys.open({ ...bob, messages: [{ key: ann.key.key, header, sealed }] });
@@ -128,6 +130,7 @@ class Counterpart {
       bytes.write(entry),
       empty,
       unused,
+      empty,
     ]);
     const signed = concat([u8.write(1), list, sign("devices", list)]);
     this.world.rows.set(this.user[0], { signed: concat([signed, sha256(signed).subarray(0, 4)]) });
