@@ -36,6 +36,7 @@ pub use answer::{ApplyError, encode_outcomes};
 pub use machine::ChatMachine;
 pub use rules::cases::{OPEN_PLACES, check_room, needs_evidence};
 pub use rules::encrypted::check_encrypted;
+pub use rules::encrypted_proposals::{empty_if_key_has_ended, has_profile_text, refuse_plain};
 pub use rules::erasure::is_swept;
 pub use rules::holds::has_held_member;
 pub use rules::invites::{invitation, is_valid, may_invite};

@@ -18,6 +18,7 @@ pub(crate) mod credentials;
 pub(crate) mod cut;
 pub(crate) mod devices;
 pub(crate) mod encrypted;
+pub(crate) mod encrypted_proposals;
 pub(crate) mod erasure;
 pub(crate) mod features;
 pub(crate) mod freeze;

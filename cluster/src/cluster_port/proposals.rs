@@ -2,6 +2,8 @@
 
 use std::pin::pin;
 
+use folkmoot_chat::refuse_plain;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{Outcome, command, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -46,6 +48,22 @@ fn newest_seq(outcomes: &[Outcome], positions: &[usize]) -> Option<u64> {
 }
 
 impl NodePort {
+    /// Refuses the commands that would bring a readable text of an encrypted conversation into a
+    /// journal, and proposes the others.
+    pub(super) async fn propose_without_plain(
+        &self,
+        group: GroupId,
+        mut ops: Vec<command::Op>,
+        tentative: bool,
+    ) -> Vec<Result<Outcome, Fault>> {
+        let checks: Vec<_> = ops.iter().map(refuse_plain).collect();
+        ops.retain(|op| refuse_plain(op).is_ok());
+        let mut results = self.propose_many(group, ops, tentative).await.into_iter();
+        let mut next = || results.next().unwrap_or_else(|| Err(Code::Internal.into()));
+        let checks = checks.into_iter();
+        checks.map(|check| check.and_then(|()| next())).collect()
+    }
+
     /// Proposes commands, and waits until their effects are visible on this node.
     ///
     /// # Errors

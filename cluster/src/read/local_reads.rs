@@ -19,9 +19,9 @@ use folkmoot_storage::{
 };
 use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
-    CountReaders, CursorValue, FetchRows, FindMembers, FindReaders, GroupHead, GroupHeads, Head,
-    HomeState, Kind, ListGroupsOnNode, MemberPage, Moved, ReaderCounts, ReconcileRows, Row,
-    RowDiff, RowPage, SealedEntry,
+    CountReaders, CursorValue, FetchRows, FindMembers, FindReaders, GroupHead, GroupHeads,
+    GroupKeysValue, Head, HomeState, Kind, ListGroupsOnNode, MemberPage, Moved, ReaderCounts,
+    ReconcileRows, Row, RowDiff, RowPage, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -159,6 +159,14 @@ impl LocalReads {
         found
             .map(|bytes| value::decode_value(bytes).map_err(storage))
             .transpose()
+    }
+
+    /// Who has the keys of an encrypted conversation. `None`: this copy cannot tell.
+    pub(crate) fn group_keys(&self, place: &Place) -> Option<GroupKeysValue> {
+        match self.row(place, &RowKey::GroupKeys).ok()??.value? {
+            row::Value::GroupKeys(keys) => Some(keys),
+            _ => None,
+        }
     }
 
     /// Reads rows whose key starts with `prefix`, after the key `after`.

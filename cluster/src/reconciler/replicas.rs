@@ -230,7 +230,20 @@ impl Reconciler {
         let stop = self.stop.child_token();
         let leadership = self.heed(&raft, stop.clone());
         let stamps = Arc::clone(&self.shared.stamps);
-        let voter = LocalReplica::start(shard.id, raft, leadership, extent, stamps, stop.clone());
+        let (reads, view) = (
+            Arc::clone(&self.shared.read_router.reads),
+            Arc::clone(&self.shared.view),
+        );
+        let keys = Box::new(move |group: &_| reads.group_keys(&view.place_of(group)));
+        let voter = LocalReplica::start(
+            shard.id,
+            raft,
+            leadership,
+            extent,
+            stamps,
+            keys,
+            stop.clone(),
+        );
         let outbox = Outbox {
             voter: voter.clone(),
             added: work.outbox.subscribe(),

@@ -1,0 +1,78 @@
+//! What must not even be proposed for an encrypted conversation. Apply refuses all of it too, but
+//! only after the command has reached the journal of each voter.
+
+use bytes::Bytes;
+use folkmoot_wire::entry::{
+    APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
+};
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{Append, Cipher, GroupKeysValue, Kind, ProfileBody};
+use folkmoot_wire::{Code, Fault, without};
+use prost::Message;
+
+/// Refuses a command for an encrypted conversation if it has a text that nodes could read.
+///
+/// # Errors
+/// `forbidden`, as from the home.
+pub fn refuse_plain(op: &Op) -> Result<(), Fault> {
+    let what = match op {
+        Op::Tell(_) => Some("private notices"),
+        Op::EditNote(_) => Some("notes"),
+        Op::SetSticker(_) => Some("stickers"),
+        Op::AddScheduled(_) | Op::ReplaceScheduled(_) => Some("scheduled messages"),
+        Op::AddHistory(_) => Some("imports"),
+        _ => op.append().and_then(plain_in),
+    };
+    what.map_or(Ok(()), |what| {
+        let detail = format!("encrypted conversations have no {what}");
+        Err(Fault::new(Code::Forbidden, detail))
+    })
+}
+
+fn plain_in(append: &Append) -> Option<&'static str> {
+    let kind = append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS);
+    match (kind, Kind::try_from(kind)) {
+        (APPEND_PACKET, _) => Some("red packets"),
+        (_, Ok(Kind::Notice)) => Some("notices"),
+        (APPEND_POLL, _) | (_, Ok(Kind::Message | Kind::Action | Kind::Edit)) => {
+            without!(OnlyEncrypted => { return None; });
+            let is_opaque = append.cipher == Cipher::Mls as i32 && append.encrypted.is_some();
+            (!is_opaque).then_some("messages that no member's device has encrypted")
+        }
+        (APPEND_SETTINGS, _) | (_, Ok(Kind::Profile)) => {
+            has_profile_text(&append.body).then_some("topic and no announcement")
+        }
+        _ => None,
+    }
+}
+
+/// Whether the body of a change of the profile may have a topic or an announcement.
+#[must_use]
+pub fn has_profile_text(body: &Bytes) -> bool {
+    let Ok(body) = ProfileBody::decode(body.clone()) else {
+        return true;
+    };
+    let change = body.settings.unwrap_or_default();
+    !(body.changes.is_empty() && change.topic().is_empty() && change.announcement().is_empty())
+}
+
+/// Takes the content from a message whose key has ended, which a former member or device could open.
+/// The home still answers the rest: with the result of an earlier attempt, or with its refusal.
+///
+/// `keys` may be outdated, because a key that has ended never serves again.
+pub fn empty_if_key_has_ended(keys: &GroupKeysValue, append: &mut Append) {
+    let Some(parts) = append.encrypted.as_deref_mut() else {
+        return;
+    };
+    let is_other_key = parts.key == keys.number && parts.key_check != keys.check;
+    let has_ended =
+        parts.key <= keys.number && (keys.check_key(parts.key).is_err() || is_other_key);
+    if has_ended && append.kind != Kind::Rekey as i32 {
+        // No conversation has this key, so the message makes no entry.
+        parts.key = u64::MAX;
+        append.body = Bytes::from_static(&[0]);
+    }
+}
+
+#[cfg(test)]
+mod tests;
