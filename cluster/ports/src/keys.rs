@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use bytes::Bytes;
 use folkmoot_wire::limits::BUSY_RETRY_MS;
 use folkmoot_wire::limits::keys::COPIES_PAGE;
 use folkmoot_wire::proto::row::Value;
@@ -154,4 +155,36 @@ pub async fn own_keys(port: &dyn ClusterPort, user: UserId) -> Result<OwnKeys, F
         }
     }
     Err(changing())
+}
+
+/// Whether the home of a user has this group in the user's list.
+///
+/// # Errors
+/// When that home does not answer.
+pub async fn is_listed(
+    port: &dyn ClusterPort,
+    user: UserId,
+    group: GroupId,
+) -> Result<bool, Fault> {
+    match at_home(port, user.self_group(), RowKey::Listed(group)).await {
+        Ok(value) => Ok(matches!(value, Some(Value::Listed(value)) if value.listed)),
+        // The self group is created a moment after its user.
+        Err(fault) if fault.code == Code::NotFound => Ok(false),
+        Err(fault) => Err(fault),
+    }
+}
+
+/// Whether the copy from which this node reads a user's list of groups has this change of the
+/// user's devices, and so all groups that were listed before it.
+///
+/// # Errors
+/// When no node answers.
+pub async fn has_devices_here(
+    port: &dyn ClusterPort,
+    user: UserId,
+    change: u64,
+) -> Result<bool, Fault> {
+    let page = port.rows(user.self_group(), Some(RowKind::Devices), Bytes::new(), 1);
+    let value = page.await?.0.pop().and_then(|row| row.value);
+    Ok(matches!(value, Some(Value::Devices(value)) if value.change >= change))
 }

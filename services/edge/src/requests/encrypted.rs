@@ -1,5 +1,6 @@
 //! Checks the form of what members send into encrypted conversations.
 
+use folkmoot_chat::has_profile_text;
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{Cipher, EncryptedParts, Kind, Send, SettingsChange};
@@ -12,8 +13,8 @@ use crate::withheld::is_encrypted;
 /// The shortest encrypted reaction: its authentication tag alone has so many bytes.
 const REACTION_MIN: usize = 16;
 
-/// Refuses the features whose texts nodes would read. The home does so too, but only after the text
-/// has reached the disks of its voters.
+/// Refuses the features whose texts nodes would read. The cluster does so too, but a word list or
+/// the application's check would have got the text by then.
 pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
     let has_text =
         |change: &SettingsChange| !(change.topic().is_empty() && change.announcement().is_empty());
@@ -27,6 +28,9 @@ pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
         Request::UpdateProfile(update) => (&update.group, "profile that clients edit"),
         Request::ChangeSettings(settings) if settings.change.as_ref().is_some_and(has_text) => {
             (&settings.group, "topic and no announcement")
+        }
+        Request::Send(send) if send.kind() == Kind::Profile && has_profile_text(&send.body) => {
+            (&send.group, "topic and no announcement")
         }
         _ => return Ok(()),
     };

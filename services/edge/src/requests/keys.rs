@@ -1,6 +1,7 @@
 //! The keys of encrypted conversations, and the devices of users. The homes check sizes, lists and
 //! rights. No node looks into the bytes.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -8,13 +9,14 @@ use folkmoot_ports::keys;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Append, ChangeDevices, Devices, DevicesValue, EncryptedParts, EndLeaves, GetDevices,
-    GetGroupKeys, GetKeyCopies, GiveUpLeaves, Kind, Ok as Done, Rekey, ReportUnreadable,
-    SetDevices, UserDevices, command,
+    GetGroupKeys, GetKeyCopies, GiveUpLeaves, Kind, Ok as Done, OwnKeys, Rekey, RekeyBody,
+    ReportUnreadable, SetDevices, UserDevices, command,
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use futures_util::future::try_join_all;
 use futures_util::stream::{self, StreamExt};
 use prost::Message;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid, user_id};
 use super::contacts::followed;
@@ -27,6 +29,26 @@ use crate::session::send_queue::reply_to;
 const AT_ONCE: usize = 16;
 /// How long a request for devices waits for one home. After this time, it also asks no further ones.
 const HOME_WAIT: Duration = Duration::from_secs(4);
+
+/// The pauses while a change is on its way to a list or a copy, in milliseconds.
+const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
+
+fn not_yet() -> Fault {
+    Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS)
+}
+
+async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
+where
+    F: Future<Output = Result<bool, Fault>>,
+{
+    for pause_ms in PAUSES_MS {
+        if look().await? {
+            return Ok(());
+        }
+        sleep(Duration::from_millis(pause_ms)).await;
+    }
+    look().await?.then_some(()).ok_or_else(not_yet)
+}
 
 fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     let group = group_id(group)?;
@@ -45,6 +67,8 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
     check_count("bytes of the body", body.encoded_len(), limits::BODY_MAX)?;
     // Empty copies are small in the frame, and would be large in the memory of all voters.
     check_count("copies", request.copies.len(), limits::keys::LEAVES)?;
+    check_count("added", body.added.len(), limits::keys::LEAVES)?;
+    wait_for_lists(session, group, &body).await?;
     let op = command::Op::Append(Append {
         client_msg_id: request.client_msg_id,
         kind: Kind::Rekey as i32,
@@ -58,6 +82,38 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
         ..new_append(session)?
     });
     reply_to(session.core.cluster_port.propose(group, op).await?)
+}
+
+/// A user who ends a device rekeys the groups in their list. So nobody gets a first leaf before their
+/// list has the group, which follows a moment after the join.
+async fn wait_for_lists(session: &Session, group: GroupId, body: &RekeyBody) -> Result<(), Fault> {
+    if body.added.is_empty() {
+        return Ok(());
+    }
+    session.member(group).await?;
+    let port = &*session.core.cluster_port;
+    let keys = keys::group_keys(port, group, false)
+        .await?
+        .value
+        .unwrap_or_default();
+    let mut newcomers = BTreeSet::new();
+    for leaf in body.added.iter().filter(|leaf| !keys.has_leaf(&leaf.user)) {
+        if !keys.waiting.contains(&leaf.user) {
+            return Err(Fault::new(
+                Code::Conflict,
+                "the rekey adds a user who is no member",
+            ));
+        }
+        newcomers.insert(user_id(&leaf.user)?);
+    }
+    for users in Vec::from_iter(newcomers).chunks(AT_ONCE) {
+        let mut waits = Vec::new();
+        for &user in users {
+            waits.push(wait_until(move || keys::is_listed(port, user, group)));
+        }
+        try_join_all(waits).await?;
+    }
+    Ok(())
 }
 
 pub(super) async fn give_up_leaves(
@@ -139,8 +195,17 @@ async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
 pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
     // Otherwise the session could miss a change between this reply and the first push.
     followed(session).await;
-    let found = keys::own_keys(&*session.core.cluster_port, session.user);
-    Ok(Body::OwnKeys(found.await?))
+    Ok(Body::OwnKeys(own_keys(session).await?))
+}
+
+/// A device that learns of an ended one reads the list of groups next, which must not be older.
+async fn own_keys(session: &Session) -> Result<OwnKeys, Fault> {
+    let (port, user) = (&*session.core.cluster_port, session.user);
+    let own = keys::own_keys(port, user).await?;
+    if let Some(change) = own.devices.as_ref().map(|devices| devices.change) {
+        wait_until(move || keys::has_devices_here(port, user, change)).await?;
+    }
+    Ok(own)
 }
 
 pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Result<Body, Fault> {
@@ -160,7 +225,6 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         device: session.device.0,
         session: session.recipient.account_session.map_or(0, |own| own.id),
     });
-    let not_yet = || Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS);
     match port
         .propose(session.user.self_group(), op)
         .await
@@ -170,7 +234,7 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         Err(fault) if fault.code == Code::NotFound => return Err(not_yet()),
         answer => drop(answer?),
     }
-    let stored = keys::own_keys(port, session.user).await?;
+    let stored = own_keys(session).await?;
     // A voter that is behind has the earlier rows. The device would take them for a restored backup.
     let is_current = stored.devices.as_ref().is_some_and(|value| {
         value.change > replaces || (value.signed == signed && stored.own_keys == own_keys)

@@ -10,11 +10,13 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Cipher, CreateGroup, DevicesValue, EncryptionMode, GetDevices, GetGroupKeys, GetKeyCopies,
-    GroupPush, GroupSummary, Hello, History, KeyCopy, KeyDevice, Kind, Leaf, ListGroups,
-    OpenDirect, PollRules, ReactTo, Rekey, RekeyBody, ReportUnreadable, Send, SetDevices,
-    TellMember, UnreadableReason, VoteIn,
+    GetOwnKeys, GroupPush, GroupSummary, Hello, History, KeyCopy, KeyDevice, Kind, Leaf,
+    ListGroups, OpenDirect, PollRules, ProfileBody, ReactTo, Rekey, RekeyBody, ReportUnreadable,
+    Send, SetDevices, TellMember, UnreadableReason, VoteIn,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, limits, version};
+use prost::Message;
 
 use super::client::{Client, error, hello, text};
 use super::receipts::raise_apply_version;
@@ -163,6 +165,18 @@ async fn a_member_sees_nothing_until_a_rekey_lets_them_in() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn nobody_is_let_in_before_their_list_has_the_group() {
+    let (world, mut ann, mut bob, group) = with_group(EdgeOptions::default()).await;
+    bob.join(group, "bob").await;
+    world.not_yet_at_home.lock().insert(RowKey::Listed(group));
+    let early = Request::Rekey(ann.new_tree(group, 2, Some(&bob)));
+    assert_eq!(error(ann.call(early).await).0, Code::Unavailable);
+    ann.rekey(group, 2, None).await;
+    world.not_yet_at_home.lock().clear();
+    ann.rekey(group, 3, Some(&bob)).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_session_that_missed_its_rekey_or_only_the_rows_gets_later_messages() {
     let_in_with_loss(Vec::clear).await;
     let_in_with_loss(|pushes| pushes.iter_mut().for_each(|push| push.rows.clear())).await;
@@ -220,7 +234,15 @@ async fn plain_texts_and_bad_forms_do_not_reach_the_home() {
         files: vec![Bytes::from("no id"); count],
         ..good.clone()
     };
+    let profile = ProfileBody {
+        changes: vec!["secret".into()],
+        settings: None,
+    };
     let cases = [
+        (
+            ann.entry(group, Kind::Profile, profile.encode_to_vec().into()),
+            Code::Forbidden,
+        ),
         (
             ann.entry(group, Kind::Message, text("secret")),
             Code::Forbidden,
@@ -348,6 +370,10 @@ async fn devices_reach_the_own_sessions_and_others_ask_for_them_by_page() {
         phone.keys_changed().await,
         ann.user.unwrap().self_group().to_bytes()
     );
+    // The list of groups would be as old as this copy.
+    world.only_at_home.lock().insert(RowKey::Devices);
+    let own = phone.call(Request::GetOwnKeys(GetOwnKeys {})).await;
+    assert_eq!(error(own).0, Code::Unavailable);
     let users = [vec![bob.user()], vec![ann.user(); 9]].concat();
     let Body::Devices(found) = bob.call(Request::GetDevices(GetDevices { users })).await else {
         panic!("no devices")

@@ -54,6 +54,8 @@ pub(super) struct World {
     pub(super) wanted: Mutex<BTreeMap<GroupId, i64>>,
     /// Rows that only the home has so far.
     pub(super) only_at_home: Mutex<BTreeSet<RowKey>>,
+    /// Rows that are still on their way to their home.
+    pub(super) not_yet_at_home: Mutex<BTreeSet<RowKey>>,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
     /// If set, the local copy ends at this head.
@@ -105,6 +107,7 @@ impl World {
             latency: Mutex::default(),
             wanted: Mutex::default(),
             only_at_home: Mutex::default(),
+            not_yet_at_home: Mutex::default(),
             row_latency: Mutex::default(),
             head_here: Mutex::default(),
             tentative: Mutex::default(),

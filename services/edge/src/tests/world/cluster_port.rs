@@ -199,6 +199,9 @@ impl ClusterPort for World {
     }
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        if self.not_yet_at_home.lock().contains(&key) {
+            return Ok(None);
+        }
         let key = keys::rows::key(&group, &key);
         let bytes = self.store.get(Table::Rows, &key).unwrap();
         Ok(bytes.map(|bytes| value::decode_value(bytes).unwrap()))
@@ -225,11 +228,13 @@ impl ClusterPort for World {
         let (limit, way) = (limit as usize, Direction::Forward);
         let scan = self.store.scan(Table::Rows, &from, &to, limit, way);
         let decoded = scan.unwrap().into_iter();
-        let rows: Vec<Row> = decoded
+        let mut rows: Vec<Row> = decoded
             .map(|(_, bytes)| value::decode_value(bytes).unwrap())
             .collect();
         let full = rows.len() == limit;
         let next = rows.last().filter(|_| full).map(|row| row.key.clone());
+        let not_here = self.only_at_home.lock();
+        rows.retain(|row| not_here.iter().all(|key| key.to_bytes() != row.key));
         Ok((rows, next.unwrap_or_default()))
     }
 
