@@ -16,3 +16,4 @@ pub(crate) mod responses;
 pub mod session;
 pub mod streams;
 pub mod timeline;
+pub(crate) mod versions;

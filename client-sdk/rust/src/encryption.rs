@@ -1,7 +1,6 @@
 //! Encrypted conversations: the user's keys and devices, and who can read.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use folkmoot_keys::Error as KeysError;
 use folkmoot_wire::proto::client_frame::Request;
@@ -15,12 +14,9 @@ use crate::error::{ClientError, Result};
 use crate::event::Events;
 use crate::group::{Group, NewGroup};
 use crate::keyring::values::{KeyAccess, KeyDevice, KeyState, KeyStatus, SafetyNumber};
-use crate::keyring::{Keyring, Wish, to_the_end};
+use crate::keyring::{ASK_FOR_KEYS_EVERY, Keyring, Wish, to_the_end};
 use crate::keys::{Keys, turned_off};
 use crate::receipt::Sent;
-
-/// How often a device that waits for its keys asks for them: it can miss the node's push.
-const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
 
 /// The keys of a client. Once a conversation is encrypted, its [`Group`] works like any other.
 ///
@@ -124,7 +120,7 @@ impl Encryption {
 
     /// A key for [`Encryption::new_keys`] or [`Encryption::new_recovery_key`]. This changes nothing. Let
     /// the user save it first, and keep the old one until that call has succeeded: after an error, one
-    /// of the two works. Then repeat the call with the same key. Never pass an earlier one.
+    /// of the two works. Then repeat the call with the same key, on this device.
     ///
     /// # Errors
     /// When the client has ended.
@@ -138,8 +134,8 @@ impl Encryption {
     /// [`Encryption::finish_rekeys`].
     ///
     /// # Errors
-    /// `invalid` if the recovery key is mistyped. Pass a newly [drawn](Encryption::draw_recovery_key)
-    /// one, and never an earlier one: that would be accepted, and open everything again.
+    /// `invalid` if the recovery key is mistyped, or was used before: pass a newly
+    /// [drawn](Encryption::draw_recovery_key) one.
     pub async fn new_keys(&self, recovery_key: &str) -> Result<()> {
         let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
         to_the_end(async move { keyring.new_keys(&key).await }).await

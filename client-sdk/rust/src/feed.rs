@@ -14,7 +14,8 @@ use tokio::task::JoinHandle;
 
 use crate::core::timeline::Point;
 use crate::entry::Entry;
-use crate::keys::{Keys, Patience};
+use crate::keys::{Keys, Patience, Showing};
+use crate::unreadable::Unreadable;
 
 /// Groups whose reader took entries. Wakes the driver.
 #[derive(Debug, Default)]
@@ -79,7 +80,8 @@ impl Feed {
 /// The entries of a group, in order and without duplicates.
 ///
 /// An entry counts as read when you ask for the next one. With a durable local
-/// store, reading continues after it when the application restarts.
+/// store, reading continues after it when the application restarts. In an
+/// encrypted conversation, the stream waits until the device has keys.
 #[derive(Debug)]
 pub struct Entries {
     group: GroupId,
@@ -140,21 +142,45 @@ impl Entries {
         let Some((keys, patience)) = &self.keys else {
             return self.rx.poll_recv(cx);
         };
-        loop {
-            if let Some(task) = &mut self.opening {
+        // A view shows an unreadable message, and opens it later.
+        let is_stream = *patience == Patience::Endless;
+        let entry = loop {
+            let entry = if let Some(task) = &mut self.opening {
                 let opened = ready!(Pin::new(task).poll(cx));
                 self.opening = None;
-                return Poll::Ready(opened.unwrap_or_default().pop());
-            }
-            let Some(mut entry) = ready!(self.rx.poll_recv(cx)) else {
-                return Poll::Ready(None);
+                let Some(entry) = opened.unwrap_or_default().pop() else {
+                    return self.end();
+                };
+                if !(is_stream && entry.unreadable().is_some_and(Unreadable::may_pass)) {
+                    break entry;
+                }
+                if self.rx.is_closed() {
+                    return self.end();
+                }
+                entry
+            } else {
+                let Some(mut entry) = ready!(self.rx.poll_recv(cx)) else {
+                    return Poll::Ready(None);
+                };
+                keys.open_at_once(&mut entry);
+                if entry.unreadable().is_none() {
+                    break entry;
+                }
+                entry
             };
-            keys.open_at_once(&mut entry);
-            if entry.unreadable().is_none() {
-                return Poll::Ready(Some(entry));
-            }
             self.opening = Some(Arc::clone(keys).open(vec![entry], *patience));
+        };
+        if is_stream {
+            keys.note_shown(Showing::InStream(&entry));
         }
+        Poll::Ready(Some(entry))
+    }
+
+    /// Ends the stream before an entry that it cannot give. No later one may take its place.
+    fn end(&mut self) -> Poll<Option<Entry>> {
+        self.rx.close();
+        while self.rx.try_recv().is_ok() {}
+        Poll::Ready(None)
     }
 
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {

@@ -7,6 +7,7 @@ mod devices;
 mod reading;
 mod rekeys;
 mod requests;
+mod shown;
 mod upkeep;
 pub(crate) mod values;
 mod vault;
@@ -22,7 +23,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use folkmoot_keys::{Device, Error as KeysError, Id, Key};
 use folkmoot_wire::proto::{EncryptionMode, Send as SendRequest};
-use folkmoot_wire::{ClientMsgId, Code, DeviceId, Fault, GroupId, UserId, limits, text};
+use folkmoot_wire::{Code, DeviceId, Fault, GroupId, UserId, limits, text};
 use rand::Rng;
 use rand::rngs::StdRng;
 use tokio::sync::{Notify, OwnedMutexGuard, Semaphore, broadcast, mpsc, watch};
@@ -32,19 +33,19 @@ use tokio::time::{Instant, timeout};
 use crate::commands::Command;
 use crate::core::outbox::LocalId;
 use crate::core::reactions::ResponseKeys;
+use crate::core::versions::Version;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry::Expiry;
-use crate::keys::{KeyNews, Keys, Patience};
+use crate::keys::{KeyNews, Keys, Patience, Showing};
 use crate::store::{Archive, Identity, KeyStore};
 use crate::unreadable::Unreadable;
 pub(crate) use rekeys::Wish;
+use shown::Shown;
 use vault::Vault;
 
 /// Open calls for keys, and as many again before messages. The others stay free for the application.
 const CALLS: usize = 16;
-/// Shown messages that a client remembers: those of ten full views.
-const SHOWN: usize = 50_000;
 /// Key events that a client remembers.
 const EVENTS: usize = 200;
 /// How long a reader or a writer waits for an answer without which it can go on.
@@ -53,6 +54,8 @@ const BRIEF: Duration = Duration::from_secs(3);
 const GIVEN_UP: Duration = Duration::from_secs(10);
 /// Meanwhile a writer still waits this long, because the home may be back.
 const GLANCE: Duration = Duration::from_millis(700);
+/// How often a device that waits for its keys asks for them: it can miss the node's push.
+pub(crate) const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
 /// Devices look at changed keys within this time, so that one of them is first.
 const SPREAD: Duration = Duration::from_secs(5);
 
@@ -87,17 +90,6 @@ enum Wait {
     Writing(GroupId),
 }
 
-/// The signed fields that tell one message from all others.
-type Authorship = (Option<UserId>, u64, Option<ClientMsgId>);
-
-fn authorship(message: &Entry) -> Authorship {
-    (
-        message.sender(),
-        message.header.device,
-        message.client_msg_id(),
-    )
-}
-
 struct State {
     rng: StdRng,
     user: Option<UserId>,
@@ -118,9 +110,7 @@ struct State {
     /// The unreadable entries that the nodes have counted.
     reported: BTreeSet<(GroupId, u64)>,
     events: VecDeque<String>,
-    /// The messages that the application has got, and their order.
-    shown: BTreeMap<(GroupId, u64), Authorship>,
-    shown_order: VecDeque<(GroupId, u64)>,
+    shown: Shown,
 }
 
 impl fmt::Debug for Keyring {
@@ -164,8 +154,7 @@ impl Keyring {
             given_up_until: BTreeMap::new(),
             reported: BTreeSet::new(),
             events: VecDeque::new(),
-            shown: BTreeMap::new(),
-            shown_order: VecDeque::new(),
+            shown: Shown::default(),
         };
         let keyring = Self {
             parts,
@@ -397,27 +386,12 @@ impl Keys for Keyring {
         tokio::spawn(self.encrypt_for_outbox(local, group, send));
     }
 
-    fn note_shown(&self, message: &Entry, replaces: bool) {
-        let (mut state, place) = (self.state(), (message.group, message.seq()));
-        if (replaces || !state.shown.contains_key(&place))
-            && state.shown.insert(place, authorship(message)).is_none()
-        {
-            state.shown_order.push_back(place);
-        }
-        if state.shown_order.len() > SHOWN
-            && let Some(oldest) = state.shown_order.pop_front()
-        {
-            state.shown.remove(&oldest);
-        }
+    fn note_shown(&self, showing: Showing<'_>) {
+        self.state().shown.note(showing);
     }
 
-    fn differs_from_shown(&self, message: &Entry) -> bool {
-        let shown = self
-            .state()
-            .shown
-            .get(&(message.group, message.seq()))
-            .copied();
-        shown.is_some_and(|shown| shown != authorship(message))
+    fn shown(&self, group: GroupId, seq: u64) -> Option<Vec<Version>> {
+        self.state().shown.get(group, seq)
     }
 
     fn proof(&self, entry: &Entry) -> Option<Bytes> {

@@ -9,8 +9,10 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+use crate::core::messages::Message;
 use crate::core::outbox::LocalId;
 use crate::core::reactions::ResponseKeys;
+use crate::core::versions::Version;
 use crate::entry::Entry;
 use crate::error::Result;
 
@@ -33,8 +35,21 @@ pub(crate) enum Patience {
     Brief,
     /// As long as calls take.
     OneAttempt,
-    /// Until the nodes have answered.
+    /// Until the nodes have answered. Without keys, for a while.
     Endless,
+}
+
+/// How the application gets a message.
+#[derive(Debug, Clone, Copy)]
+#[cfg_attr(not(feature = "encryption"), allow(dead_code))]
+pub(crate) enum Showing<'a> {
+    /// In the view that holds this token.
+    InView(&'a Message, &'a Arc<()>),
+    /// An edit of a message that the view does not have.
+    PastView(&'a Entry),
+    /// An entry of the log, also an edit.
+    InStream(&'a Entry),
+    LookedUp(&'a Message),
 }
 
 pub(crate) trait Keys: ResponseKeys {
@@ -53,12 +68,11 @@ pub(crate) trait Keys: ResponseKeys {
     /// Encrypts a message of the outbox, after a rekey if that is due. Answers with a command.
     fn encrypt(self: Arc<Self>, local: LocalId, group: GroupId, send: SendRequest);
 
-    /// Remembers which message the application has got for a seq, which no signature covers. Only a
-    /// view `replaces` what was shown before.
-    fn note_shown(&self, message: &Entry, replaces: bool);
+    /// Remembers which message the application has got for a seq, which no signature covers.
+    fn note_shown(&self, showing: Showing<'_>);
 
-    /// Whether the application has got another message for this seq.
-    fn differs_from_shown(&self, message: &Entry) -> bool;
+    /// The versions of that message. Empty if the application has got different messages.
+    fn shown(&self, group: GroupId, seq: u64) -> Option<Vec<Version>>;
 
     /// What proves to others who wrote an entry, which is not opened yet.
     fn proof(&self, entry: &Entry) -> Option<Bytes>;

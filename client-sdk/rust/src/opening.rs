@@ -12,10 +12,11 @@ use tokio::time::timeout;
 use crate::client::Client;
 use crate::core::messages::Message;
 use crate::core::polls::options_at;
+use crate::core::versions::Version;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::Group;
-use crate::keys::{Keys, Patience, turned_off};
+use crate::keys::{Keys, Patience, Showing, turned_off};
 use crate::responses::{Found, only};
 use crate::unreadable::{SignedWith, Unreadable};
 
@@ -25,6 +26,22 @@ const LINE: usize = 100;
 const LINES_AT_ONCE: usize = 16;
 /// How long a list waits for a message that was too long to come with it.
 const LINE_WAIT: Duration = Duration::from_secs(3);
+
+fn exchanged() -> Fault {
+    let detail = "the node has another message there than the one that was shown: open the conversation again";
+    Fault::new(Code::TargetNotFound, detail)
+}
+
+/// Refuses a reaction or a vote that a node could read: it may have made the key of the message.
+pub(crate) fn require_trusted_key(message: &Entry) -> Result<()> {
+    match message.signed_with() {
+        Some(SignedWith::Unconfirmed | SignedWith::NonReader) => {
+            let detail = "nothing proves that a reader of this conversation wrote the message, so a node might read your response: nothing was sent";
+            Err(Fault::new(Code::Forbidden, detail).into())
+        }
+        _ => Ok(()),
+    }
+}
 
 impl Group {
     /// The keys, if this conversation is encrypted.
@@ -55,32 +72,69 @@ impl Group {
     }
 
     /// As [`Keys::note_shown`].
-    pub(crate) fn note_shown<'a>(
-        &self,
-        messages: impl IntoIterator<Item = &'a Entry>,
-        replaces: bool,
-    ) {
+    pub(crate) fn note_shown<'a>(&self, showings: impl IntoIterator<Item = Showing<'a>>) {
         if let Ok(Some(keys)) = self.keys() {
-            for message in messages {
-                keys.note_shown(message, replaces);
+            for showing in showings {
+                keys.note_shown(showing);
             }
         }
     }
 
-    /// A message on which the user acts, not opened yet. A node that could answer with another one
-    /// would get that one forwarded or reported.
+    /// Exactly the versions of a message that the application has got, each unopened and opened.
+    /// Empty if the message is gone. What leaves the conversation must come from here.
+    async fn shown_versions(&self, seq: u64, keys: &dyn Keys) -> Result<Vec<(Entry, Entry)>> {
+        let detail = "this client has not shown that message: read it first";
+        let shown = keys.shown(self.id, seq);
+        let shown = shown.ok_or_else(|| Fault::new(Code::TargetNotFound, detail))?;
+        let mut versions = Vec::new();
+        for version in shown {
+            let mut found = self.look_up_unopened(only(version.seq)).await?;
+            let is_recalled = found.changes.iter().any(|by| by.kind() == Kind::Recall);
+            let Some(unopened) = found.entries.pop().filter(|it| !it.erased && !is_recalled) else {
+                return Ok(Vec::new());
+            };
+            let mut opened = self
+                .open(vec![unopened.clone()], Patience::OneAttempt)
+                .await?;
+            let opened = opened.pop().filter(|opened| Version::of(opened) == version);
+            versions.push((unopened, opened.ok_or_else(exchanged)?));
+        }
+        match versions.is_empty() {
+            true => Err(exchanged().into()),
+            false => Ok(versions),
+        }
+    }
+
+    /// A message to forward: in an encrypted conversation, as the application has got it.
+    pub(crate) async fn as_shown(&self, seq: u64) -> Result<Found> {
+        let Some(keys) = self.keys()? else {
+            return self.target(seq).await;
+        };
+        let mut opened = self
+            .shown_versions(seq, &*keys)
+            .await?
+            .into_iter()
+            .map(|it| it.1);
+        Ok(Found {
+            entries: Vec::from_iter(opened.next()),
+            changes: opened.collect(),
+            more: false,
+        })
+    }
+
+    /// A message that the user edits or responds to, not opened yet. If the application has got one
+    /// for this seq, it is that one.
     async fn target_unopened(&self, seq: u64) -> Result<Found> {
         let mut found = self.look_up_unopened(only(seq)).await?;
         let Some(keys) = self.keys()? else {
             return Ok(found);
         };
         let message = found.entries.pop().filter(|entry| entry.seq() == seq);
-        if message
-            .as_ref()
-            .is_some_and(|message| !message.erased && keys.differs_from_shown(message))
+        if let Some(message) = message.as_ref().filter(|message| !message.erased)
+            && let Some(shown) = keys.shown(self.id, seq)
+            && !(shown.first()).is_some_and(|first| first.is_same_entry(&Version::of(message)))
         {
-            let detail = "the node has another message there than the one that was shown: open the conversation again";
-            return Err(Fault::new(Code::TargetNotFound, detail).into());
+            return Err(exchanged().into());
         }
         let author = message
             .as_ref()
@@ -150,23 +204,20 @@ impl Group {
         Ok(page)
     }
 
-    /// The current text of an encrypted message, and the proof of its author. `None` if this device
-    /// cannot read it.
-    pub(crate) async fn evidence(&self, seq: u64) -> Result<Option<(String, Bytes)>> {
-        let Some(keys) = self.keys()? else {
+    /// The text of an encrypted message as the application has got it, and the proof of its author.
+    /// `None` if this device cannot read it, or if the application has only its own quote.
+    pub(crate) async fn evidence(
+        &self,
+        seq: u64,
+        has_quote: bool,
+    ) -> Result<Option<(String, Bytes)>> {
+        let keys = self.keys()?;
+        let Some(keys) = keys.filter(|keys| !has_quote || keys.shown(self.id, seq).is_some())
+        else {
             return Ok(None);
         };
-        let mut found = self.target_unopened(seq).await?;
-        let Some(newest) = found.changes.pop().or(found.entries.pop()) else {
-            return Ok(None);
-        };
-        let opened = self
-            .open(vec![newest.clone()], Patience::OneAttempt)
-            .await?;
-        Ok(opened
-            .first()
-            .and_then(Entry::text)
-            .zip(keys.proof(&newest)))
+        let newest = self.shown_versions(seq, &*keys).await?.pop();
+        Ok(newest.and_then(|(unopened, opened)| opened.text().zip(keys.proof(&unopened))))
     }
 
     async fn last_message(&self, last: &mut LastMessage) -> Option<Message> {

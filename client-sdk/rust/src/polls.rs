@@ -8,6 +8,7 @@ use folkmoot_wire::{Code, Fault};
 
 use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
+use crate::opening::require_trusted_key;
 
 /// A question to the members of a group, for [`Post::poll`](crate::Post::poll).
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -75,8 +76,10 @@ impl Group {
             return self.change_poll(request(choices.to_vec())).await;
         };
         let order = self
-            .with_key_of(seq, &*keys, |message| keys.poll_order(message))
-            .await?;
+            .with_key_of(seq, &*keys, |message| {
+                require_trusted_key(message).map(|()| keys.poll_order(message))
+            })
+            .await??;
         if !choices.iter().all(|choice| order.contains(choice)) {
             return Err(Fault::new(Code::Invalid, "the message has no such option").into());
         }

@@ -232,13 +232,15 @@ impl Group {
     }
 
     /// Forwards a message with its files to another group. The copy names
-    /// neither this group nor the author. A poll begins again there.
+    /// neither this group nor the author. A poll begins again there. Of an encrypted
+    /// message, it forwards the version that this client has last given you.
     ///
     /// # Errors
-    /// When this user cannot see the message, or cannot post there.
+    /// When this user cannot see the message, or cannot post there. Also for
+    /// an encrypted message that you have not read from this client.
     pub async fn forward(&self, seq: u64, to: &Group) -> Result<Sent> {
         let message = self
-            .current(self.target(seq).await?)
+            .current(self.as_shown(seq).await?)
             .messages
             .pop()
             .filter(|message| !message.recalled);

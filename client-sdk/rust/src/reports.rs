@@ -20,7 +20,8 @@ pub struct Report {
 impl Report {
     /// Reports a message. Moderators get a copy, which stays if its author recalls it. A file
     /// whose store is slow or out of reach is copied later, if it still exists then.
-    /// In an encrypted conversation, the copy has the signature of the author.
+    /// In an encrypted conversation, it is the version that this client has last given you, with the
+    /// signature of the author. Read the message first, or add a [quote](Report::quote).
     pub fn message(group: GroupId, seq: u64, reason: ReportReason) -> Self {
         let mut report = Self::group(group, reason);
         (report.request.seq, report.is_of_message) = (seq, true);
@@ -84,9 +85,10 @@ impl Client {
             return Err(Fault::new(Code::Invalid, "no message has the seq 0").into());
         }
         check_length(&report.request.text)?;
+        let (seq, has_quote) = (report.request.seq, !report.request.quote.is_empty());
         if report.is_of_message
             && let Ok(group) = GroupId::from_slice(&report.request.group)
-            && let Some((text, proof)) = self.group(group).evidence(report.request.seq).await?
+            && let Some((text, proof)) = self.group(group).evidence(seq, has_quote).await?
             && text.contains(&report.request.quote)
         {
             report.request.proof = proof;

@@ -16,7 +16,8 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::group::Group;
-use crate::keys::Patience;
+use crate::keys::{Patience, Showing};
+use crate::opening::require_trusted_key;
 
 /// A part of a thread.
 #[derive(Debug, Clone, PartialEq)]
@@ -57,6 +58,7 @@ impl Group {
                 text::check_reaction(&emoji)?;
                 let encrypted = self
                     .with_key_of(seq, &*keys, |message| {
+                        require_trusted_key(message)?;
                         keys.encrypt_reaction(message, &emoji)
                     })
                     .await??;
@@ -164,7 +166,6 @@ impl Group {
             changes,
             more,
         } = found;
-        self.note_shown(&entries, false);
         let hidden = self.client.own().hidden(&self.id);
         let mut messages: Vec<Message> = entries
             .into_iter()
@@ -177,6 +178,7 @@ impl Group {
                 message.change(change);
             }
         }
+        self.note_shown(messages.iter().map(Showing::LookedUp));
         Replies { messages, more }
     }
 }

@@ -16,6 +16,7 @@ use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
+use crate::keys::Showing;
 
 /// How long [`Client::search`] waits for the server. The connection may be lost without a notice.
 const SERVER_WAIT: Duration = Duration::from_secs(5);
@@ -118,10 +119,14 @@ impl Client {
         group: Option<GroupId>,
         limit: usize,
     ) -> Vec<Message> {
-        match self.archive() {
-            Some(archive) => archive.search(text, group, limit).await,
-            None => Vec::new(),
+        let Some(archive) = self.archive() else {
+            return Vec::new();
+        };
+        let found = archive.search(text, group, limit).await;
+        for message in &found {
+            (self.group(message.entry.group)).note_shown([Showing::LookedUp(message)]);
         }
+        found
     }
 
     async fn search_in(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {

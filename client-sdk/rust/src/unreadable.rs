@@ -25,6 +25,13 @@ pub enum Unreadable {
     NotEncrypted,
 }
 
+impl Unreadable {
+    /// Whether the message can still open. A stream gives it only once, and so waits.
+    pub(crate) fn may_pass(self) -> bool {
+        matches!(self, Self::KeyPending | Self::NoKeys)
+    }
+}
+
 impl fmt::Display for Unreadable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -49,6 +56,9 @@ pub enum SignedWith {
     Former,
     /// Keys that this user has not confirmed. Mark the message.
     Unconfirmed,
+    /// Those of a user whom this device has never seen among the readers of the group: a former
+    /// member, or an account of a node. Mark the message.
+    NonReader,
 }
 
 pub(crate) type Opening = Result<SignedWith, Unreadable>;
@@ -56,10 +66,11 @@ pub(crate) type Opening = Result<SignedWith, Unreadable>;
 /// Applications and archives build an `Entry` from its fields, so it can get no further one. Its
 /// `header.cipher` has the result instead, as a number that the protocol does not use. Archives keep
 /// these numbers.
-const CIPHERS: [(i32, Opening); 10] = [
+const CIPHERS: [(i32, Opening); 11] = [
     (-1, Ok(SignedWith::Current)),
     (-2, Ok(SignedWith::Former)),
     (-3, Ok(SignedWith::Unconfirmed)),
+    (-4, Ok(SignedWith::NonReader)),
     (Cipher::Mls as i32, Err(Unreadable::KeyPending)),
     (Cipher::None as i32, Err(Unreadable::NotEncrypted)),
     (-10, Err(Unreadable::NoKeys)),

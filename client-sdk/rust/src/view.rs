@@ -3,10 +3,11 @@
 mod reopening;
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::paging::{Pager, is_in_timeline};
-use folkmoot_wire::proto::LogSlice;
+use folkmoot_wire::proto::{Kind, LogSlice};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
@@ -17,7 +18,7 @@ use crate::error::{ClientError, Result};
 use crate::expiry;
 use crate::feed::Entries;
 use crate::group::{Group, Range};
-use crate::keys::Patience;
+use crate::keys::{Patience, Showing};
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
@@ -68,6 +69,8 @@ pub struct View {
     changes: VecDeque<Change>,
     /// Only in an encrypted conversation.
     reopening: Option<Reopening>,
+    /// For [`Showing::InView`].
+    token: Arc<()>,
 }
 
 impl Group {
@@ -153,6 +156,7 @@ impl Group {
             entries: self.entries_after(end, wait).await?,
             messages,
             complete: false,
+            token: Arc::default(),
         })
     }
 
@@ -260,7 +264,15 @@ impl View {
                 }
             };
             self.unsent.seen(&entry);
-            self.group.note_shown([&entry], true);
+            let seq = match entry.kind() {
+                Kind::Edit => entry.header.target,
+                _ => entry.seq(),
+            };
+            if !entry.follows {
+                self.token = Arc::default();
+            } else if entry.kind() == Kind::Edit && self.messages.get(seq).is_none() {
+                self.group.note_shown([Showing::PastView(&entry)]);
+            }
             if let Some(reopening) = &mut self.reopening
                 && entry.unreadable().is_some()
             {
@@ -273,6 +285,9 @@ impl View {
                 || entry.disappears_at_ms().is_some()
                 || self.group.client.expiry().of(&self.group.id).keep_ms > 0;
             let mut changes = self.messages.append(entry);
+            if self.reopening.is_some() {
+                self.note_shown(self.messages.get(seq));
+            }
             if can_expire && self.drop_expired() {
                 changes.retain(|change| match change {
                     Change::Added(seq) | Change::Edited(seq) => self.messages.get(*seq).is_some(),
@@ -363,10 +378,7 @@ impl View {
             }
         }
         if self.reopening.is_some() {
-            self.group.note_shown(
-                self.messages.all().iter().map(|message| &message.entry),
-                true,
-            );
+            self.note_shown(self.messages.all());
             let entries = self.messages.unreadable().cloned().collect();
             let entries = self.group.open(entries, Patience::Brief).await?;
             self.reopen(entries);
@@ -387,7 +399,13 @@ impl View {
         {
             archive.keep(entries);
         }
+        self.note_shown(changed.iter().filter_map(|seq| self.get(*seq)));
         changed
+    }
+
+    fn note_shown<'a>(&'a self, messages: impl IntoIterator<Item = &'a Message>) {
+        let messages = messages.into_iter();
+        (self.group).note_shown(messages.map(|message| Showing::InView(message, &self.token)));
     }
 
     /// Adds the page before the first entry, and keeps it.

@@ -19,7 +19,7 @@ words! {
         NoKeys = "no_keys", KeyPending = "key_pending", BeforeKeys = "before_keys", BadKey = "bad_key",
         Forged = "forged", Damaged = "damaged", NotEncrypted = "not_encrypted",
     }
-    SignedWith { Current = "current", Former = "former", Unconfirmed = "unconfirmed" }
+    SignedWith { Current = "current", Former = "former", Unconfirmed = "unconfirmed", NonReader = "non_reader" }
 }
 
 records! {

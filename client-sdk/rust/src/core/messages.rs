@@ -19,6 +19,7 @@ use crate::core::packets::RedPacket;
 use crate::core::polls::Poll;
 use crate::core::reactions::{KnownResponses, Reaction, ResponseKeys};
 use crate::core::timeline::Point;
+use crate::core::versions::{self, Version};
 use crate::entry::Entry;
 use crate::unreadable::{SignedWith, Unreadable};
 
@@ -64,6 +65,8 @@ pub struct Message {
     pub replies: u64,
     /// The seq of the latest one.
     pub last_reply: Option<u64>,
+    /// Empty in a normal conversation.
+    pub(crate) versions: Vec<Version>,
 }
 
 /// Nodes of older versions pass on the preview of any address, such as one of a script.
@@ -98,6 +101,7 @@ impl Message {
             reactions: Vec::new(),
             replies: 0,
             last_reply: None,
+            versions: Vec::from_iter(entry.group.is_encrypted().then(|| Version::of(&entry))),
             entry,
         }
     }
@@ -174,6 +178,9 @@ impl Message {
         // An edit without files of its own keeps those of the message.
         if !content.attachments.is_empty() {
             self.attachments = content.attachments;
+        }
+        if by.group.is_encrypted() {
+            versions::add_edit(&mut self.versions, Version::of(by));
         }
         self.edited = Some(by.seq());
         Some(Change::Edited(self.seq()))

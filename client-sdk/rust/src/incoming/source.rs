@@ -17,7 +17,7 @@ use crate::core::incoming::{IncomingStart, Position, Reader, Turn};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Range;
-use crate::keys::Patience;
+use crate::keys::{Patience, Showing};
 use crate::unreadable::Unreadable;
 
 /// Entries of one turn.
@@ -141,12 +141,10 @@ impl Source {
             .retain(|entry| entry.unreadable() != Some(Unreadable::NotEncrypted));
         // The stream gives a message only once, so it waits for one that can still open.
         let mut reasons = turn.messages.iter().filter_map(Entry::unreadable);
-        if let Some(reason) =
-            reasons.find(|it| matches!(it, Unreadable::KeyPending | Unreadable::NoKeys))
-        {
+        if let Some(reason) = reasons.find(|reason| reason.may_pass()) {
             return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
         }
-        group.note_shown(&turn.messages, true);
+        group.note_shown(turn.messages.iter().map(Showing::InStream));
         Ok((position, turn))
     }
 

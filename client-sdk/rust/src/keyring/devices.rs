@@ -240,13 +240,23 @@ impl Keyring {
             Ok((device.create_keys(rows, about, true, key)?.write, ()))
         })
         .await?;
-        self.mark_recovery_key_saved().await
+        self.finish_key_change().await
     }
 
     pub(crate) async fn new_recovery_key(&self, key: &str) -> Result<()> {
         self.change_own(|device, _, about| Ok(device.new_recovery_key(about, key)?.write))
             .await?;
-        self.mark_recovery_key_saved().await
+        self.finish_key_change().await
+    }
+
+    /// The user has saved the recovery key before the change.
+    async fn finish_key_change(&self) -> Result<()> {
+        let finishing = self.vault.change(|device, writes| {
+            device.finish_key_change();
+            writes.set(UNSAVED.to_owned(), Vec::new());
+            Ok(())
+        });
+        finishing.await
     }
 
     pub(crate) fn is_recovery_key_unsaved(&self) -> bool {

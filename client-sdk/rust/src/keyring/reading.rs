@@ -12,12 +12,13 @@ use folkmoot_wire::proto::{
     Content, EncryptedBody, OwnKeyCopy, ReportUnreadable, UnreadableReason,
 };
 use prost::Message;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::rekeys::Wish;
 use super::requests::no_devices_yet;
 use super::values::KeyState;
-use super::{Keyring, Wait, ids, may_pass, to_the_end};
+use super::vault::{KNOWN_READERS, name};
+use super::{ASK_FOR_KEYS_EVERY, Keyring, Wait, ids, may_pass, to_the_end};
 use crate::entry::Entry;
 use crate::error::Result;
 use crate::keys::Patience;
@@ -34,6 +35,7 @@ pub(super) enum Lack {
     Key,
     /// The key with this number does not fit. A restored backup gives numbers out again.
     OtherKey,
+    /// The keys of this user, or the tree in which they are a reader.
     Sender(Id),
 }
 
@@ -97,11 +99,14 @@ impl Keyring {
             && entry
                 .sender()
                 .is_none_or(|sender| sender != user && !entry.group.is_direct_of(&user, &sender));
+        let is_non_reader = !self.is_known_reader(entry.group, sender);
         let result = match self.decrypt(&device, entry) {
             _ if is_third => Err(Unreadable::Forged),
-            Ok(opened) if !has_asked_for_sender && is_unknown(&opened) => Ok(Lack::Sender(sender)),
+            Ok(opened) if !has_asked_for_sender && (is_non_reader || is_unknown(&opened)) => {
+                Ok(Lack::Sender(sender))
+            }
             Ok(opened) if Content::decode(&opened.content[..]).is_ok() => {
-                show(entry, opened);
+                show(entry, opened, is_non_reader);
                 return None;
             }
             Err(KeysError::NotReady) => Ok(Lack::Key),
@@ -123,6 +128,29 @@ impl Keyring {
         None
     }
 
+    /// A node can make a copy of a key of its own, and write with it from any account that it has.
+    /// In a direct chat, the id names both readers.
+    fn is_known_reader(&self, group: GroupId, user: Id) -> bool {
+        let known = self.vault.get(&name(group, KNOWN_READERS));
+        group.is_direct()
+            || self.user().is_ok_and(|own| *own.as_bytes() == user)
+            || known.chunks(size_of::<Id>()).any(|reader| reader == user)
+    }
+
+    /// Brings the tree up to date if one of these users may be a new reader.
+    async fn look_for_readers(&self, group: GroupId, users: &[Id]) -> Result<()> {
+        let are_known = || users.iter().all(|user| self.is_known_reader(group, *user));
+        if are_known() {
+            return Ok(());
+        }
+        match self.settle(group, Wish::default()).await {
+            Err(error) if (may_pass(&error) || error.code().is_none()) && !are_known() => {
+                Err(error)
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Returns the positions of the entries that lack something.
     fn try_all(&self, entries: &mut [Entry]) -> Vec<(usize, Lack)> {
         let entries = entries.iter_mut().enumerate();
@@ -133,9 +161,31 @@ impl Keyring {
 
     pub(super) async fn open_with(
         self: Arc<Self>,
-        mut entries: Vec<Entry>,
+        entries: Vec<Entry>,
         patience: Patience,
     ) -> Vec<Entry> {
+        let mut changes = self.vault.changes();
+        let entries = Arc::clone(&self).attempt(entries, patience).await;
+        let mut reasons = entries.iter().filter_map(Entry::unreadable);
+        if patience == Patience::Endless
+            && reasons.any(Unreadable::may_pass)
+            && timeout(ASK_FOR_KEYS_EVERY, changes.changed())
+                .await
+                .is_err()
+        {
+            self.schedule_refresh();
+        }
+        entries
+    }
+
+    /// The upkeep reads the own keys.
+    fn schedule_refresh(&self) {
+        if let Ok(user) = self.user() {
+            self.schedule(user.self_group(), Duration::ZERO);
+        }
+    }
+
+    async fn attempt(self: Arc<Self>, mut entries: Vec<Entry>, patience: Patience) -> Vec<Entry> {
         if self.try_all(&mut entries).is_empty() {
             self.report(&entries);
             return entries;
@@ -200,6 +250,7 @@ impl Keyring {
         if wanted.contains(self.user()?.as_bytes()) {
             self.refresh().await?;
         }
+        self.look_for_readers(group, &wanted).await?;
         for (sender, _) in self.see(&wanted).await? {
             for at in senders.remove(&sender).unwrap_or_default() {
                 self.try_to_open(&mut entries[at], true);
@@ -302,8 +353,9 @@ impl Keyring {
     }
 }
 
-fn show(entry: &mut Entry, opened: Opened) {
+fn show(entry: &mut Entry, opened: Opened, is_non_reader: bool) {
     entry.header.cipher = cipher_of(Ok(match opened.signer {
+        _ if is_non_reader => SignedWith::NonReader,
         Signer::Current => SignedWith::Current,
         Signer::Former => SignedWith::Former,
         Signer::Unconfirmed => SignedWith::Unconfirmed,

@@ -13,7 +13,7 @@ use tokio::time::sleep;
 
 use super::requests::no_devices_yet;
 use super::values::{KeyAccess, KeyChange, KeyChangeKind, KeyState, KeyStatus};
-use super::vault::{CHANGES, READERS, STATE, Writes, name};
+use super::vault::{CHANGES, KNOWN_READERS, READERS, STATE, Writes, name};
 use super::{Keyring, ids, users};
 use crate::error::Result;
 
@@ -26,6 +26,8 @@ const READS: u32 = 8;
 const PAUSE: Duration = Duration::from_millis(100);
 /// Changes of the readers that are kept for a conversation.
 const CHANGES_KEPT: usize = 500;
+/// Bytes of the readers that are kept for a conversation. Beyond it, the earliest are forgotten.
+const KNOWN_READERS_BYTES: usize = 2_000 * size_of::<Id>();
 
 /// What the user wants beyond current keys.
 #[derive(Debug, Default)]
@@ -294,8 +296,25 @@ impl Run<'_> {
         }
     }
 
+    fn keep_known_readers(&self, conversation: &Conversation, writes: &mut Writes) {
+        let name = name(self.group, KNOWN_READERS);
+        let mut known = self.keyring.vault.get(&name).to_vec();
+        for reader in conversation.known_readers() {
+            if !known.chunks(size_of::<Id>()).any(|known| known == reader) {
+                known.extend(reader);
+            }
+        }
+        if !known.is_empty() {
+            writes.set(
+                name,
+                known.split_off(known.len().saturating_sub(KNOWN_READERS_BYTES)),
+            );
+        }
+    }
+
     fn keep(&self, conversation: &Conversation, mut changes: Vec<KeyChange>, writes: &mut Writes) {
         writes.set(name(self.group, STATE), conversation.save());
+        self.keep_known_readers(conversation, writes);
         let (readers, before) = (
             readers_of(conversation),
             self.keyring.vault.get(&name(self.group, READERS)),

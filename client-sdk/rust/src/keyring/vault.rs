@@ -20,9 +20,13 @@ pub(super) const CHANGES: &str = "changes";
 pub(super) const CHECKED: &str = "checked";
 /// The users of its last tree. They outlast it, like the changes: a node can make a device forget a tree.
 pub(super) const READERS: &str = "readers";
+/// The users of all its trees that this device has seen.
+pub(super) const KNOWN_READERS: &str = "known readers";
 
 fn outlasts(name: &str) -> bool {
-    name.ends_with(CHANGES) || name.ends_with(READERS)
+    [CHANGES, READERS, KNOWN_READERS]
+        .iter()
+        .any(|part| name.ends_with(part))
 }
 
 pub(super) fn name(group: GroupId, part: &str) -> String {
