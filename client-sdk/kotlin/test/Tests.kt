@@ -52,6 +52,22 @@ private class Tests(val node: Node, val folder: File, val pushes: Channel<String
     fun open(user: String, device: String = user, token: suspend () -> String = { node.token(user) }) =
         Folkmoot.open(File(folder, device), node.cluster, user, Options(node.fingerprint, keepAlive = 25.seconds), token)
 
+    suspend fun anEncryptedChatKeepsUnsavedKeys() {
+        val (ida, jon) = listOf("ida", "jon").map { user ->
+            Folkmoot.open(File(folder, user), node.cluster, user, Options(node.fingerprint, encryption = "Phone")) { node.token(user) }
+        }
+        val key = ida.setUpKeys()
+        jon.setUpKeys()
+        val chat = ida.openEncryptedDirect(jon.connect())
+        chat.send("only for you", wait = true)
+        expect(jon.group(chat.id).timeline.first { it.texts == listOf("only for you") }.messages.last().signedWith, "current")
+        expect(codeOf { ida.newKeys(key) }, "invalid")
+        expect(codeOf { ida.signOut() }, "forbidden")
+        ida.markRecoveryKeySaved()
+        ida.signOut()
+        jon.close()
+    }
+
     suspend fun CoroutineScope.twoUsersChat() {
         val (ann, bob) = open("ann") to open("bob")
         val (annId, bobId) = ann.connect() to bob.connect()
@@ -259,6 +275,7 @@ fun main() {
                 test("two users chat") { twoUsersChat() }
                 test("a bot answers once") { aBotAnswersOnceAndLearnsOfGaps() }
                 test("each type of the table") { eachTypeOfTheTable() }
+                test("an encrypted chat") { anEncryptedChatKeepsUnsavedKeys() }
                 test("Android 8") { theBindingsRunOnAndroid8() }
                 test("two users share a phone") { twoUsersShareAPhoneAndOnlyTheCurrentOneOpensPushes() }
                 test("the shared examples of pushes") { opensTheSharedExamplesOfPushes() }

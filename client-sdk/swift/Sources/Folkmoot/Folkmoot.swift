@@ -132,14 +132,13 @@ public final class Folkmoot: Sendable {
     }
 
     /// Ends the push notifications of this device, closes the client, and deletes the user's files.
-    /// With encryption, the files stay unless `isRecoveryKeyUnsaved` answers false: ask it first.
-    public func signOut() async {
+    /// Returns false if the files stay: with encryption, they do unless `isRecoveryKeyUnsaved` answers false. Then tell
+    /// the user, who must sign in here again to save the recovery key.
+    @discardableResult
+    public func signOut() async -> Bool {
         var keepsFiles = false
         if hasEncryption {
             keepsFiles = (try? await isRecoveryKeyUnsaved()) ?? true
-        }
-        if keepsFiles {
-            NSLog("Folkmoot keeps the files of this user: the recovery key may be unsaved")
         }
         PushKeychain.forgetKey(of: pushOwner)
         // Without a network the pushes continue, but nobody can open them.
@@ -151,6 +150,7 @@ public final class Folkmoot: Sendable {
         _ = await removal.result
         deadline.cancel()
         await calls.close(erasesFiles: !keepsFiles)
+        return !keepsFiles
     }
 
     /// Outside of backups: two devices with one local store would count as one.

@@ -46,10 +46,10 @@ private func errorCode(of call: () async throws -> Void) async -> String? {
 }
 
 final class ChatTests: XCTestCase {
-    private func newUser() throws -> Folkmoot {
+    private func newUser(encryption: String? = nil) throws -> Folkmoot {
         let user = UUID().uuidString
         let fingerprint = try variable("FINGERPRINT")
-        let options = Folkmoot.Options(trustFingerprint: fingerprint, folder: FileManager.default.temporaryDirectory)
+        let options = Folkmoot.Options(trustFingerprint: fingerprint, folder: FileManager.default.temporaryDirectory, encryption: encryption)
         let chat = try Folkmoot(cluster: variable("CLUSTER"), user: user, options: options) { try await token(for: user) }
         addTeardownBlock { await chat.signOut() }
         return chat
@@ -77,6 +77,17 @@ final class ChatTests: XCTestCase {
         } catch let error as FolkmootError {
             XCTAssertEqual(error.code, "invalid")
         }
+    }
+
+    func testAnEncryptedChatKeepsUnsavedKeys() async throws {
+        let (ann, bob) = try (newUser(encryption: "Phone"), newUser(encryption: "Phone"))
+        _ = try await (ann.setUpKeys(), bob.setUpKeys())
+        let chat = try await ann.openEncryptedDirect(with: bob.connect())
+        try await chat.send("only for you", wait: true)
+        let timeline = try await first(of: bob.group(chat.id).timeline) { texts($0) == ["only for you"] }
+        expect(timeline.messages.last?.signedWith, "current")
+        try await bob.markRecoveryKeySaved()
+        await expect([ann.signOut(), bob.signOut()], [false, true])
     }
 
     func testABotAnswersOnceAndLearnsOfGaps() async throws {
