@@ -6,6 +6,7 @@ mod everyday;
 mod faults;
 mod members;
 mod phone;
+mod typescript;
 
 use std::panic::AssertUnwindSafe;
 use std::time::Instant;
@@ -40,7 +41,8 @@ async fn tell((name, story): (&'static str, LocalBoxFuture<'_, ()>)) -> Option<&
 
 #[test]
 fn only_the_devices_of_members_read_and_they_lose_nothing() {
-    let mut cluster = Cluster::start(&["eu"], &FLAGS);
+    let flags = [&FLAGS[..], &["--local-http=127.0.0.1:0"]].concat();
+    let mut cluster = Cluster::start(&["eu"], &flags);
     let (node, runtime) = (&cluster.nodes[0], runtime());
     let stories = [
         (
@@ -78,6 +80,14 @@ fn only_the_devices_of_members_read_and_they_lose_nothing() {
         (
             "newcomers",
             members::two_are_added_at_once_and_one_waits(node).boxed_local(),
+        ),
+        (
+            "shown",
+            members::only_what_was_shown_is_passed_on(node).boxed_local(),
+        ),
+        (
+            "TypeScript",
+            typescript::both_sdks_share_a_group(node).boxed_local(),
         ),
         ("away", members::a_laptop_returns(node).boxed_local()),
         (

@@ -1,6 +1,7 @@
 //! New, ended and lost devices.
 
-use folkmoot_client::{Code, DeviceId, KeyAccess, KeyChangeKind, KeyState, KeyStore};
+use folkmoot_client::proto::Kind;
+use folkmoot_client::{Code, DeviceId, KeyAccess, KeyChangeKind, KeyState, KeyStore, Start};
 
 use super::phone::{Phone, is_refused, shows};
 use crate::node::Node;
@@ -58,6 +59,29 @@ pub async fn the_recovery_key_brings_all_back(node: &Node) {
         .expect("recovered");
     new.says(id, "three").await;
     shows(&mut view, &["one", "two", "three"]).await;
+
+    // A stream gives each message once, so it waits for the keys.
+    let bot = Phone::new(node, "fay").await;
+    let mut entries = bot
+        .group(id)
+        .entries_from(Start::Beginning)
+        .await
+        .expect("a stream");
+    let first = async {
+        loop {
+            let entry = entries.next().await.expect("an entry");
+            if entry.kind() == Kind::Message {
+                return entry.text();
+            }
+        }
+    };
+    let recovering = async {
+        // Once this has come through the same session, so has the beginning of the log.
+        let seq = new.says(id, "four").await;
+        bot.group(id).message(seq).await.expect("read");
+        bot.keys.recover(&key).await.expect("recovered");
+    };
+    assert_eq!(tokio::join!(first, recovering).0.as_deref(), Some("one"));
 }
 
 pub async fn a_device_is_linked_and_ended(node: &Node) {
@@ -116,9 +140,11 @@ pub async fn a_device_is_linked_and_ended(node: &Node) {
             .expect("ended");
     }
     assert!(tablet.storage.opens(&chat, first).await);
+    assert!(tablet.opens_copy(node, &chat, first).await);
     for conversation in [&chat, &group] {
         let seq = hal.says(conversation.id(), "three").await;
         assert!(!tablet.storage.opens(conversation, seq).await);
+        assert!(!tablet.opens_copy(node, conversation, seq).await);
     }
     gus.sees(chat.id(), &["one", "two", "three"]).await;
     let tablet = tablet.again(node).await;

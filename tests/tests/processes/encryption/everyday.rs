@@ -20,7 +20,7 @@ use crate::people::{builder, connect, until};
 const SECRET: &str = "quokkaburrow";
 const PUBLIC: &str = "axolotlpond";
 
-fn has_word(path: &Path, word: &str) -> bool {
+pub fn has_word(path: &Path, word: &str) -> bool {
     match fs::read_dir(path) {
         Ok(folder) => folder.flatten().any(|entry| has_word(&entry.path(), word)),
         Err(_) => fs::read(path)
@@ -28,7 +28,7 @@ fn has_word(path: &Path, word: &str) -> bool {
     }
 }
 
-async fn file(folder: &Path, name: &str, content: &[u8]) -> Upload {
+pub async fn file(folder: &Path, name: &str, content: &[u8]) -> Upload {
     fs::write(folder.join(name), content).expect("a file");
     Upload::open(folder.join(name)).await.expect("a file")
 }
@@ -134,8 +134,6 @@ pub async fn nodes_and_old_programs_see_no_text(node: &Node) {
         (hits(PUBLIC).await == Ok(1)).then_some(())
     })
     .await;
-    assert!(has_word(&node.data, PUBLIC));
-    assert!(!has_word(&node.data, SECRET) && !node.log().contains(SECRET));
     assert_eq!(hits(SECRET).await, Ok(0));
 
     let app = App::new(node, "reader", "groups,read,post,moderation");
@@ -150,11 +148,18 @@ pub async fn nodes_and_old_programs_see_no_text(node: &Node) {
         page.contains(r#""encrypted":true"#) && !page.contains(SECRET),
         "{page}"
     );
-    let (status, answer) = app.post(&path, json!({ "text": "hello" })).await;
-    assert!(
-        status == 403 && answer.to_string().contains("encrypted"),
-        "{status} {answer}"
-    );
+    let settings = format!("/v1/groups/{}", group.id());
+    for (status, answer) in [
+        app.post(&path, json!({ "text": SECRET })).await,
+        app.patch(&settings, json!({ "topic": SECRET })).await,
+    ] {
+        assert!(
+            status == 403 && answer.to_string().contains("encrypted"),
+            "{status} {answer}"
+        );
+    }
+    assert!(has_word(&node.data, PUBLIC));
+    assert!(!has_word(&node.data, SECRET) && !node.log().contains(SECRET));
 
     assert_eq!(old.list_groups().await.expect("a list").len(), 1);
     let status = node.at.get("/v1/status").expect("a status");

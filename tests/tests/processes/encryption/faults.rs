@@ -3,17 +3,16 @@
 use bytes::Bytes;
 use folkmoot_client::proto::client_frame::Request;
 use folkmoot_client::proto::server_frame::Body;
-use folkmoot_client::proto::{Cipher, GetGroupKeys, Hello, KeyCopy, Kind, Rekey, RekeyBody, Send};
-use folkmoot_client::{Carrier, ClientMsgId, Code, KeyAccess, KeyStore, Range};
+use folkmoot_client::proto::{Cipher, GetGroupKeys, KeyCopy, Kind, Rekey, RekeyBody, Send};
+use folkmoot_client::{ClientMsgId, Code, KeyAccess, KeyStore, Range};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::version;
 
 use super::FLAGS;
-use super::phone::{Phone, is_refused, line};
+use super::everyday::has_word;
+use super::phone::{Phone, answer, is_refused, line};
 use crate::backups::{Backup, moment};
 use crate::node::{Node, Running, json};
 use crate::people::until;
-use crate::raw::Raw;
 
 pub async fn a_device_stops_at_each_write(node: &Node) {
     let [mut vic, wes, xia] = Phone::several(node, ["vic", "wes", "xia"]).await;
@@ -72,6 +71,7 @@ pub async fn a_device_gets_its_old_storage(node: &Node) {
     group.remove(abe.user()).await.expect("removed");
     let key = yan.keys.draw_recovery_key().expect("a key");
     yan.keys.new_recovery_key(&key).await.expect("replaced");
+    is_refused(yan.keys.new_keys(&key).await, Code::Invalid, "used before");
     yan.says(id, "two").await;
     yan.client.close().await;
 
@@ -92,17 +92,6 @@ pub async fn a_device_gets_its_old_storage(node: &Node) {
     }
 }
 
-async fn answer(raw: &mut Raw, request: Request) -> Body {
-    raw.ask(request).await.expect("written");
-    loop {
-        match raw.frame().await.expect("an answer") {
-            body @ (Body::Welcome(_) | Body::GroupKeys(_) | Body::Sent(_)) => return body,
-            Body::Error(error) => panic!("{error:?}"),
-            _ => {}
-        }
-    }
-}
-
 pub async fn a_broken_client_sends_noise(node: &Node) {
     let [bea, cyd] = Phone::several(node, ["bea", "cyd"]).await;
     let group = bea.group_with(&[&cyd]).await;
@@ -117,18 +106,7 @@ pub async fn a_broken_client_sends_noise(node: &Node) {
         .pop();
     let body = entry.expect("the message").body;
 
-    let mut raw = Raw::connect(node, Carrier::WebSocket).await;
-    let hello = Hello {
-        version_min: 1,
-        version_max: 1,
-        token: node.at.token("cyd"),
-        device: cyd.client.device().0,
-        features: vec![version::ENCRYPTED.to_owned()],
-        ..Hello::default()
-    };
-    let Body::Welcome(welcome) = answer(&mut raw, Request::Hello(hello)).await else {
-        panic!("no welcome")
-    };
+    let (mut raw, welcome) = cyd.raw(node).await;
     let wanted = GetGroupKeys {
         group: id.to_bytes(),
         with_tree: false,
@@ -185,6 +163,22 @@ pub async fn a_broken_client_sends_noise(node: &Node) {
         "an admin must restart",
     );
     bea.keys.restart(id).await.expect("restarted");
+    // Had Cyd been removed, she could open such a message.
+    let Request::Send(first) = message(keys.number, keys.check) else {
+        panic!("no message")
+    };
+    let again = answer(&mut raw, Request::Send(first.clone())).await;
+    assert!(matches!(again, Body::Sent(sent) if sent.duplicate));
+    let late = Send {
+        client_msg_id: message_id(99),
+        body: "under an old key".into(),
+        ..first
+    };
+    raw.ask(Request::Send(late)).await.expect("written");
+    while !matches!(raw.frame().await.expect("an answer"),
+        Body::Error(error) if error.code == Code::OldKey as u32)
+    {}
+    assert!(!has_word(&node.data, "under an old key"));
     cyd.again(node).await.says(id, "two").await;
     bea.sees(id, &["one", "Damaged", "BadKey", "two"]).await;
     until("the metric", || async {
@@ -228,6 +222,7 @@ pub async fn the_cluster_is_restored(node: &mut Node) {
     assert_eq!(dag.keys.devices().await.expect("a list").len(), 1);
     assert!(tablet.storage.opens(&dag.group(id), kept).await);
     assert!(!tablet.storage.opens(&dag.group(id), seq).await);
+    assert!(!tablet.opens_copy(node, &dag.group(id), seq).await);
     let eli = eli.again(node).await;
     eli.says(id, "me too").await;
     for phone in [&dag, &eli] {

@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use folkmoot_client::Code;
-use folkmoot_client::proto::Role;
+use folkmoot_client::proto::{ReportReason, Role};
+use folkmoot_client::{Code, NewPoll, Post, Report, SignedWith};
 use reqwest::Method;
 use serde_json::Value;
 
@@ -74,6 +74,62 @@ pub async fn two_are_added_at_once_and_one_waits(node: &Node) {
     quin.sees(id, &["four of us", "five of us"]).await;
     ned.sees(id, &["two of us", "four of us", "five of us"])
         .await;
+}
+
+pub async fn only_what_was_shown_is_passed_on(node: &Node) {
+    let (una, key) = Phone::with_keys(node, "una").await;
+    let [val, wim] = Phone::several(node, ["val", "wim"]).await;
+    let group = una.group_with(&[&val, &wim]).await;
+    let (id, normal) = (
+        group.id(),
+        una.client.open_direct(val.user()).await.expect("a chat"),
+    );
+    let seq = val.says(id, "first").await;
+    is_refused(
+        group.forward(seq, &normal).await,
+        Code::TargetNotFound,
+        "read it first",
+    );
+    let report = Report::message(id, seq, ReportReason::Spam);
+    is_refused(
+        una.client.report(report).await,
+        Code::TargetNotFound,
+        "read it first",
+    );
+    val.group(id).edit(seq, "shown").await.expect("edited");
+    let mut view = group.view().await.expect("a view");
+    shows(&mut view, &["shown"]).await;
+    val.group(id)
+        .edit(seq, "never shown")
+        .await
+        .expect("edited");
+    group.message(seq).await.expect("a quote");
+    let copy = group.forward(seq, &normal).await.expect("forwarded").seq;
+    let copy = normal.message(copy).await.expect("read").expect("there");
+    assert_eq!(copy.text.as_deref(), Some("shown"));
+
+    // To a later device, a former member is like an account of the node.
+    let poll = Post::poll(NewPoll::new("who?", ["a", "b"]));
+    let poll = wim.group(id).post(poll).await.expect("sent").seq;
+    group.remove(wim.user()).await.expect("removed");
+    una.says(id, "gone").await;
+    group
+        .react(poll, "👍", true)
+        .await
+        .expect("this device has seen Wim");
+    let later = Phone::new(node, "una").await;
+    later.keys.recover(&key).await.expect("recovered");
+    let there = later.group(id);
+    for (seq, mark) in [(seq, SignedWith::Current), (poll, SignedWith::NonReader)] {
+        let message = there.message(seq).await.expect("read").expect("there");
+        assert_eq!(message.signed_with, Some(mark));
+    }
+    is_refused(
+        there.react(poll, "👍", true).await,
+        Code::Forbidden,
+        "a reader",
+    );
+    is_refused(there.vote(poll, &[0]).await, Code::Forbidden, "a reader");
 }
 
 pub async fn a_laptop_returns(node: &Node) {

@@ -7,18 +7,22 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_client::proto::{EncryptedBody, Kind};
+use folkmoot_client::proto::client_frame::Request;
+use folkmoot_client::proto::server_frame::Body;
+use folkmoot_client::proto::{EncryptedBody, GetKeyCopies, Hello, Kind, SealedEntry, Welcome};
 use folkmoot_client::{
     Carrier, Client, Code, Encryption, Group, GroupId, KeyStore, LocalStore, MemoryStore, Message,
     NewGroup, Range, Record, Saved, StoreError, UserId, View,
 };
 use folkmoot_keys::{Device, Error, Header, Key, Sealed};
+use folkmoot_wire::version;
 use prost::Message as _;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use crate::node::Node;
 use crate::people::{builder, until};
+use crate::raw::Raw;
 use crate::tentative::PATIENCE;
 
 /// What a device has stored. Clones share it.
@@ -64,17 +68,7 @@ impl Storage {
 
     /// Whether any stored key decrypts a plain text message, as the node has it.
     pub async fn opens(&self, group: &Group, seq: u64) -> bool {
-        let range = Range {
-            after: seq - 1,
-            limit: 1,
-            ..Range::default()
-        };
-        let entry = group
-            .history(range)
-            .await
-            .expect("the log")
-            .entries
-            .remove(0);
+        let entry = entry(group, seq).await;
         let told = entry.decode_header().expect("a header");
         let body = EncryptedBody::decode(entry.body).expect("a body");
         let header = Header {
@@ -206,6 +200,45 @@ impl Phone {
         group
     }
 
+    /// A session of this device without the SDK.
+    pub async fn raw(&self, node: &Node) -> (Raw, Welcome) {
+        let mut raw = Raw::connect(node, Carrier::WebSocket).await;
+        let hello = Hello {
+            version_min: 1,
+            version_max: 1,
+            token: node.at.token(self.subject),
+            device: self.client.device().0,
+            features: vec![version::ENCRYPTED.to_owned()],
+            ..Hello::default()
+        };
+        match answer(&mut raw, Request::Hello(hello)).await {
+            Body::Welcome(welcome) => (raw, welcome),
+            other => panic!("no welcome: {other:?}"),
+        }
+    }
+
+    /// Whether a history key in this device's storage opens its user's copy of the key of a message.
+    pub async fn opens_copy(&self, node: &Node, group: &Group, seq: u64) -> bool {
+        let number = entry(group, seq)
+            .await
+            .decode_header()
+            .expect("a header")
+            .key;
+        let wanted = Request::GetKeyCopies(GetKeyCopies {
+            group: group.id().to_bytes(),
+            from: number,
+            to: number,
+        });
+        let Body::KeyCopies(found) = answer(&mut self.raw(node).await.0, wanted).await else {
+            panic!("no copies")
+        };
+        let values = self.storage.key_store().load().await.expect("read");
+        let device = Device::load(&values["device"], [1; 32]).expect("a device");
+        let key = device.open_copy(*group.id().as_bytes(), number, &found.copies[0].copy);
+        assert!(matches!(key, Ok(_) | Err(Error::WrongKey)), "it has keys");
+        key.is_ok()
+    }
+
     pub async fn says(&self, group: GroupId, text: &str) -> u64 {
         let sent = timeout(PATIENCE, self.group(group).send(text)).await;
         sent.expect(text).expect(text).seq
@@ -230,6 +263,34 @@ impl Drop for Phone {
             );
         }
     }
+}
+
+pub async fn answer(raw: &mut Raw, request: Request) -> Body {
+    raw.ask(request).await.expect("written");
+    loop {
+        match raw.frame().await.expect("an answer") {
+            body @ (Body::Welcome(_) | Body::GroupKeys(_) | Body::KeyCopies(_) | Body::Sent(_)) => {
+                return body;
+            }
+            Body::Error(error) => panic!("{error:?}"),
+            _ => {}
+        }
+    }
+}
+
+/// An entry as the node has it.
+async fn entry(group: &Group, seq: u64) -> SealedEntry {
+    let range = Range {
+        after: seq - 1,
+        limit: 1,
+        ..Range::default()
+    };
+    group
+        .history(range)
+        .await
+        .expect("the log")
+        .entries
+        .remove(0)
 }
 
 /// The text, or why there is none.
