@@ -1870,8 +1870,8 @@ data class Message @JvmOverloads constructor(
     /** The same in English, with what happens next. */
     val unreadableText: String? = null,
     /**
-     * `signedWith` is one of `current`, `former`, `unconfirmed`. The keys of its sender that have signed it.
-     * Mark the message unless they are the current ones.
+     * `signedWith` is one of `current`, `former`, `unconfirmed`, `non_reader`. The keys of its sender that
+     * have signed it. Mark the message unless they are the current ones.
      */
     val signedWith: String? = null,
 ) {

@@ -596,7 +596,7 @@ class Message(_data.Kept):
     """In an encrypted conversation: why this device cannot read the message."""
     unreadable_text: str | None = None
     """The same in English, with what happens next."""
-    signed_with: Literal["current", "former", "unconfirmed"] | None = None
+    signed_with: Literal["current", "former", "unconfirmed", "non_reader"] | None = None
     """The keys of its sender that have signed it. Mark the message unless they are the current ones."""
 
     async def answer(

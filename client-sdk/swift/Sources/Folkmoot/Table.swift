@@ -1043,8 +1043,8 @@ extension Folkmoot {
         public let unreadable: String?
         /// The same in English, with what happens next.
         public let unreadableText: String?
-        /// `signedWith` is one of `current`, `former`, `unconfirmed`. The keys of its sender that have signed it.
-        /// Mark the message unless they are the current ones.
+        /// `signedWith` is one of `current`, `former`, `unconfirmed`, `non_reader`. The keys of its sender that
+        /// have signed it. Mark the message unless they are the current ones.
         public let signedWith: String?
         let origin: Origin?
 
