@@ -195,11 +195,11 @@ async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
 pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
     // Otherwise the session could miss a change between this reply and the first push.
     followed(session).await;
-    Ok(Body::OwnKeys(own_keys(session).await?))
+    Ok(Body::OwnKeys(current_own_keys(session).await?))
 }
 
 /// A device that learns of an ended one reads the list of groups next, which must not be older.
-async fn own_keys(session: &Session) -> Result<OwnKeys, Fault> {
+async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
     let (port, user) = (&*session.core.cluster_port, session.user);
     let own = keys::own_keys(port, user).await?;
     if let Some(change) = own.devices.as_ref().map(|devices| devices.change) {
@@ -234,7 +234,7 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         Err(fault) if fault.code == Code::NotFound => return Err(not_yet()),
         answer => drop(answer?),
     }
-    let stored = own_keys(session).await?;
+    let stored = current_own_keys(session).await?;
     // A voter that is behind has the earlier rows. The device would take them for a restored backup.
     let is_current = stored.devices.as_ref().is_some_and(|value| {
         value.change > replaces || (value.signed == signed && stored.own_keys == own_keys)
