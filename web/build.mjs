@@ -18,20 +18,22 @@ const START_MOST = 260_000;
 
 const root = dirname(fileURLToPath(import.meta.url));
 const { build } = createRequire(join(root, "../client-sdk/web/package.json"))("esbuild");
+const sdk = join(root, "../client-sdk/web");
 const out = resolve(root, process.argv[2] ?? "dist");
 const app = join(out, "app");
 const options = {
   jsx: "automatic", define: { "process.env.NODE_ENV": '"production"' },
   bundle: true, format: "esm", target: ["es2022", "chrome111", "firefox113", "safari16.4"],
-  // Only a Node without WebSocket loads the first, only bots the second, and only a client with `encryption` the others.
-  external: ["ws", "./incoming.ts", "./encryption/engine.ts", "./encryption/files.ts"],
+  // Only a Node without WebSocket loads the first, and only bots the second.
+  external: ["ws", "./incoming.ts"],
   minify: true, legalComments: "none", charset: "utf8", logLevel: "warning", metafile: true,
 };
 
 process.chdir(root);
 mkdirSync(out, { recursive: true });
-// The page opens no notes.
-const { metafile } = await build({ ...options, entryPoints: { demo: "src/demo/main.tsx" }, outdir: out, external: [...options.external, "*/automerge.ts", "*/notes/page.tsx"] });
+// The page opens no notes, and its clients have no encryption.
+const unused = ["*/automerge.ts", "*/notes/page.tsx", "./encryption/engine.ts", "./encryption/files.ts"];
+const { metafile } = await build({ ...options, entryPoints: { demo: "src/demo/main.tsx" }, outdir: out, external: [...options.external, ...unused] });
 await build({ ...options, entryPoints: { demo: "src/demo/demo.css" }, outdir: out });
 appendFileSync(join(out, "demo.js"), notices(root, metafile));
 copyFileSync("src/demo/index.html", join(out, "index.html"));
@@ -52,9 +54,13 @@ const start = [...needed, join(app, "style.css"), "src/app/public/index.html"].r
 if (start > START_MOST) throw new Error(`the app loads ${start} bytes at its start, but at most ${START_MOST} are allowed`);
 console.log(`The app loads ${start} bytes at its start.`);
 copyAutomerge(app);
+// The SDK's encryption looks for these two beside its script.
+await build({ ...options, entryPoints: { "keys-worker": join(sdk, "src/encryption/worker.ts") }, outdir: app });
+copyFileSync(join(sdk, "wasm/keys.wasm"), join(app, "keys.wasm"));
 for (const file of writeEmoji(app)) made.metafile.inputs[file] = {};
 for (const name of readdirSync("src/app/public")) copyFileSync(join("src/app/public", name), join(app, name));
 writeFileSync(join(app, "licenses.txt"), notices(root, made.metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));
+appendFileSync(join(app, "licenses.txt"), `\n${readFileSync(join(sdk, "wasm/licenses.txt"), "utf8")}`);
 
 // The service worker keeps these files. Another version of any of them makes another worker.
 const files = readdirSync(app).sort();

@@ -144,6 +144,9 @@ export function remember(account: Account | undefined): void {
 /** A cookie that scripts cannot read stands for an account of the server, so the browser stores none of its tokens. */
 export const storable = (account: Account): Account => (account.profile === undefined ? account : { ...account, token: undefined });
 
+/** The name of the database with this user's messages and keys. */
+export const storeName = ({ subject, generation = 0 }: Account): string => `folkmoot of ${subject}${generation === 0 ? "" : ` ${generation}`}`;
+
 /** The last answer of `readConfig`. */
 export const rememberedConfig = (): Config | undefined => read<Config>(CONFIG);
 

@@ -31,13 +31,14 @@ const Friends = lazyPart(() => import("./friends/page.tsx"), "Friends");
 const TeamPage = lazyPart(() => import("./team/page.tsx"), "TeamPage");
 const NewConversation = lazyPart(() => import("./new_conversation.tsx"), "NewConversation");
 const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
+const KeysDialog = lazyPart(() => import("./encryption/dialog.tsx"), "KeysDialog");
 const Alerts = optionalPart(() => import("./alerts/alerts.tsx"), "Alerts");
 const NewNotices = optionalPart(() => import("./reports/notices.tsx"), "NewNotices");
 
 export function App() {
   const route = useRoute();
   const conversations = useConversations();
-  const [dialog, setDialog] = useState<"new" | "settings">();
+  const [dialog, setDialog] = useState<"new" | "settings" | "keys">();
   const [target, setTarget] = useState<{ group: string; seq: number }>();
   useParser();
   useEffect(beginHistory, []);
@@ -52,7 +53,7 @@ export function App() {
   const page = useHost();
   const { notifications } = usePreferences();
   const host = useMemo(() => ({
-    ...page, editProfile: () => setDialog("settings"),
+    ...page, editProfile: () => setDialog("settings"), openKeys: () => setDialog("keys"),
     enableNotifications: canNotify && !notifications ? () => void import("./notifications.ts").then(({ setNotifications }) => setNotifications(session, true)) : undefined,
   }), [page, session, notifications]);
   const title = useTitle(conversations.find((one) => one.group === route.group));
@@ -106,6 +107,7 @@ export function App() {
       <Suspense>
         {dialog === "new" && <NewConversation onClose={() => setDialog(undefined)} />}
         {dialog === "settings" && <Settings onClose={() => setDialog(undefined)} />}
+        {dialog === "keys" && <KeysDialog onClose={() => setDialog(undefined)} />}
       </Suspense>
       <Suspense><Alerts /></Suspense>
       <Suspense><NewNotices /></Suspense>

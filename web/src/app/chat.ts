@@ -1,6 +1,7 @@
 /** What the components share about a client: the groups that are open, the names of people, drafts and files. */
 import { createContext, useContext, useMemo } from "react";
 import type { Draft } from "./composer/drafts.ts";
+import { Keys } from "./encryption/keys.ts";
 import { useEvents } from "./hooks.ts";
 import { LocalValues } from "./local_values.ts";
 import { Previews } from "./media/pictures.ts";
@@ -52,6 +53,7 @@ export class Chat {
   readonly hasFiles: boolean;
   readonly names: NameCache;
   readonly online: Online;
+  readonly keys: Keys;
   readonly changes = new Changes();
   /** Under the key `own`. */
   readonly admission: LocalValues<Admission>;
@@ -99,6 +101,9 @@ export class Chat {
     if (client.welcome !== undefined) admit(client.welcome);
     client.on("welcome", admit);
     this.previews = new Previews(keptAs);
+    this.keys = new Keys(client, keptAs);
+    // The previews of encrypted pictures are kept opened.
+    this.keys.on("change", () => this.keys.encryption?.state === "ended" && void this.previews.forget());
     this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store);
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
@@ -208,6 +213,7 @@ export class Chat {
     this.places.forget();
     this.departures.forget();
     this.admission.forget();
+    this.keys.forget();
     await Promise.all([uploads, this.previews.forget()]);
   }
 }

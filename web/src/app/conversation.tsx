@@ -5,6 +5,7 @@ import { Composer, type ComposerHandle } from "./composer/composer.tsx";
 import { focusComposer } from "./composer/focus.ts";
 import { useConversationMenu } from "./conversation_menu.tsx";
 import { attentionInAll } from "./counts.ts";
+import { Lock } from "./encryption/lock.tsx";
 import { BlockedPeer } from "./friends/blocked.tsx";
 import { useContact } from "./friends/contacts.ts";
 import { useWhyClosed } from "./group/closed.ts";
@@ -23,7 +24,7 @@ import { reason, t } from "./preferences.ts";
 import { useOnline, useWriters } from "./presence.ts";
 import { useFeatures } from "./rights.ts";
 import type { OpenHit } from "./search/steps.tsx";
-import { badge, Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
+import { badge, isEncrypted, Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
 import { ActionsProvider, SelectionProvider, type Actions, type Selection } from "./timeline/actions.ts";
 import { useBubbles } from "./timeline/bubbles.ts";
 import { useTitle } from "./title.ts";
@@ -32,6 +33,7 @@ import { Timeline } from "./timeline/timeline.tsx";
 const Entrance = lazyPart(() => import("./invites/entrance.tsx"), "Entrance");
 const SelectionBar = lazyPart(() => import("./timeline/selection.tsx"), "SelectionBar");
 const Above = optionalPart(() => import("./group/above.tsx"), "Above");
+const KeyBar = optionalPart(() => import("./encryption/bar.tsx"), "KeyBar");
 const SearchSteps = lazyPart(() => import("./search/steps.tsx"), "SearchSteps");
 const Departure = lazyPart(() => import("./invites/departure.tsx"), "Departure");
 
@@ -128,6 +130,7 @@ export function Conversation({ group, route, target, onReached }: {
               <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
             </SelectionProvider>
             <Typing group={group} />
+            {isEncrypted(id) && !isDeparted && <Suspense><KeyBar key={id} group={group} /></Suspense>}
             {selection !== undefined ? <Suspense><SelectionBar group={group} selected={selection} onEnd={() => setSelection(undefined)} /></Suspense>
               : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
               : isDeparted ? <Suspense><Departure group={id} /></Suspense>
@@ -174,7 +177,10 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
           id={peer ?? group.id} name={title} size={40} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture}
           icon={isSaved ? "bookmark" : title === "" ? "people" : undefined}
         />
-        <span className="two-lines"><h1 dir="auto">{title || <span className="unseen">{t.messages}</span>}</h1>{line !== "" && <small className={isOnline ? "is-online" : undefined}>{line}</small>}</span>
+        <span className="two-lines">
+          <span className="line"><h1 dir="auto">{title || <span className="unseen">{t.messages}</span>}</h1><Lock group={group.id} /></span>
+          {line !== "" && <small className={isOnline ? "is-online" : undefined}>{line}</small>}
+        </span>
       </button>
       {isOn("search") && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
       {isOn("threads") && <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />}

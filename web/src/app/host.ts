@@ -42,6 +42,8 @@ export interface Host {
   readonly messageAddress?: (group: string, seq: number) => string;
   /** Opens the place where the user chooses their picture, if the page has one. */
   readonly editProfile?: () => void;
+  /** Opens the place where the user sets up keys or brings them to this device, if the page has one. */
+  readonly openKeys?: () => void;
   /** Asks the browser for notifications. Missing if they are on, or impossible. */
   readonly enableNotifications?: (() => void) | undefined;
   /** What the page hides. Ask `useFeatures`, which also knows what the server forbids. */

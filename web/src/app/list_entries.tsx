@@ -3,11 +3,12 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useRef } from "react";
 import { useChat } from "./chat.ts";
 import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
+import { Lock } from "./encryption/lock.tsx";
 import { useContact } from "./friends/contacts.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { plain } from "./markup.ts";
-import { lineOf } from "./media/files.ts";
+import { lastInWords } from "./media/files.ts";
 import { useMe, useName, withBotLabel } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { Icon } from "./parts/icon.tsx";
@@ -131,6 +132,7 @@ export function Entry({
       <span className="two-lines">
         <span className="line">
           <strong dir="auto">{title}</strong>
+          <Lock group={group} />
           {muted && (
             <span title={t.muted}>
               <Icon name="bellOff" size={14} />
@@ -161,6 +163,8 @@ export function Entry({
                 <span className="draft">{t.draft}: </span>
                 <bdi>{plain(draft)}</bdi>
               </>
+            ) : conversation.waits ? (
+              <em>{t.waitsToRead}</em>
             ) : last === undefined ? (
               unsent !== undefined ? (
                 t[unsent]
@@ -178,7 +182,7 @@ export function Entry({
                     <bdi>{last.sender === me ? t.you : sender}</bdi>:{" "}
                   </>
                 )}
-                <bdi>{lineOf(last.text)}</bdi>
+                <bdi>{lastInWords(group, last)}</bdi>
               </>
             )}
           </span>

@@ -20,9 +20,10 @@ import { t, usePreferences } from "./preferences.ts";
 import { go, readAddress, wholePage } from "./route.ts";
 import { Session, SessionProvider } from "./session.ts";
 
-// Users who are signed in never load them.
+// Most visits never load them.
 const AccountPages = lazyPart(() => import("./accounts/link_pages.tsx"), "AccountPages");
 const SignIn = lazyPart(() => import("./sign_in.tsx"), "SignIn");
+const LeaveKeys = lazyPart(() => import("./encryption/leave.tsx"), "LeaveKeys");
 const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "StillSignedIn");
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
@@ -53,6 +54,12 @@ function Start() {
   const [hasOldAnswer, setOldAnswer] = useState(false);
   const [link, setLink] = useState(() => linkIn(location.hash));
   const [ending, setEnding] = useState<Ending>();
+  const [onLeft, setOnLeft] = useState<(leaves: boolean) => void>();
+  useEffect(() => {
+    if (session === undefined) return;
+    session.leaveKeys = async () => !session.chat.keys.isHeld || new Promise<boolean>((resolve) => setOnLeft(() => resolve)).finally(() => setOnLeft(undefined));
+    return () => setOnLeft(undefined);
+  }, [session]);
   const enter = (account: Account, known = config): void => setSession(connect(account, known ?? NO_CONFIG, (why) => {
     clearNotes(); // the next user must not see them
     setEnding(why);
@@ -96,6 +103,7 @@ function Start() {
       setOffered(undefined);
       return enter(account);
     }
+    if (!(await session.leaveKeys())) return;
     await Promise.all([session.forget(), session.account.profile && endSession()]);
     remember(account);
     location.replace(location.pathname);
@@ -109,7 +117,8 @@ function Start() {
       return enter(account);
     }
     const isSameUser = session.account.subject === account.subject;
-    if (!isSameUser) await session.forget();
+    // The browser has the other user's cookie already, so there is no way back.
+    if (!isSameUser) await session.leaveKeys().then(() => session.forget());
     remember({ ...account, generation: isSameUser ? session.account.generation : undefined });
     await consoleLeft;
     location.reload();
@@ -128,6 +137,7 @@ function Start() {
           <ChatProvider value={session.chat}><App key={language} />{hasOldAnswer && <Suspense><StillSignedIn onTold={() => setOldAnswer(false)} /></Suspense>}</ChatProvider>
         </SessionProvider>
       )}
+      {session !== undefined && onLeft !== undefined && <ChatProvider value={session.chat}><Suspense><LeaveKeys onEnd={onLeft} /></Suspense></ChatProvider>}
       {offered !== undefined && (
         <Confirm
           title={t.switchSure(offered.subject)} help={name === undefined ? t.switchHelp : `${t.switchHelp} ${t.switchSignsOut(name)}`}

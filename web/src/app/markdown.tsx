@@ -7,7 +7,7 @@ import { useHost } from "./host.ts";
 import { mayHaveMarkup, useParser } from "./markup.ts";
 import type { Token } from "./markup_parser.ts";
 import { lazyPart } from "./parts/lazy.ts";
-import type { Group } from "./sdk.ts";
+import { isEncrypted, type Group } from "./sdk.ts";
 import { withOwnEmoji } from "./stickers/emoji.tsx";
 
 /** A part that cannot load shows its children, as it does while it loads. */
@@ -125,7 +125,8 @@ export const Markdown = memo(function Markdown({ group, text, names, own }: {
   let quotes = 0;
   const bareLink = (href: string, link: ReactNode): ReactNode => {
     const [, id = "", seq] = /#\/([^/]+)\/message\/([1-9]\d{0,14})$/.exec(href) ?? [];
-    if (seq === undefined || messageAddress?.(id, Number(seq)) !== href || quotes++ >= QUOTES_MOST) return link;
+    // Loading the quote would tell the server which link an encrypted message has.
+    if (seq === undefined || isEncrypted(group.id) || messageAddress?.(id, Number(seq)) !== href || quotes++ >= QUOTES_MOST) return link;
     return <Suspense fallback={link}><MessageLink href={href} group={id} seq={Number(seq)} inside={group.id}>{link}</MessageLink></Suspense>;
   };
   const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, lines(names), lines(own.toLowerCase())));

@@ -12,7 +12,7 @@ import { lazyPart } from "./parts/lazy.ts";
 import { Confirm, copy, Dialog, Menu, tell, type Anchor, type MenuItem } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { useFeatures, useRights } from "./rights.ts";
-import { Role, type Group, type Message } from "./sdk.ts";
+import { isEncrypted, Role, type Group, type Message } from "./sdk.ts";
 import { useActions } from "./timeline/actions.ts";
 import { Lifted } from "./timeline/lifted.tsx";
 import { QUICK_REACTIONS } from "./timeline/message.tsx";
@@ -91,13 +91,14 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const hasThreads = !inThread && isOn("threads");
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
-  const mayEdit = isOwn && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
+  const isReadable = message.unreadable === undefined;
+  const mayEdit = isOwn && isReadable && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
   const usual: (MenuItem | false)[] = [
     !isFrozen && (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
     openThread,
     text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
     mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
-    isOn("forwarding") && packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+    isOn("forwarding") && isReadable && packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
   ];
   const others: (MenuItem | false)[] = [
     mayCreate && isOnInOwnGroup("scheduling") && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
@@ -105,7 +106,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
     actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
     mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
-    mayCreate && isOnInOwnGroup("stickers") && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
+    mayCreate && isOnInOwnGroup("stickers") && !isEncrypted(group.id) && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
     isOn("members") && !entry.header.inThread && { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
     mayEdit && message.preview !== undefined && { icon: "close", text: t.removePreview, run: removePreview },
     isOn("reactions") && reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
@@ -127,7 +128,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   return (
     <Menu
       key={shows} anchor={anchor} label={t.actions} onClose={onClose} items={items}
-      head={<>{shows === "menu" && !isFrozen && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
+      head={<>{shows === "menu" && isReadable && !isFrozen && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
     />
   );
 }

@@ -1,10 +1,13 @@
 /** Begins a conversation: with one person, in a new group, or in an existing one. */
 import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
-import { openDirect } from "./friends/contacts.ts";
+import { useEncryptedChoice } from "./encryption/choice.tsx";
+import { ownWords } from "./encryption/own_texts.ts";
+import { ENCRYPTED_MEMBERS_MOST } from "./encryption/readers.ts";
+import { isWithoutKeys, openChosenDirect } from "./friends/direct.ts";
 import { hasScreenKeyboard } from "./hooks.ts";
 import { isComposing } from "./keys.ts";
-import { useMe, useName } from "./names.ts";
+import { isolated, useMe, useName } from "./names.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
@@ -49,7 +52,11 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
 }
 
 /** A form that shows why its work failed. */
-function Form({ action, isReady, work, children }: { action: string; isReady: boolean; work: () => Promise<void>; children: ReactNode }) {
+function Form({ action, isReady, work, dialog, children }: {
+  action: string; isReady: boolean; work: () => Promise<void>; children: ReactNode;
+  /** The form gets none of its events. */
+  dialog?: ReactNode;
+}) {
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
   const submit = async (event: FormEvent): Promise<void> => {
@@ -60,15 +67,18 @@ function Form({ action, isReady, work, children }: { action: string; isReady: bo
       await work();
     } catch (error) {
       setProblem(reason(error));
-      setBusy(false);
     }
+    setBusy(false);
   };
   return (
-    <form className="form" onKeyDown={moveInList} onSubmit={(event) => void submit(event)}>
-      {children}
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
-      <button className="button" disabled={!isReady || isBusy}>{action}</button>
-    </form>
+    <>
+      <form className="form" onKeyDown={moveInList} onSubmit={(event) => void submit(event)}>
+        {children}
+        {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+        <button className="button" disabled={!isReady || isBusy}>{action}</button>
+      </form>
+      {dialog}
+    </>
   );
 }
 
@@ -78,16 +88,30 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
   const wanted = name.trim();
   const fitting = useKnownPeople(name);
   const { hasDirectory } = useRights();
+  const choice = useEncryptedChoice("direct");
+  const [withoutKeys, setWithoutKeys] = useState<FoundUser>();
+  const openWith = async (person: FoundUser): Promise<void> => {
+    setWithoutKeys(undefined);
+    if (!(await choice.prepare())) return;
+    await openChosenDirect(client, person.user, choice.isOn).then(onDone, (error: unknown) => (isWithoutKeys(error) ? setWithoutKeys(person) : Promise.reject(error)));
+  };
   const open = async (): Promise<void> => {
     if (wanted === subject) throw new Error(t.notYourself);
-    onDone(await openDirect(client, (await meantBy(client, wanted, fitting)).user));
+    await openWith(await meantBy(client, wanted, fitting));
   };
-  const pick = ({ user }: FoundUser): void => void openDirect(client, user).then(onDone, (error: unknown) => tell(reason(error)));
+  const fail = (error: unknown): void => tell(reason(error));
   return (
-    <Form action={t.openChat} isReady={wanted !== ""} work={open}>
+    <Form dialog={choice.dialog} action={t.openChat} isReady={wanted !== ""} work={open}>
       <label>{t.theirName}<input data-filter className="field" value={name} autoCapitalize="none" autoFocus={!hasScreenKeyboard()} onChange={(event) => setName(event.target.value)} /></label>
       {!hasDirectory && <p className="quiet">{words().findHelp}</p>}
-      <PeopleList people={fitting} onPick={pick} />
+      {choice.field}
+      {withoutKeys !== undefined && choice.isOn && (
+        <>
+          <p className="notice" role="alert">{ownWords().hasNoKeys(isolated(withoutKeys.name))}</p>
+          <button type="button" className="button is-quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)}>{ownWords().openNormal}</button>
+        </>
+      )}
+      <PeopleList people={fitting} onPick={(person) => void openWith(person).catch(fail)} />
     </Form>
   );
 }
@@ -131,19 +155,24 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
   const [chosen, setChosen] = useState<ReadonlyMap<string, FoundUser>>(new Map());
   const [name, setName] = useState("");
   const { hasDirectory, may } = useRights();
-  const [isOpen, setOpen] = useState(hasDirectory);
+  const choice = useEncryptedChoice("group");
+  const encrypted = choice.isOn;
+  const [isOpen = hasDirectory && !encrypted, setOpen] = useState<boolean>();
   const [isLarge, setLarge] = useState(false);
   const create = async (): Promise<void> => {
-    const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL, threadsApart: true });
+    if (!(await choice.prepare())) return;
+    const memberCap = encrypted ? ENCRYPTED_MEMBERS_MOST : isLarge ? LARGE : USUAL;
+    const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap, threadsApart: true, encrypted });
     onDone(id);
     for (const person of chosen.values()) await addMember(client, await chat.ready(id), person);
   };
   return (
-    <Form action={t.create} isReady={name.trim() !== ""} work={create}>
+    <Form dialog={choice.dialog} action={t.create} isReady={name.trim() !== ""} work={create}>
       <label>{t.groupName}<input className="field" autoFocus value={name} maxLength={64} onChange={(event) => setName(event.target.value)} /></label>
       {may("invite") && <FirstMembers chosen={chosen} onChange={setChosen} />}
       <label className="check"><input type="checkbox" checked={isOpen} onChange={(event) => setOpen(event.target.checked)} />{hasDirectory ? teamWords().openToTeam : t.openGroup}</label>
-      <label className="check"><input type="checkbox" checked={isLarge} onChange={(event) => setLarge(event.target.checked)} />{t.largeGroup}</label>
+      <label className="check"><input type="checkbox" checked={isLarge && !encrypted} disabled={encrypted} onChange={(event) => setLarge(event.target.checked)} />{t.largeGroup}</label>
+      {choice.field}
     </Form>
   );
 }

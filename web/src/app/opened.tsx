@@ -52,7 +52,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
     jump: (seq) => void timeline.current?.jump(seq),
   }), [group, setAbout]);
   const lastOwn = useCallback(
-    () => group.view.messages.findLast((one) => one.sender === group.me && !one.recalled && one.thread === undefined && one.entry.kind === "message"),
+    () => group.view.messages.findLast((one) => one.sender === group.me && !one.recalled && one.unreadable === undefined && one.thread === undefined && one.entry.kind === "message"),
     [group],
   );
   const close = (): void => setOpen(undefined);

@@ -3,7 +3,7 @@ import type { Features } from "../components/props.ts";
 import { useChat } from "./chat.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost } from "./host.ts";
-import type { Group } from "./sdk.ts";
+import { type Group, isEncrypted } from "./sdk.ts";
 
 export interface Rights {
   /** The name of the team, if the server has one. */
@@ -34,11 +34,14 @@ export function useRights(): Rights {
   };
 }
 
+/** The server would read these, so encrypted conversations lack them. */
+const UNENCRYPTED: readonly string[] = ["notes", "packets", "scheduling", "stickers"];
+
 /** Returns whether to offer a feature: the page, the team and the group can each turn it off. */
 export function useFeatures(group?: Group): (feature: keyof Features) => boolean {
   const { isOnInTeam } = useRights();
   const { features } = useHost();
   useEvents(group, "settings");
-  const off: readonly string[] | undefined = group?.knownSettings?.off;
-  return (feature) => features?.[feature] !== false && isOnInTeam(feature) && off?.includes(feature) !== true;
+  const off = [...(group?.knownSettings?.off ?? []), ...(group && isEncrypted(group.id) ? UNENCRYPTED : [])];
+  return (feature) => features?.[feature] !== false && isOnInTeam(feature) && !off.includes(feature);
 }

@@ -1,9 +1,10 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { remember, renewed, SessionEnded, SignInNeeded, type Account, type Config, type Ending } from "./account.ts";
+import { remember, renewed, SessionEnded, SignInNeeded, storeName, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
+import { deviceName } from "./encryption/device_name.ts";
 import { endNotifications } from "./push_subscription.ts";
 import { BrowserStore, Code, Folkmoot } from "./sdk.ts";
 
@@ -26,14 +27,16 @@ export class Session {
   readonly #onEnded: (ending: Ending) => void;
   /** The user has to sign in again, because the token has ended. */
   signInNeeded = false;
+  /** Lets the user end the keys of this device, and resolves with whether they still want to leave. The page sets it. */
+  leaveKeys: () => Promise<boolean> = async () => true;
 
   /** Calls `onEnded` when the server has ended the session of an account. The device then forgets the user. */
   constructor(account: Account, config: Config, onEnded: (ending: Ending) => void) {
     this.#onEnded = onEnded;
     this.#account = account;
     this.config = config;
-    const { subject, generation = 0, profile } = account;
-    this.store = new BrowserStore({ name: `folkmoot of ${subject}${generation === 0 ? "" : ` ${generation}`}` });
+    const { subject, profile } = account;
+    this.store = new BrowserStore({ name: storeName(account) });
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -43,6 +46,8 @@ export class Session {
       store: this.store,
       maxEntries: MAX_ENTRIES,
       client: "folkmoot-app/0.1.0",
+      // Other pages have no WebCrypto.
+      ...(isSecureContext && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),
     });
     this.chat = new Chat(client, { subject: profile?.name ?? subject, keptAs: this.store.name });
     client.on("error", ({ code }) => {
@@ -107,8 +112,9 @@ export class Session {
     void endSession(); // the console has a cookie of its own
   }
 
-  /** Forgets the user, ends their session at the server and at their provider, and leaves the page. */
+  /** Ends the keys of this device, forgets the user, ends their session at the server and at their provider, and leaves the page. */
   async signOut(): Promise<void> {
+    if (!(await this.leaveKeys())) return;
     this.#isSignedOut = true;
     const [next] = await Promise.all([this.#account.profile && endSession(), this.forget()]);
     location.replace(next ?? location.pathname);

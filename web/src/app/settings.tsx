@@ -2,7 +2,11 @@
 import { useState } from "react";
 import { AccountSettings } from "./accounts/settings.tsx";
 import { AlertSettings } from "./alerts/settings.tsx";
+import { useEncryption } from "./encryption/hooks.ts";
+import { ownWords } from "./encryption/own_texts.ts";
+import { useHost } from "./host.ts";
 import { DownloadData } from "./own/download.tsx";
+import { Icon } from "./parts/icon.tsx";
 import { Confirm, Dialog } from "./parts/popover.tsx";
 import { OwnCard, ReceiptsSetting } from "./people/own.tsx";
 import { setPreferences, t, usePreferences, type Language, type Theme } from "./preferences.ts";
@@ -13,6 +17,9 @@ export function Settings({ onClose }: { onClose: () => void }) {
   const session = useSession();
   const { chat: { subject }, store, account: { profile } } = session;
   const { theme, language } = usePreferences();
+  const { openKeys } = useHost();
+  const encryption = useEncryption();
+  const hasKeySettings = encryption !== undefined && (encryption.mode !== "off" || encryption.state !== "none");
   const [asks, setAsks] = useState(false);
   if (asks) return <Confirm title={t.signOut} help={t.signOutHelp} action={t.signOut} onClose={() => setAsks(false)} onConfirm={() => void session.signOut()} />;
   const choice = <T extends string>(label: string, now: T, values: readonly (readonly [T, string])[], choose: (value: T) => void) => (
@@ -28,6 +35,7 @@ export function Settings({ onClose }: { onClose: () => void }) {
       <OwnCard />
       <p className="quiet">{t.nameHelp} {subject !== "" && t.signedInAs(subject)}</p>
       {profile !== undefined && <AccountSettings profile={profile} />}
+      {hasKeySettings && <div className="account-rows"><button className="menu-item" onClick={openKeys}><Icon name="lock" />{ownWords().title}</button></div>}
       <NoticesSetting />
       {choice<Theme>(t.theme, theme, [["system", t.system], ["light", t.light], ["dark", t.dark]], (value) => setPreferences({ theme: value }))}
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}

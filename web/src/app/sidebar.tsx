@@ -4,6 +4,7 @@ import { useChat, useConversations } from "./chat.ts";
 import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { useConversationMenu } from "./conversation_menu.tsx";
+import { Lock } from "./encryption/lock.tsx";
 import { isMarkedAsSaved, SAVED_NAMES } from "./title.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
@@ -22,8 +23,8 @@ import { go } from "./route.ts";
 import type { Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
 
-const FoundPeople = optionalPart(() => import("./people/found.tsx"), "FoundPeople");
-const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
+const Everywhere = lazyPart(() => import("./search/everywhere.tsx"), "Everywhere");
+const KeyNotices = optionalPart(() => import("./encryption/notices.tsx"), "KeyNotices");
 const Inbox = optionalPart(() => import("./inbox/inbox.tsx"), "Inbox");
 const TeamLinks = optionalPart(() => import("./team/links.tsx"), "TeamLinks");
 const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMark");
@@ -99,11 +100,12 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
         <div className="search-box">
           <Icon name="search" size={18} />
           <input
-            ref={search} type="search" value={text} placeholder={t.searchAll} aria-label={t.searchAll} onChange={(event) => setText(event.target.value)}
+            ref={search} type="search" spellCheck={false} value={text} placeholder={t.searchAll} aria-label={t.searchAll} onChange={(event) => setText(event.target.value)}
             onKeyDown={searchKeys}
           />
         </div>
       </div>
+      <Suspense><KeyNotices /></Suspense>
       {text.trim() === "" && conversations.length > 0 && <Suspense fallback={<div className="inbox" />}><Inbox /></Suspense>}
       {text.trim() === "" && filter.buttons}
       {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
@@ -139,13 +141,12 @@ function Results({ text, onText, conversations, current, onFound, onDone, onKeyD
         {named.map((one) => (
           <li key={one.group}>
             <button className="entry" aria-current={one.group === current ? "page" : undefined} onClick={() => { onDone(); go({ group: one.group }); }}>
-              <Avatar id={one.peer ?? one.group} name={nameOf(one)} size={36} group={one.peer === undefined} picture={one.picture} /><strong dir="auto">{nameOf(one) || t.noName}</strong>
+              <Avatar id={one.peer ?? one.group} name={nameOf(one)} size={36} group={one.peer === undefined} picture={one.picture} /><strong dir="auto">{nameOf(one) || t.noName}</strong><Lock group={one.group} />
             </button>
           </li>
         ))}
       </ul>
-      <Suspense><FoundPeople text={text} onOpen={(group) => { onDone(); go({ group }); }} /></Suspense>
-      <Suspense><Hits text={text} onText={onText} onOpen={onFound} /></Suspense>
+      <Suspense><Everywhere text={text} onText={onText} onFound={onFound} onOpen={(group) => { onDone(); go({ group }); }} /></Suspense>
     </div>
   );
 }

@@ -17,7 +17,7 @@ export function addressOf({ page, group, link, panel, thread, message }: Route):
 function parentsOf(panel: string): string[] {
   if (panel.startsWith("note-")) return ["members", "notes"];
   if (panel === "thread") return ["members", "threads"];
-  return ["settings", "shared", "invite", "notes", "threads", "pins"].includes(panel) ? ["members"] : [];
+  return ["settings", "shared", "invite", "notes", "threads", "pins", "encryption"].includes(panel) ? ["members"] : [];
 }
 
 /** The trail after a move from the end of `before`. */

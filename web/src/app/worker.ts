@@ -1,5 +1,6 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
 import { renewed } from "./account.ts";
+import type { Sealed } from "./encryption/push.ts";
 import { plain } from "./markup_parser.ts";
 import { keptRenewal } from "./push_renewal.ts";
 import type { PushRegistration } from "./sdk.ts";
@@ -20,6 +21,16 @@ interface Clicked extends Extendable {
 }
 interface Pushed extends Extendable {
   readonly data: { json(): unknown } | null;
+}
+interface Push {
+  readonly title: string;
+  readonly body: string;
+  readonly group: string | null;
+  readonly thread?: number;
+  readonly seq?: number;
+  readonly messages: number;
+  readonly recalled?: boolean;
+  readonly encrypted?: Sealed;
 }
 interface Page {
   focus(): Promise<unknown>;
@@ -87,13 +98,33 @@ worker.addEventListener("fetch", (event) => {
   else if (name.startsWith("part-")) event.respondWith(caches.match(url).then((kept) => kept ?? fetch(event.request)));
 });
 
+/** Never rejects: the push has words for a message without its text. */
+async function encryptedText(group: string, sealed: Sealed): Promise<string | undefined> {
+  try {
+    const renewal = await keptRenewal();
+    // The worker starts for each visit, and rarely needs the SDK.
+    return renewal && (await (await import("./encryption/push.ts")).openPushed(renewal.account, group, sealed));
+  } catch {
+    return undefined;
+  }
+}
+
+async function notify({ title, body, group, thread, seq, messages, recalled = false, encrypted }: Push): Promise<void> {
+  const text = (encrypted && group !== null && (await encryptedText(group, encrypted))) || body;
+  // Only the text of a message has markup.
+  const line = seq === undefined ? text : plain(text) || text;
+  // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
+  await worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } });
+}
+
+/** The last push. A recall must not overtake the message that is still being opened. */
+let notified: Promise<void> = Promise.resolve();
+
 // Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.
 worker.addEventListener("push", (event) => {
-  const { title, body, group, thread, seq, messages, recalled = false } = event.data?.json() as { title: string; body: string; group: string | null; thread?: number; seq?: number; messages: number; recalled?: boolean };
-  // Only the text of a message has markup.
-  const line = seq === undefined ? body : plain(body) || body;
-  // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
-  event.waitUntil(worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } }));
+  const push = event.data?.json() as Push;
+  notified = notified.catch(() => {}).then(() => notify(push));
+  event.waitUntil(notified);
 });
 
 /** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */
@@ -101,7 +132,6 @@ async function renewSubscription(): Promise<void> {
   const renewal = await keptRenewal();
   if (renewal === undefined) return;
   const { token = "" } = await renewed(renewal.account, renewal.signIn);
-  // The worker starts for each visit, and rarely needs the SDK.
   const { Folkmoot } = await import("./sdk.ts");
   const urls = [new URL("v1/ws", worker.registration.scope).href.replace(/^http/, "ws")];
   const client = Folkmoot.connect({ urls, token, device: BigInt(renewal.device), carriers: ["websocket", "http"], visit: true });

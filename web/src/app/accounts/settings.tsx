@@ -1,5 +1,5 @@
 /** The settings of an account: its password, its passkeys, its providers and its devices. */
-import { useReducer, useState, type ReactNode } from "react";
+import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
@@ -7,21 +7,14 @@ import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import { call, isRefusal, readMethods, type Profile } from "./api.ts";
 import { DeleteAccount } from "./delete.tsx";
-import { Form, KnownName, PasswordField, passwordProblem, problemOf, useWork, type Fields } from "./form.tsx";
+import type { SignedInDevice } from "./device_rows.ts";
+import { Devices } from "./devices.tsx";
+import { Form, KnownName, PasswordField, passwordProblem, type Fields } from "./form.tsx";
+import { ago, Item, readDevices, useList } from "./list.tsx";
 import { addPasskey, canUsePasskeys } from "./passkeys.ts";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
 
-const MINUTE_MS = 60_000;
-/** Nodes note the use of a session only this exactly. */
-const LATELY_MS = 15 * MINUTE_MS;
-
-interface Device {
-  readonly id: string;
-  readonly device: string;
-  readonly usedAt: number;
-  readonly current: boolean;
-}
 interface Passkey {
   readonly id: string;
   readonly label: string;
@@ -35,19 +28,9 @@ interface Provider {
 }
 
 const readProviders = async (): Promise<readonly Provider[]> => (await call<{ providers: Provider[] }>("sign-in/providers")).providers;
-const readDevices = async (): Promise<readonly Device[]> => (await call<{ sessions: Device[] }>("sign-in/sessions")).sessions;
 const readPasskeys = async (): Promise<readonly Passkey[]> => (await call<{ passkeys: Passkey[] }>("sign-in/passkeys")).passkeys;
 
-const thisDevice = async (): Promise<Device | undefined> => (await readDevices()).find(({ current }) => current);
-
-/** Such as "3 days ago". */
-function ago(time: number): string {
-  const age = Date.now() - time;
-  if (age < LATELY_MS) return words().lately;
-  const minutes = age / MINUTE_MS;
-  const [count, unit] = minutes < 60 ? [minutes, "minute" as const] : minutes < 24 * 60 ? [minutes / 60, "hour" as const] : [minutes / (24 * 60), "day" as const];
-  return new Intl.RelativeTimeFormat(t.language).format(-Math.floor(count), unit);
-}
+const thisDevice = async (): Promise<SignedInDevice | undefined> => (await readDevices()).find(({ current }) => current);
 
 /** The rows in the settings, and the dialogs that they open. */
 export function AccountSettings({ profile }: { profile: Profile }) {
@@ -91,42 +74,6 @@ function Password({ name, onClose }: { name: string; onClose: () => void }) {
           <PasswordField label={w.newPassword} isNew />
         </Form>
       )}
-    </Dialog>
-  );
-}
-
-/** A list that the node keeps. `change` reads it again afterwards. */
-function useList<T>(read: () => Promise<readonly T[]>) {
-  const [turn, readAgain] = useReducer((turn: number) => turn + 1, 0);
-  const { value: items, error } = useLoaded(read, turn);
-  const { run, isBusy, problem } = useWork();
-  const state = error !== undefined ? <p className="problem" role="alert">{problemOf(error)}</p> : items === undefined ? <p className="quiet">{t.loading}</p> : problem;
-  return { items: items ?? [], state, isBusy, readAgain, change: (work: () => Promise<unknown>) => run(() => work().then(readAgain)) };
-}
-
-function Item({ icon, title, below, children }: { icon: IconName; title: string; below: string; children?: ReactNode }) {
-  return <li><Icon name={icon} /><span className="two-lines"><strong dir="auto">{title}</strong><small className="quiet">{below}</small></span>{children}</li>;
-}
-
-function Devices({ onClose }: { onClose: () => void }) {
-  const w = words();
-  const { items, state, isBusy, change } = useList(readDevices);
-  const end = (which: object): void => change(() => call("sign-in/sessions/end", which));
-  return (
-    <Dialog title={w.devices} onClose={onClose}>
-      <p className="quiet">{w.devicesHelp}</p>
-      <ul className="account-list">
-        {items.map(({ id, device, usedAt, current }) => {
-          const title = w.deviceName(device);
-          return (
-            <Item key={id} icon="device" title={title} below={current ? w.hereNow : w.used(ago(usedAt))}>
-              {!current && <button className="button is-quiet" aria-label={`${w.end}: ${title}`} aria-disabled={isBusy} onClick={() => end({ id })}>{w.end}</button>}
-            </Item>
-          );
-        })}
-      </ul>
-      {state}
-      {items.length > 2 && <button className="button is-quiet is-bad" aria-disabled={isBusy} onClick={() => end({ others: true })}>{w.endOthers}</button>}
     </Dialog>
   );
 }

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "react";
 import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/src/notify.ts";
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
-import { lineOf } from "../media/files.ts";
+import { lastInWords } from "../media/files.ts";
 import { useNames, withBotLabel } from "../names.ts";
 import { showNotification, useNotifications } from "../notifications.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -103,7 +103,11 @@ function useAlerts(onBanner: (news: Alert) => void): void {
         if (message === undefined) return showNotification(chat, name, withoutText(news), { group });
         const author = withBotLabel(message.sender, message.nick);
         const title = peer === undefined ? `${author} · ${name}` : author;
-        return showNotification(chat, title, lineOf(message.text), { group, thread: message.thread, seq: message.seq });
+        return showNotification(chat, title, lastInWords(group, message), {
+          group,
+          thread: message.thread,
+          seq: message.seq,
+        });
       }
       if (client.away) await new Promise((resolve) => setTimeout(resolve, READ_ELSEWHERE_MS));
       const isRead = !news.isEdit && !client.conversations.list.some((one) => one.group === group && isUnread(one));
@@ -204,7 +208,7 @@ function Banner({ news, onClose }: { news: Alert; onClose: () => void }) {
           <strong dir="auto">{title}</strong>
           <span className="last">
             {author && `${author}: `}
-            <bdi>{message === undefined ? withoutText(news) : lineOf(message.text)}</bdi>
+            <bdi>{message === undefined ? withoutText(news) : lastInWords(group, message)}</bdi>
           </span>
         </span>
       </button>

@@ -19,7 +19,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { anchorOf, tell, type Anchor } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
-import type { Group, LinkPreview, Message, Outgoing, Post, UploadOptions } from "../sdk.ts";
+import { isEncrypted, type Group, type LinkPreview, type Message, type Outgoing, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
@@ -116,7 +116,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const link = firstLink(text);
   const isSameLink = isEdit && link === firstLink(original.text);
   // A link whose preview the user has removed gets none by an edit.
-  const wantsPreview = link !== undefined && !isPreviewRemoved && files.length === 0 && !original?.attachments.length
+  // Asking for a preview tells the server the address.
+  const wantsPreview = link !== undefined && !isEncrypted(group.id) && !isPreviewRemoved && files.length === 0 && !original?.attachments.length
     && !text.startsWith("/me ") && !(isSameLink && original.preview === undefined);
   const knownPreview = isSameLink ? original.preview : preview;
   useEffect(() => {
@@ -298,7 +299,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       endAbout();
     } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();
-      if (message === undefined || message.poll !== undefined || message.packet !== undefined) return;
+      if (message === undefined || message.unreadable !== undefined || message.poll !== undefined || message.packet !== undefined) return;
       event.preventDefault();
       onAbout({ kind: "edit", message });
     }
@@ -309,7 +310,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const subject = about?.message ?? (scheduled && { ...scheduled, poll: undefined, packet: undefined });
   return (
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); submit(); }}>
-      <Suspense><WaitingMessages group={group} thread={thread} onEdit={editScheduled} /></Suspense>
+      {!isEncrypted(group.id) && <Suspense><WaitingMessages group={group} thread={thread} onEdit={editScheduled} /></Suspense>}
       {mute !== undefined && <p className="composer-muted" role="status"><Icon name="silence" size={16} />{mute}</p>}
       {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="slow" size={16} />{slow.words}</p>}
       {timer + period > 0 && (

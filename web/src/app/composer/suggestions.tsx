@@ -7,7 +7,7 @@ import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
-import type { Group, Member, SlashCommand } from "../sdk.ts";
+import { isEncrypted, type Group, type Member, type SlashCommand } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";
 import { emojiWordAt } from "./emoji_codes.ts";
 import { ALL_NAMES, mentionAt } from "./mentions.ts";
@@ -34,7 +34,8 @@ function useMembers(group: Group, prefix: string | undefined, me: string | undef
   const names = useNames();
   const namesOf = useAllNames(group);
   const [page, setPage] = useState<readonly Member[]>([]);
-  const isLarge = (group.memberCount ?? 0) > group.members.size;
+  // The server must not get what the user types into an encrypted conversation.
+  const isLarge = !isEncrypted(group.id) && (group.memberCount ?? 0) > group.members.size;
   useEffect(() => {
     if (prefix === undefined || !isLarge) return;
     let isCurrent = true;
@@ -68,7 +69,7 @@ function useEmoji(word: string | undefined): readonly { unicode: string; name: s
 /** The emoji of the group and of the user that contain the word, each with the group that has its picture. */
 function useOwnEmoji(group: Group, word: string | undefined): readonly { name: string; group: Group }[] {
   const chat = useChat();
-  const find = async () => (word === undefined ? [] : (await import("../stickers/share.ts")).findOwnEmoji(chat, group, word));
+  const find = async () => (word === undefined || isEncrypted(group.id) ? [] : (await import("../stickers/share.ts")).findOwnEmoji(chat, group, word));
   return useLoaded(find, word).value?.slice(0, EMOJI_SHOWN) ?? [];
 }
 
@@ -76,7 +77,7 @@ function useOwnEmoji(group: Group, word: string | undefined): readonly { name: s
 function useCommands(group: Group, text: string, caret: number): readonly SlashCommand[] {
   const [commands, setCommands] = useState<readonly SlashCommand[]>([]);
   const word = /^\/([\p{L}\p{N}_-]*)$/u.exec(text.slice(0, caret))?.[1]?.toLowerCase();
-  const isCommand = word !== undefined;
+  const isCommand = word !== undefined && !isEncrypted(group.id);
   useEffect(() => {
     if (!isCommand) return;
     let isCurrent = true;

@@ -9,7 +9,8 @@ import { reason, t } from "../preferences.ts";
 import { Report } from "../reports/report.tsx";
 import { useFeatures, useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
-import { useContact, openDirect } from "./contacts.ts";
+import { useContact } from "./contacts.ts";
+import { openDirect } from "./direct.ts";
 
 /** In characters. */
 const GREETING_MOST = 200;
@@ -46,9 +47,9 @@ export function useFriendActions(user: string, name: string): { items: (MenuItem
 }
 
 export function useWriteTo(): (user: string) => void {
-  const { client } = useChat();
+  const chat = useChat();
   const { go } = useHost();
-  return (user) => attempt(async () => go({ group: await openDirect(client, user) }));
+  return (user) => attempt(async () => go({ group: await openDirect(chat, user) }));
 }
 
 /** Sends a friend request with a greeting. */

@@ -1,11 +1,13 @@
 /** The settings of a group. Admins change what the group is about, and the owner who may do what. */
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
+import { ENCRYPTED_MEMBERS_MOST } from "../encryption/readers.ts";
+import { words as encryptionWords } from "../encryption/texts.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
 import { PictureChoice } from "../people/picture.tsx";
 import { reason, t } from "../preferences.ts";
-import { Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
+import { isEncrypted, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
 import { PeriodChoice } from "./expiry.tsx";
@@ -46,9 +48,9 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       <GroupPicture group={group} title={title} settings={settings} isAdmin={isAdmin} set={set} />
       <About group={group} settings={settings} isAdmin={isAdmin} set={set} />
       {isAdmin && <Moderation group={group} slowMode={settings.slowMode} />}
-      {isAdmin && <WebhooksAndBots group={group} />}
+      {isAdmin && !isEncrypted(group.id) && <WebhooksAndBots group={group} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
-      <WhoMay settings={settings} isOwner={isOwner} set={set} />
+      <WhoMay settings={settings} most={isEncrypted(group.id) ? ENCRYPTED_MEMBERS_MOST : MEMBERS_MOST} isOwner={isOwner} set={set} />
       <PeriodChoice group={group} />
       <button className="group-id" onClick={() => void copy(group.id)} title={t.copyId}><span>{t.groupIdLabel}</span><code>{group.id}</code></button>
       {isOwner && <button className="button is-quiet is-bad" onClick={() => setAsks(true)}>{t.group.dissolve}</button>}
@@ -65,7 +67,7 @@ interface Part {
 
 function GroupPicture({ group, title, settings: { picture }, isAdmin, set }: Part & { group: Group; title: string; isAdmin: boolean }) {
   const { hasFiles } = useChat();
-  const change = async (file: File | null): Promise<boolean> => set({ picture: file && await group.media.upload(file).done });
+  const change = async (file: File | null): Promise<boolean> => set({ picture: file && await group.media.upload(file, { isGroupPicture: true }).done });
   return (
     <div className="group-picture">
       <Avatar id={group.id} name={title} size={72} group picture={picture} />
@@ -103,17 +105,21 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
   return (
     <form className="form" onSubmit={(event) => void save(event)}>
       <label>{t.groupName}<input className="field" value={shown.name} maxLength={NAME_MOST} dir="auto" readOnly={readOnly} onChange={write("name")} /></label>
-      <label>{t.group.topic}<input className="field" value={shown.topic} maxLength={TOPIC_MOST} dir="auto" readOnly={readOnly} placeholder={readOnly ? "–" : t.group.topicHelp} onChange={write("topic")} /></label>
-      <label>
-        {t.group.announcement}
-        <textarea className="field" rows={4} value={shown.announcement} maxLength={ANNOUNCEMENT_MOST} dir="auto" readOnly={readOnly} placeholder={readOnly ? "–" : t.group.announcementHelp} onChange={write("announcement")} />
-      </label>
+      {isEncrypted(group.id) ? <small className="quiet">{encryptionWords().lacks}</small> : (
+        <>
+          <label>{t.group.topic}<input className="field" value={shown.topic} maxLength={TOPIC_MOST} dir="auto" readOnly={readOnly} placeholder={readOnly ? "–" : t.group.topicHelp} onChange={write("topic")} /></label>
+          <label>
+            {t.group.announcement}
+            <textarea className="field" rows={4} value={shown.announcement} maxLength={ANNOUNCEMENT_MOST} dir="auto" readOnly={readOnly} placeholder={readOnly ? "–" : t.group.announcementHelp} onChange={write("announcement")} />
+          </label>
+        </>
+      )}
       {isAdmin && <button className="button" disabled={!isChanged || isBusy || shown.name.trim() === ""}>{t.save}</button>}
     </form>
   );
 }
 
-function WhoMay({ settings, isOwner, set }: Part & { isOwner: boolean }) {
+function WhoMay({ settings, most, isOwner, set }: Part & { most: number; isOwner: boolean }) {
   const { rules, open, memberCap, members } = settings;
   const ruled = (change: Partial<Rules>): void => void set({ rules: { ...rules, ...change } });
   const choice = (label: string, now: boolean, values: readonly (readonly [boolean, string])[], choose: (value: boolean) => void, help?: ReactNode) => (
@@ -153,16 +159,16 @@ function WhoMay({ settings, isOwner, set }: Part & { isOwner: boolean }) {
       )}
       {time(t.group.editFor, rules.editWithin, (editWithin) => ruled({ editWithin }))}
       {time(t.group.deleteFor, rules.recallWithin, (recallWithin) => ruled({ recallWithin }))}
-      <MemberCap key={memberCap} now={memberCap} members={members} isOwner={isOwner} onSet={(cap) => set({ memberCap: cap })} />
+      <MemberCap key={memberCap} now={memberCap} most={most} members={members} isOwner={isOwner} onSet={(cap) => set({ memberCap: cap })} />
     </section>
   );
 }
 
-function MemberCap({ now, members, isOwner, onSet }: { now: number; members: number; isOwner: boolean; onSet: (cap: number) => Promise<boolean> }) {
+function MemberCap({ now, most, members, isOwner, onSet }: { now: number; most: number; members: number; isOwner: boolean; onSet: (cap: number) => Promise<boolean> }) {
   const [text, setText] = useState(String(now));
   useEffect(() => setText(String(now)), [now]);
   const cap = Number(text);
-  const isValid = Number.isInteger(cap) && cap >= 1 && cap <= MEMBERS_MOST;
+  const isValid = Number.isInteger(cap) && cap >= 1 && cap <= most;
   const save = (event: FormEvent): void => {
     event.preventDefault();
     void onSet(cap);
@@ -171,7 +177,7 @@ function MemberCap({ now, members, isOwner, onSet }: { now: number; members: num
     <form className="question" onSubmit={save}>
       <label>
         {t.group.memberCap}
-        <input className="field" type="number" min={1} max={MEMBERS_MOST} value={text} readOnly={!isOwner} onChange={(event) => setText(event.target.value)} />
+        <input className="field" type="number" min={1} max={most} value={text} readOnly={!isOwner} onChange={(event) => setText(event.target.value)} />
       </label>
       {isValid && cap < members && <small className="quiet">{t.group.capBelow(members)}</small>}
       {isOwner && cap !== now && <button className="button" disabled={!isValid}>{t.save}</button>}

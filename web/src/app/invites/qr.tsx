@@ -4,11 +4,11 @@ import { IconButton } from "../parts/button.tsx";
 import { copy, Dialog } from "../parts/popover.tsx";
 import { words } from "./texts.ts";
 
-function QrCode({ address }: { address: string }) {
+export function QrCode({ address, label = address }: { address: string; label?: string }) {
   const { data, size } = encode(address, { border: 2 });
   const dark = data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])));
   return (
-    <svg className="qr" viewBox={`0 0 ${size} ${size}`} role="img" aria-label={address} shapeRendering="crispEdges">
+    <svg className="qr" viewBox={`0 0 ${size} ${size}`} role="img" aria-label={label} shapeRendering="crispEdges">
       <rect width={size} height={size} fill="#fff" /><path d={dark.join("")} fill="#000" />
     </svg>
   );

@@ -8,7 +8,7 @@ import { useSenderNames } from "../names.ts";
 import { findOrCreate } from "../own/to_self.tsx";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import { newDevice, type Group, type Message } from "../sdk.ts";
+import { isEncrypted, newDevice, type Group, type Message } from "../sdk.ts";
 import { Scheduled } from "../sdk_extras.ts";
 import { useTitle } from "../title.ts";
 import { words } from "./texts.ts";
@@ -23,9 +23,9 @@ export function Remind({ group, message, onClose }: { group: Group; message: Mes
   const title = useTitle(useConversation(group.id));
   const [id] = useState(newDevice);
   const remind = async (time: number): Promise<void> => {
-    // A copy would outlast a message that is meant to disappear.
+    // A copy would outlast a message that is meant to disappear, and the server can read a reminder.
     const disappears = message.disappears !== undefined || Boolean(group.knownSettings?.keepFor);
-    const letters = disappears ? [] : [...plain(inWords(message))];
+    const letters = disappears || isEncrypted(group.id) ? [] : [...plain(inWords(message))];
     const quoted = letters.slice(0, QUOTED_MOST).join("") + (letters.length > QUOTED_MOST ? "…" : "");
     const label = title.replace(/[[\]\\]/g, "\\$&");
     const link = messageAddress === undefined ? title : `[${label}](${messageAddress(group.id, message.seq)})`;

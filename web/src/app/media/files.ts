@@ -2,7 +2,7 @@
 import { plain } from "../markup.ts";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import type { Attachment, Group, Message } from "../sdk.ts";
+import { isEncrypted, type Attachment, type Group, type LastLine, type Message } from "../sdk.ts";
 
 /** Downloads a file, under its own name. */
 export async function download(group: Group, { object, name }: Attachment): Promise<void> {
@@ -25,8 +25,20 @@ export function lineOf(text: string): string {
   return video !== undefined ? t.video : voice !== undefined ? t.voice : file ?? t.photos(Number(count));
 }
 
+/** The same for a line that may be encrypted. The SDK gives no text of one that is unreadable or doubtful. */
+export const lastInWords = (group: string, { text, unreadable }: LastLine): string =>
+  unreadable !== undefined ? t.unreadable : text === "" && isEncrypted(group) ? t.encryptedMessage : lineOf(text);
+
+type Contents = Pick<Message, "text" | "attachments" | "poll" | "packet">;
+
+/** A message as a line outside of the timeline. One with a doubtful signature begins with a warning sign. */
+export function inWords(message: Contents & Pick<Message, "unreadable" | "signer">): string {
+  if (message.unreadable !== undefined) return t.unreadable;
+  return `${(message.signer ?? "current") === "current" ? "" : "⚠ "}${contentsInWords(message)}`;
+}
+
 /** What a message without text contains, in words. */
-export function inWords({ text, attachments, poll, packet }: Pick<Message, "text" | "attachments" | "poll" | "packet">): string {
+function contentsInWords({ text, attachments, poll, packet }: Contents): string {
   const [first] = attachments;
   if (text === "" && packet !== undefined) return `🧧 ${packet.greeting}`;
   if (text === "" && poll !== undefined) return `📊 ${poll.question}`;

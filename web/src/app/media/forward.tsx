@@ -1,18 +1,28 @@
 /** Sends messages on to other conversations. */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { Lock } from "../encryption/lock.tsx";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { contains } from "../matching.ts";
 import { withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
-import { FORWARDED_OFTEN, FORWARDS, forwardedCopies, type Conversation, type Group, type Message } from "../sdk.ts";
+import { reason, t, translated } from "../preferences.ts";
+import { isEncrypted, FORWARDED_OFTEN, FORWARDS, forwardedCopies, type Conversation, type Group, type Message } from "../sdk.ts";
 import { shareEmojiIn } from "../stickers/share.ts";
 import { useTitle } from "../title.ts";
 
 /** Rows of the list. The search finds the others. */
 const SHOWN_MOST = 50;
+
+const en = {
+  warning: "You have chosen a conversation that is not encrypted. The server can read the copy there, with its files.",
+  unencrypted: "Forward without encryption",
+};
+const zh: typeof en = {
+  warning: "你选择了未加密的会话。服务器能读取那里的副本及其文件。",
+  unencrypted: "不加密转发",
+};
 
 export function Forward({ group, messages, onClose, onSent = onClose }: { group: Group; messages: readonly Message[]; onClose: () => void; onSent?: () => void }) {
   const chat = useChat();
@@ -25,6 +35,7 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
   const [forwarded] = useState(() => new Set<number>());
   const most = messages.some(({ forwarded }) => forwarded >= FORWARDED_OFTEN) ? 1 : FORWARDS;
   const found = conversations.filter(({ name, peer }) => contains(peer === undefined ? name : chat.names.known(peer) ?? name, text));
+  const leavesEncryption = isEncrypted(group.id) && !chosen.every(isEncrypted);
   const send = async (): Promise<void> => {
     setBusy(true);
     try {
@@ -61,8 +72,9 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
         </ul>
         {found.length === 0 && <p className="quiet">{t.nothingFound}</p>}
         {chosen.length >= most && <p className="quiet">{t.forwardMost(most)}</p>}
+        {leavesEncryption && <p className="notice" role="alert">{translated("forward", en, zh).warning}</p>}
         {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
-        <div className="dialog-buttons"><button className="button" disabled={chosen.length === 0 || isBusy}>{t.forward}</button></div>
+        <div className="dialog-buttons"><button className="button" disabled={chosen.length === 0 || isBusy}>{leavesEncryption ? translated("forward", en, zh).unencrypted : t.forward}</button></div>
       </form>
     </Dialog>
   );
@@ -74,7 +86,7 @@ function Target({ conversation, isChosen, isDisabled, onToggle }: { conversation
     <li>
       <label className="check target">
         <Avatar id={conversation.peer ?? conversation.group} name={title} size={36} group={conversation.peer === undefined} picture={conversation.picture} />
-        <span className="grow" dir="auto">{title}</span>
+        <span className="grow line"><span className="target-name" dir="auto">{title}</span><Lock group={conversation.group} /></span>
         <input type="checkbox" checked={isChosen} disabled={isDisabled} onChange={onToggle} />
       </label>
     </li>

@@ -18,7 +18,8 @@ export const isPicture = ({ type, width, height }: Attachment): boolean =>
 /** A group, or whatever else reads pictures. */
 type Source = { readonly media: Pick<Media, "read"> };
 
-const keyOf = (object: string): string => new URL(`preview/${object}`, document.baseURI).href;
+/** Caches ignore what follows a `#`, as the key of an encrypted file does. */
+const keyOf = (object: string): string => new URL(`preview/${encodeURIComponent(object)}`, document.baseURI).href;
 
 export class Previews {
   readonly #name: string | undefined;

@@ -1,6 +1,7 @@
 /** The members of a group, as many as there are, and what is known of the group itself. */
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useRef, useState } from "react";
+import { EncryptionSummary } from "../encryption/panel.tsx";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
@@ -14,7 +15,7 @@ import { AddMember } from "../people/add_member.tsx";
 import { t } from "../preferences.ts";
 import { useOnline, useWatched } from "../presence.ts";
 import { useFeatures, useRights } from "../rights.ts";
-import { Role, type Conversation, type Group, type Member } from "../sdk.ts";
+import { isEncrypted, Role, type Conversation, type Group, type Member } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 
 const ROW_PX = 52;
@@ -131,6 +132,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
           </button>
         )}
       </section>
+      {isEncrypted(group.id) && <EncryptionSummary group={group} />}
       {!isDirect && !isSaved && mayAdd && <AddMember group={group} />}
       {!isDirect && !isSaved && <input className="field" type="search" value={prefix} placeholder={t.findMember} aria-label={t.findMember} onChange={(event) => { setPrefix(event.target.value); box.current?.scrollTo({ top: 0 }); }} />}
       {members.length === 0 && <p className="panel-help">{isLoading ? t.loading : t.noMembers}</p>}

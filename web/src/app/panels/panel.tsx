@@ -5,7 +5,7 @@ import { useHost, type Route } from "../host.ts";
 import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
-import type { Conversation, Group } from "../sdk.ts";
+import { isEncrypted, type Conversation, type Group } from "../sdk.ts";
 import type { OpenHit } from "../search/steps.tsx";
 
 // The app loads these only when somebody opens them.
@@ -15,6 +15,7 @@ const NoteList = lazyPart(() => import("../notes/list.tsx"), "NoteList");
 const NotePage = lazyPart(() => import("../notes/page.tsx"), "NotePage");
 const Announcement = lazyPart(() => import("../notes/announcement.tsx"), "Announcement");
 const Members = lazyPart(() => import("./members.tsx"), "Members");
+const EncryptionPanel = lazyPart(() => import("../encryption/panel.tsx"), "EncryptionPanel");
 const Shared = lazyPart(() => import("../gallery/shared.tsx"), "Shared");
 const Search = lazyPart(() => import("./search.tsx"), "Search");
 const Around = lazyPart(() => import("../search/around.tsx"), "Around");
@@ -47,6 +48,7 @@ export function Panel({ group, route, conversation, title, onHit }: {
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
   if (route.panel === "members") return frame(t.info, <Members group={group} conversation={conversation} title={title} />);
+  if (route.panel === "encryption" && isEncrypted(group.id)) return frame(t.encrypted, <EncryptionPanel group={group} />);
   if (route.panel === "shared") return frame(t.shared, <Shared group={group} />);
   if (route.panel === "search") return frame(t.searchHere, <Search group={group} onHit={onHit} />);
   const around = Number(/^around-(\d{1,15})$/.exec(route.panel ?? "")?.[1]);

@@ -1,8 +1,10 @@
 /** The card of a person: who it is, and what this user can do with them in the group. */
 import { Suspense, useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
+import { SafetyDialog } from "../encryption/safety.tsx";
+import { words as encryptionWords } from "../encryption/texts.ts";
 import { useFriendActions } from "../friends/actions.tsx";
-import { openDirect } from "../friends/contacts.ts";
+import { openDirect } from "../friends/direct.ts";
 import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
@@ -15,7 +17,7 @@ import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
 import { useRights } from "../rights.ts";
-import { Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group } from "../sdk.ts";
 import { roleName } from "./members.tsx";
 
 // Loaded when somebody opens it, so that the app starts sooner.
@@ -23,7 +25,8 @@ const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
 
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();
-  const { client, names } = useChat();
+  const chat = useChat();
+  const { names } = chat;
   const me = useMe();
   const shown = useNamesIn(group)(user, name);
   const status = useStatus(user);
@@ -32,7 +35,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const { reachesPeople } = useRights();
   const { kind, until } = names.extras(user);
   const online = useOnline();
-  const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban">();
+  const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban" | "safety">();
   const member = group.members.get(user);
   const own = group.members.get(me ?? "")?.role ?? 0;
   const role = member?.role ?? 0;
@@ -49,11 +52,12 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
       tell(t.somethingFailed(reason(error)));
     }
   };
-  const write = attempt(async () => go({ group: await openDirect(client, user) }));
+  const write = attempt(async () => go({ group: await openDirect(chat, user, isEncrypted(group.id)) }));
   const friends = useFriendActions(user, shown);
   if (names.isErased(user)) {
     return <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}><Avatar id={user} name={shown} size={72} /><strong>{shown}</strong></Popover>;
   }
+  if (asks === "safety") return <SafetyDialog group={group} user={user} onClose={onClose} />;
   if (asks === "notice") return <Suspense><WriteNotice group={group} user={user} name={shown} onClose={onClose} /></Suspense>;
   if (asks === "mute" || asks === "ban") return <MuteOrBan group={group} user={user} name={shown} kind={asks} onClose={onClose} />;
   if (asks === "owner") {
@@ -73,6 +77,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
       {user !== me && reachesPeople && <button data-first className="button" onClick={() => void write()}>{t.writeDirect}</button>}
       {user !== me && (
         <div className="menu">
+          {isEncrypted(group.id) && <button className="menu-item" onClick={() => setAsks("safety")}><Icon name="lock" />{encryptionWords().safetyNumber}</button>}
           {friends.items.map((item) => item && (
             <button key={item.text} className={item.danger ? "menu-item is-danger" : "menu-item"} onClick={item.run}><Icon name={item.icon} />{item.text}</button>
           ))}
@@ -82,7 +87,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
       {mayBan && !mayRule && <div className="menu">{ban}</div>}
       {mayRule && (
         <div className="menu">
-          <button className="menu-item" onClick={() => setAsks("notice")}><Icon name="eyeOff" />{t.privateNotice}</button>
+          {!isEncrypted(group.id) && <button className="menu-item" onClick={() => setAsks("notice")}><Icon name="eyeOff" />{t.privateNotice}</button>}
           {own === Role.OWNER && (
             <button className="menu-item" onClick={() => void attempt(() => group.moderation.setRole(user, role === Role.ADMIN ? Role.MEMBER : Role.ADMIN))()}>
               <Icon name="person" />{role === Role.ADMIN ? t.makeMember : t.makeAdmin}

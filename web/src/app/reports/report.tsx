@@ -12,6 +12,7 @@ import {
   Code,
   FolkmootError,
   type Group,
+  isEncrypted,
   type Message,
   REPORT_REASONS,
   type ReportReason,
@@ -34,13 +35,15 @@ interface ReportProps {
 export function Report({ target, name, person, asksForContext = false, onClose }: ReportProps) {
   const { client } = useChat();
   const w = words();
+  const isSealed = "group" in target && isEncrypted(target.group);
   const [reason, setReason] = useState<ReportReason>();
   const [text, setText] = useState("");
-  const [withContext, setWithContext] = useState(!asksForContext);
+  const [withContext, setWithContext] = useState(!asksForContext && !isSealed);
   const [blocks, setBlocks] = useState(false);
   const { blocked } = useContact(person ?? "");
   const isMessage = "seq" in target;
-  const copied = isMessage ? (withContext ? "context" : "message") : "user" in target ? "person" : "group";
+  const ofMessage = isSealed ? "encryptedMessage" : withContext ? "context" : "message";
+  const copied = isMessage ? ofMessage : "user" in target ? "person" : isSealed ? "encryptedGroup" : "group";
   const send = async (): Promise<void> => {
     if (reason === undefined) return;
     try {
@@ -90,12 +93,15 @@ export function ReportMessage({ group, message, onClose }: { group: Group; messa
   const name = useNamesIn(group)(message.sender, message.nick);
   // Without profiles, only a direct chat has a way to end a block.
   const mayBlock = useFeatures(group)("members") || isDirect(group);
+  const isSealed = isEncrypted(group.id);
+  // The SDK adds the signature only to the very text that was signed.
+  const quote = message.text || (isSealed ? message.entry.text : inWords(message));
   return (
     <Report
-      target={{ group: group.id, seq: message.seq, quote: message.text || inWords(message) }}
+      target={{ group: group.id, seq: message.seq, quote }}
       name={name}
       person={mayBlock ? message.sender : undefined}
-      asksForContext={isDirect(group)}
+      asksForContext={isDirect(group) && !isSealed}
       onClose={onClose}
     />
   );

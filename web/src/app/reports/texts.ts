@@ -20,6 +20,9 @@ const en = {
   copies: {
     message: "The moderators get this message.",
     context: "The moderators get this message, and up to five before and after it.",
+    encryptedMessage:
+      "The moderators get this message without its encryption, with the proof of who wrote it, and no other.",
+    encryptedGroup: "The moderators get the group’s profile. They cannot read its messages: report those one by one.",
     group: "The moderators get the group’s profile and its last messages.",
     person: "The moderators get this person’s profile, but no messages.",
   },
@@ -78,6 +81,8 @@ const zh: typeof en = {
   copies: {
     message: "审核员会收到这条消息。",
     context: "审核员会收到这条消息，以及前后最多各五条消息。",
+    encryptedMessage: "审核员会收到这条消息的明文及其作者的证明，不包括其他消息。",
+    encryptedGroup: "审核员会收到群组资料，但无法读取其中的消息：请逐条举报。",
     group: "审核员会收到群组资料和最近的消息。",
     person: "审核员会收到此人的资料，但不包括消息。",
   },

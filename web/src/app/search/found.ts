@@ -18,7 +18,7 @@ const BUSY: Found = { ...NOTHING, isBusy: true };
 
 export const keyOf = ({ group, seq }: SearchHit): string => `${group} ${seq}`;
 
-export function useFound(text: string, group?: string): { found: Found; loadMore: () => void } {
+export function useFound(text: string, group?: string, onDevice = false): { found: Found; loadMore: () => void } {
   const { client } = useChat();
   useEvents(client, "state");
   const isOnline = client.state === "online";
@@ -31,14 +31,14 @@ export function useFound(text: string, group?: string): { found: Found; loadMore
       if (!outdated.signal.aborted) setState({ text, found });
     };
     const timer = setTimeout(() => {
-      client.search(text, { group, limit: PAGE, signal: outdated.signal, onLocal: (hits) => show({ ...BUSY, hits }) })
+      client.search(text, { group, onDevice, limit: PAGE, signal: outdated.signal, onLocal: (hits) => show({ ...BUSY, hits }) })
         .then((page) => show({ ...page, isBusy: false }), (error: unknown) => show({ ...NOTHING, error }));
     }, WAIT_MS);
     return () => {
       outdated.abort();
       clearTimeout(timer);
     };
-  }, [client, text, group, isEmpty, isOnline]);
+  }, [client, text, group, onDevice, isEmpty, isOnline]);
 
   const found = isEmpty ? NOTHING : state?.text === text ? state.found : BUSY;
   const loadMore = (): void => {

@@ -1,6 +1,7 @@
 /** The messages that a search finds, in all conversations or in one, with its filters. */
 import { Fragment } from "react";
 import { useConversation } from "../chat.ts";
+import { Lock } from "../encryption/lock.tsx";
 import { useContact } from "../friends/contacts.ts";
 import { useName, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -11,21 +12,23 @@ import { Excerpt } from "./excerpt.tsx";
 import { keyOf, useFound, type Found } from "./found.ts";
 import { words } from "./texts.ts";
 
-export function Hits({ text, group, onText, onOpen }: {
+export function Hits({ text, group, onDevice = false, onText, onOpen }: {
   text: string;
   /** Undefined: all conversations. */
   group?: string;
+  /** Asks no server. The filters need one. */
+  onDevice?: boolean;
   onText: (text: string) => void; onOpen: (group: string, seq: number) => void;
 }) {
-  const { found, loadMore } = useFound(text, group);
+  const { found, loadMore } = useFound(text, group, onDevice);
   const { hits, incompleteRegions } = found;
   const firstSimilar = hits.find((hit) => hit.similar);
   return (
     <div className="hits">
-      <Filters text={text} onText={onText} />
+      {!onDevice && <Filters text={text} onText={onText} />}
       <div className="list-help" role="status">
         <p>{text.trim() === "" ? words().help : summaryOf(found)}</p>
-        {found.isLocal && <p>{words().onlyLocal}</p>}
+        {found.isLocal && <p>{onDevice ? words().onDevice : words().onlyLocal}</p>}
         {incompleteRegions.length > 0 && <p>{words().incomplete(incompleteRegions)}</p>}
       </div>
       <ul>
@@ -44,7 +47,7 @@ export function Hits({ text, group, onText, onOpen }: {
 function summaryOf({ hits, next, isBusy, error }: Found): string {
   if (error !== undefined) return t.somethingFailed(reason(error));
   if (isBusy) return words().searching;
-  return hits.length === 0 ? words().none : words().found(hits.length, next !== undefined);
+  return hits.length === 0 ? (next === undefined ? words().none : words().noneYet) : words().found(hits.length, next !== undefined);
 }
 
 /** Each button writes its filter into the text, so that people learn to type it. */
@@ -71,7 +74,7 @@ function Hit({ hit, namesGroup, onOpen }: { hit: SearchHit; namesGroup: boolean;
     <button className={namesGroup ? "entry hit" : "found-item hit"} onClick={onOpen}>
       <Avatar id={hit.sender} name={name} size={36} />
       <span className="two-lines">
-        <span className="line"><strong dir="auto">{namesGroup ? title || t.noName : sender}</strong><time>{short(hit.time)}</time></span>
+        <span className="line"><strong dir="auto">{namesGroup ? title || t.noName : sender}</strong>{namesGroup && <Lock group={hit.group} />}<time>{short(hit.time)}</time></span>
         <span className="excerpt" dir="auto">
           {isCollapsed ? <em>{t.friends.collapsed}</em> : <>{namesGroup && sender !== "" && <><bdi>{sender}</bdi>: </>}<Excerpt hit={hit} /></>}
         </span>

@@ -1,13 +1,13 @@
 /**
  * Brings stickers and emoji from one conversation into another. The user's own ones are those of their saved messages.
- * A file belongs to one group, so each group gets a copy.
+ * A file belongs to one group, so each group gets a copy. Encrypted conversations have none: the server would see them.
  */
 import type { Chat } from "../chat.ts";
 import { emojiCodesIn } from "../composer/emoji_codes.ts";
 import { findNotesToSelf, findOrCreate } from "../own/to_self.tsx";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import type { Group, Message } from "../sdk.ts";
+import { type Group, isEncrypted, type Message } from "../sdk.ts";
 import { copySticker, type Sticker } from "../sdk_extras.ts";
 import { type KnownStickers, stickersOf } from "./known.ts";
 import { words } from "./texts.ts";
@@ -50,6 +50,7 @@ export async function shareEmoji(from: KnownStickers, to: KnownStickers, names: 
 
 /** Makes the user's own emoji with these names work in a group. Returns the names that the group then has. Never rejects. */
 export async function shareOwnEmoji(chat: Chat, group: Group, names: readonly string[]): Promise<ReadonlySet<string>> {
+  if (isEncrypted(group.id)) return new Set();
   const here = stickersOf(chat.client, group);
   const known = (): Set<string> => new Set(emojiIn(here.all ?? [], names).map(({ name }) => name));
   await here.list().catch(() => {});
@@ -63,9 +64,10 @@ export async function shareOwnEmoji(chat: Chat, group: Group, names: readonly st
 /** Makes the emoji of a forwarded text work in its new groups. Never rejects: they stay names then. */
 export async function shareEmojiIn(chat: Chat, text: string, from: Group, to: readonly Group[]): Promise<void> {
   const names = emojiCodesIn(text);
-  if (names.length === 0) return;
+  if (names.length === 0 || isEncrypted(from.id)) return;
   const source = stickersOf(chat.client, from);
-  await Promise.allSettled(to.map((group) => shareEmoji(source, stickersOf(chat.client, group), names)));
+  const targets = to.filter(({ id }) => !isEncrypted(id));
+  await Promise.allSettled(targets.map((group) => shareEmoji(source, stickersOf(chat.client, group), names)));
 }
 
 /** Adds the sticker of a message to the user's own ones, and tells the result. */

@@ -9,6 +9,7 @@ export const MISUNDERSTOOD = "malformed_frame unsupported_version unknown_reques
 export const INTERRUPTED = "hello_timeout draining idle_timeout slow_consumer closed";
 export const NOT_SIGNED_IN = "token_missing token_malformed token_audience token_issuer token_signature";
 export const UNREACHABLE = "unavailable not_leader not_here moved";
+export const WITHOUT_KEY = "waiting unconfirmed stuck earlier_first";
 export const OF_NODES = "join_refused join_token_unknown join_token_expired join_token_used wrong_cluster unknown_region";
 
 export const errorsEn = byName([
@@ -36,6 +37,12 @@ export const errorsEn = byName([
   ["gone target_not_found", "This message is no longer there."],
   ["busy", "The server is busy. Try again in a moment."],
   ["rekey_first old_key", "The keys of this conversation are changing. Try again in a moment."],
+  ["no_keys", "This device does not have your keys."],
+  ["without_keys alone", "They have no device with keys."],
+  [WITHOUT_KEY, "This waits for the keys of the conversation."],
+  ["no_room", "The group has too many devices."],
+  ["not_loaded key_storage", "The keys cannot be loaded at the moment."],
+  ["damaged", "This is damaged. Ask for it again."],
   ["deadline", "The server did not answer in time."],
   ["internal storage_failed", "The server had an error. Try again later."],
 ]);

@@ -1,5 +1,5 @@
 /** The errors in Chinese. */
-import { byName, INTERRUPTED, MISUNDERSTOOD, NOT_SIGNED_IN, OF_NODES, UNREACHABLE } from "./errors.ts";
+import { byName, INTERRUPTED, MISUNDERSTOOD, NOT_SIGNED_IN, OF_NODES, UNREACHABLE, WITHOUT_KEY } from "./errors.ts";
 
 export const errorsZh = byName([
   [MISUNDERSTOOD, "应用与服务器无法正常通信，请重新加载页面。"],
@@ -26,6 +26,12 @@ export const errorsZh = byName([
   ["gone target_not_found", "这条消息已不存在。"],
   ["busy", "服务器繁忙，请稍后再试。"],
   ["rekey_first old_key", "此会话的密钥正在更新，请稍后再试。"],
+  ["no_keys", "本设备没有你的密钥。"],
+  ["without_keys alone", "对方没有持有密钥的设备。"],
+  [WITHOUT_KEY, "正在等待此会话的密钥。"],
+  ["no_room", "此群组的设备太多。"],
+  ["not_loaded key_storage", "暂时无法加载密钥。"],
+  ["damaged", "内容已损坏，请让对方重新发送。"],
   ["deadline", "服务器没有及时响应。"],
   ["internal storage_failed", "服务器出错，请稍后再试。"],
 ]);

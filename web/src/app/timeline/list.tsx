@@ -10,6 +10,7 @@ import {
   useRef,
   useState,
 } from "react";
+import { KeyLine } from "../encryption/lazy_lines.ts";
 import { consume, hasFocus } from "../keys.ts";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -152,6 +153,12 @@ export function RowList(props: RowListProps) {
         );
       case "notice":
         return <NoticeRow group={group} notice={row.notice} />;
+      case "keys":
+        return (
+          <Suspense>
+            <KeyLine group={group} change={row.change} />
+          </Suspense>
+        );
       case "tentative":
         return <TentativeRow {...common} entry={row.entry} />;
       case "outgoing":

@@ -2,6 +2,7 @@
 import { type ReactNode, Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
 import { hasComposer, returnToComposer } from "../composer/returned.ts";
+import { Doubt } from "../encryption/lazy_lines.ts";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
@@ -12,8 +13,17 @@ import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
-import { type Entry, type Group, type Message, type NewPoll, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
+import { reason, t } from "../preferences.ts";
+import {
+  type Entry,
+  type Group,
+  LocalCode,
+  type Message,
+  type NewPoll,
+  type Outgoing,
+  pollOf,
+  STICKER_KIND,
+} from "../sdk.ts";
 import { knownRefusal } from "../texts/refusals.ts";
 import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
@@ -135,7 +145,7 @@ function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
 function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
   if (state !== "sending" || delayedBy === undefined) return undefined;
   if (delayedBy.message.includes("short of disk space")) return t.shortOfDisk;
-  const why = knownRefusal(delayedBy.message, t);
+  const why = delayedBy.code === LocalCode.Encryption ? reason(delayedBy) : knownRefusal(delayedBy.message, t);
   return why && `${why} ${t.goesOutLater}`;
 }
 
@@ -243,6 +253,11 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
       </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
+        {entry.signer !== undefined && entry.signer !== "current" && (
+          <Suspense>
+            <Doubt group={group} message={entry} />
+          </Suspense>
+        )}
         <MessageBody group={group.id} text={text} sender={sender} contentKind={entry.contentKind} data={entry.data}>
           <div className="text">
             <Text group={group} text={text} mentions={mentions} />

@@ -1,7 +1,7 @@
 /** The rows of a timeline: messages, events such as joins, and what is still to be sent. */
 import type { Waiting } from "../media/uploads.ts";
 import { isPicture, sizeInTimeline } from "../media/pictures.ts";
-import { clientMsgIdText, type Entry, type Message, type Notice, type Outgoing } from "../sdk.ts";
+import { clientMsgIdText, type Entry, type KeyChange, type Message, type Notice, type Outgoing } from "../sdk.ts";
 
 export type Row =
   | { readonly kind: "message"; readonly key: string; readonly message: Message; readonly time: number }
@@ -16,6 +16,8 @@ export type Row =
   | { readonly kind: "waiting"; readonly key: string; readonly waiting: Waiting; readonly time: number }
   /** A line that only this user sees. */
   | { readonly kind: "notice"; readonly key: string; readonly notice: Notice; readonly time: number }
+  /** A change of those who can read an encrypted conversation. */
+  | { readonly kind: "keys"; readonly key: string; readonly change: KeyChange; readonly time: number }
   /** Stands between the first message of a thread and its replies. */
   | { readonly kind: "line"; readonly key: string; readonly text: string; readonly time: number };
 
@@ -44,7 +46,8 @@ const belongsTo = (thread: number | undefined, unsent: { thread?: number | undef
 
 /** The seq of the first entry in a row. */
 export const seqOf = (row: Row): number =>
-  row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind : row.kind === "deleted" ? row.seq : Infinity;
+  row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind
+    : row.kind === "keys" ? row.change.behind : row.kind === "deleted" ? row.seq : Infinity;
 
 /** The first message of a thread stays: it leads to its replies. */
 const mayFold = ({ recalled, replies }: Message): boolean => recalled && replies === 0;
@@ -134,7 +137,7 @@ export class Rows {
   /** The rows of a group, or of one of its threads. */
   of(
     messages: readonly Message[], outgoing: readonly Outgoing[], thread: number | undefined, waiting: readonly Waiting[],
-    tentative: readonly Entry[] = [], notices: readonly Notice[] = [],
+    tentative: readonly Entry[] = [], notices: readonly Notice[] = [], changes: readonly KeyChange[] = [],
   ): readonly Row[] {
     for (const { key, clientMsgId } of [...this.#pending, ...outgoing]) {
       if (clientMsgId !== undefined) this.#sent.set(clientMsgIdText(clientMsgId), `o${key}`);
@@ -144,6 +147,11 @@ export class Rows {
     for (const notice of notices) {
       const at = rows.findLastIndex((row) => seqOf(row) <= notice.behind) + 1;
       rows.splice(at, 0, { kind: "notice", key: `n${notice.id}`, notice, time: notice.time });
+    }
+    for (const change of changes) {
+      const at = rows.findLastIndex((row) => seqOf(row) <= change.behind) + 1;
+      const time = (rows[at - 1] ?? rows[at])?.time ?? Date.now();
+      rows.splice(at, 0, { kind: "keys", key: `k${change.behind}${change.kind}${change.user}`, change, time });
     }
     for (const entry of tentative) {
       if (entry.text === "" || (Number(entry.header.thread) || undefined) !== thread) continue;
@@ -164,6 +172,7 @@ export class Rows {
 export function continues(row: Row, before: Row | undefined, me: string | undefined): boolean {
   if (before === undefined || row.kind === "events" || before.kind === "events" || row.kind === "notice" || before.kind === "notice") return false;
   if (row.kind === "line" || before.kind === "line" || row.kind === "deleted" || before.kind === "deleted") return false;
+  if (row.kind === "keys" || before.kind === "keys") return false;
   // Bots of applications have a name, but no id.
   const senderOf = (one: typeof row): string | undefined => (one.kind === "message" ? one.message.sender || `bot ${one.message.nick}` : one.kind === "tentative" ? one.entry.sender : me);
   const answers = row.kind === "tentative" ? undefined : (row.kind === "outgoing" ? row.outgoing : row.kind === "waiting" ? row.waiting.post : row.message).replyTo;
@@ -180,7 +189,7 @@ export const PACKET_PX = 90;
 export const pollHeight = ({ options }: { readonly options: readonly unknown[] }): number => 90 + 44 * options.length;
 
 export const sizeOf = (row: Row | undefined): number => {
-  if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line" || row.kind === "deleted") return 30;
+  if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line" || row.kind === "deleted" || row.kind === "keys") return 30;
   if (row.kind === "waiting") return 100;
   const isPacket = row.kind === "message" && row.message.packet !== undefined;
   const { text, attachments, poll } = row.kind === "outgoing" ? row.outgoing : row.kind === "tentative" ? row.entry : row.message;

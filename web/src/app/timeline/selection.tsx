@@ -66,7 +66,7 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
       <IconButton icon="close" label={t.cancel} onClick={onEnd} />
       <strong className="grow" role="status">{words.selected(all.length)}</strong>
       <IconButton icon="copy" label={t.copy} disabled={present.length === 0} onClick={finish(() => copy(asText()))} />
-      {isOn("forwarding") && <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears }) => disappears !== undefined)} onClick={() => setAsks("forward")} />}
+      {isOn("forwarding") && <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears, unreadable }) => (disappears ?? unreadable) !== undefined)} onClick={() => setAsks("forward")} />}
       <IconButton icon="trash" label={words.remove} onClick={() => setAsks("delete")} />
       {asks === "forward" && <Forward group={group} messages={present} onClose={() => setAsks(undefined)} onSent={onEnd} />}
       {asks === "delete" && (

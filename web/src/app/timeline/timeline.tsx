@@ -1,6 +1,7 @@
 /** The messages of a group: where it opens, what counts as read, and jumps to a message. */
 import { Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
+import { useConversationKeys } from "../encryption/hooks.ts";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -80,17 +81,20 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const from = group.complete ? 0 : group.entries[0]?.seq ?? Infinity;
   const notices = group.notices.filter((notice) => notice.behind >= from);
   const told = notices.map((one) => one.id).join();
+  // A departure has its line already.
+  const changes = useConversationKeys(group)?.changes.filter(({ kind, behind }) => kind !== "left" && behind >= from) ?? [];
+  const changed = changes.map((one) => one.behind).join();
   const isOn = useFeatures(group);
   const hidesEvents = isOnlyForOwner(useSettings(group)) || !isOn("events");
   const all = useMemo(() => {
-    const made = rows.of(messages, outgoing, undefined, waiting, tentative, notices);
+    const made = rows.of(messages, outgoing, undefined, waiting, tentative, notices, changes);
     return hidesEvents ? made.filter(({ kind }) => kind !== "events") : made;
-  }, [rows, messages, sending, uploading, others, told, hidesEvents]);
+  }, [rows, messages, sending, uploading, others, told, changed, hidesEvents]);
 
   const list = useList(all);
   const { box, isAtEnd, show, mark } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
-  const { unreadFrom: markedUnread, mentions = 0 } = useConversation(group.id) ?? {};
+  const { unreadFrom: markedUnread, mentions = 0, waits } = useConversation(group.id) ?? {};
   const [unreadFrom, setUnreadFrom] = useState(markedUnread);
   if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
   const [returnTo] = useState(markedUnread);
@@ -219,7 +223,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const lastOwn = useMemo(() => all.findLast((row) => (
     row.kind === "message" ? row.message.sender === me && !row.message.recalled : row.kind === "outgoing" && row.outgoing.state !== "failed"
   )), [all, me]);
-  const isNewGroup = !isReplay && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events");
+  const isNewGroup = !isReplay && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events" || kind === "keys");
   return (
     <>
       {isFarBehind && (
@@ -246,7 +250,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
         </RowList>
         <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{t.loadEarlier}</button>
-          : all.length === 0 ? !group.complete && <Outlines />
+          : all.length === 0 ? !group.complete && !waits && <Outlines />
           : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}
       </div>
       <UnreadThreadsLine group={group} threads={threads} />

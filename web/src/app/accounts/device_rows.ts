@@ -1,0 +1,33 @@
+/** Joins the sessions of an account with the devices that have the user's keys. */
+import type { KeyDevice } from "../sdk.ts";
+
+/** As the node lists it. */
+export interface SignedInDevice {
+  readonly id: string;
+  readonly device: string;
+  readonly usedAt: number;
+  readonly current: boolean;
+}
+
+/** It has at least a session or keys. */
+export interface DeviceRow {
+  readonly key: string;
+  readonly name: string;
+  readonly isThis: boolean;
+  readonly session: SignedInDevice | undefined;
+  readonly keys: KeyDevice | undefined;
+}
+
+/** Each device with keys has a row of its own, whatever sessions the node names for them. */
+export function deviceRows(sessions: readonly SignedInDevice[], devices: readonly KeyDevice[]): DeviceRow[] {
+  const belongs = ({ isThis, session }: KeyDevice, { id, current }: SignedInDevice): boolean =>
+    isThis || current ? isThis && current : session === BigInt(`0x${id}`);
+  const rows = sessions.map((session) => {
+    const keys = devices.find((device) => belongs(device, session));
+    return { key: session.id, name: session.device, isThis: session.current, session, keys };
+  });
+  const others = devices
+    .filter((device) => !rows.some(({ keys }) => keys === device))
+    .map((keys) => ({ key: `keys ${keys.id}`, name: keys.name, isThis: keys.isThis, session: undefined, keys }));
+  return [...rows, ...others];
+}

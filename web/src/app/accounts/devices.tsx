@@ -1,0 +1,104 @@
+/** The user's devices: those that are signed in to an account, and those that have the keys. */
+import { useConversation } from "../chat.ts";
+import { useEncryption } from "../encryption/hooks.ts";
+import { keyProblem, ownWords } from "../encryption/own_texts.ts";
+import { Dialog } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import { go } from "../route.ts";
+import type { KeyDevice } from "../sdk.ts";
+import { useSession } from "../session.ts";
+import { useTitle } from "../title.ts";
+import { call } from "./api.ts";
+import { type DeviceRow, deviceRows } from "./device_rows.ts";
+import { ago, Item, readDevices, useList } from "./list.tsx";
+import { words } from "./texts.ts";
+
+/** Names of conversations that still need new keys. */
+const UNFINISHED_SHOWN = 5;
+
+export function Devices({ onClose }: { onClose: () => void }) {
+  const [w, k] = [words(), ownWords()];
+  const hasSessions = useSession().account.profile !== undefined;
+  const encryption = useEncryption();
+  const isReady = encryption?.state === "ready";
+  const { items, state, isBusy, change } = useList(async () => (hasSessions ? readDevices() : []), keyProblem);
+  const rows = deviceRows(items, isReady ? encryption.devices : []);
+  const endKeys = async (which: (device: KeyDevice) => boolean): Promise<void> => {
+    if (!isReady || (await encryption.refresh()) !== "ready") return;
+    for (const { id } of encryption.devices.filter((device) => !device.isThis && which(device))) {
+      // The SDK goes on with these, and the dialog lists them.
+      await encryption.endDevice(id).catch((error: Error) => error.name === "unfinished" || Promise.reject(error));
+    }
+  };
+  // The session first: if the keys then fail, their row stays.
+  const end = ({ session, keys }: DeviceRow): void =>
+    change(async () => {
+      if (session !== undefined) await call("sign-in/sessions/end", { id: session.id });
+      await endKeys(
+        (one) => one.id === keys?.id || (session !== undefined && one.session === BigInt(`0x${session.id}`)),
+      );
+    });
+  const endOthers = (): void =>
+    change(async () => {
+      if (hasSessions) await call("sign-in/sessions/end", { others: true });
+      await endKeys(() => true);
+    });
+  const below = ({ isThis, session, keys }: DeviceRow): string => {
+    const use = isThis ? w.hereNow : session && w.used(ago(session.usedAt));
+    const held = keys && (use === undefined && items.length > 0 ? k.withoutSession : k.hasKeys);
+    return [keys?.isNew && k.isNew, use, held].filter(Boolean).join(" · ");
+  };
+  const lacksKeys = encryption !== undefined && !["ready", "none", "loading"].includes(encryption.state);
+  const unfinished = isReady ? encryption.unfinished : [];
+  return (
+    <Dialog title={w.devices} onClose={onClose}>
+      <p className="quiet">{hasSessions ? `${w.devicesHelp} ${isReady ? k.keysHelp : ""}` : k.keysOnlyHelp}</p>
+      {lacksKeys && <p className="notice">{k.cannotEndKeys}</p>}
+      <ul className="account-list">
+        {rows.map((row) => (
+          <Item key={row.key} icon="device" title={w.deviceName(row.name)} below={below(row)}>
+            {!row.isThis && (
+              <button
+                type="button"
+                className="button is-quiet"
+                aria-label={`${w.end}: ${w.deviceName(row.name)}`}
+                aria-disabled={isBusy}
+                onClick={() => end(row)}
+              >
+                {w.end}
+              </button>
+            )}
+          </Item>
+        ))}
+      </ul>
+      {state}
+      {unfinished.length > 0 && (
+        <div className="notice key-unfinished" role="status">
+          <p>{k.unfinished(unfinished.length)}</p>
+          {unfinished.slice(0, UNFINISHED_SHOWN).map((group) => (
+            <Unfinished key={group} group={group} onOpen={onClose} />
+          ))}
+        </div>
+      )}
+      {rows.length > 2 && (
+        <button type="button" className="button is-quiet is-bad" aria-disabled={isBusy} onClick={endOthers}>
+          {w.endOthers}
+        </button>
+      )}
+    </Dialog>
+  );
+}
+
+/** The conversation itself says what it waits for. */
+function Unfinished({ group, onOpen }: { group: string; onOpen: () => void }) {
+  const title = useTitle(useConversation(group));
+  const open = (): void => {
+    onOpen();
+    go({ group });
+  };
+  return (
+    <button type="button" className="link-button" dir="auto" onClick={open}>
+      {title || t.noName}
+    </button>
+  );
+}

@@ -1,0 +1,53 @@
+/** The buttons that change who can read a conversation. */
+import { useState } from "react";
+import { isolated, useNamesIn } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
+import { Confirm, tell } from "../parts/popover.tsx";
+import { reason } from "../preferences.ts";
+import type { Encryption, Group } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+interface Props {
+  encryption: Encryption;
+  group: Group;
+}
+
+/** `isShort`: the name stands beside it. */
+export function LetIn({ encryption, group, user, isShort = false }: Props & { user: string; isShort?: boolean }) {
+  const w = words();
+  const name = isolated(useNamesIn(group)(user));
+  const [isBusy, setBusy] = useState(false);
+  const letIn = async (): Promise<void> => {
+    if (isBusy) return;
+    setBusy(true);
+    await encryption.letIn(group.id, [user]).catch((error: unknown) => tell(w.notLetIn(name, reason(error))));
+    setBusy(false);
+  };
+  return (
+    <button type="button" className="button" aria-label={w.letIn(name)} aria-disabled={isBusy} onClick={letIn}>
+      {isShort ? w.letRead : w.letIn(name)}
+    </button>
+  );
+}
+
+export function Restart({ encryption, group, className }: Props & { className: string }) {
+  const w = words();
+  const [asks, setAsks] = useState(false);
+  const restart = (): void => attempt(() => encryption.restart(group.id).then(() => tell(w.restarted)));
+  return (
+    <>
+      <button type="button" className={className} onClick={() => setAsks(true)}>
+        {w.restart}
+      </button>
+      {asks && (
+        <Confirm
+          title={w.restartSure}
+          help={w.restartSureHelp}
+          action={w.restart}
+          onClose={() => setAsks(false)}
+          onConfirm={restart}
+        />
+      )}
+    </>
+  );
+}

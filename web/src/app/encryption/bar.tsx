@@ -1,0 +1,86 @@
+/** Above the composer of an encrypted conversation: why the user cannot read or write, and who waits to be let in. */
+import { type ReactNode, useState } from "react";
+import { useChat, useConversation } from "../chat.ts";
+import { useRole } from "../group/live.ts";
+import { useLoaded } from "../hooks.ts";
+import { useHost } from "../host.ts";
+import { isolated, useNamesIn } from "../names.ts";
+import { Icon } from "../parts/icon.tsx";
+import { type Encryption, type Group, isDirect, Role } from "../sdk.ts";
+import { LetIn, Restart } from "./actions.tsx";
+import { useConversationKeys, useEncryption } from "./hooks.ts";
+import { SafetyDialog } from "./safety.tsx";
+import { words } from "./texts.ts";
+
+function Bar({ text, children }: { text: string; children?: ReactNode }) {
+  return (
+    <div className="key-bar">
+      <Icon name="lock" size={18} />
+      <p role="status">{text}</p>
+      {children}
+    </div>
+  );
+}
+
+function button(text: string, run: () => void): ReactNode {
+  return (
+    <button type="button" className="button" onClick={run}>
+      {text}
+    </button>
+  );
+}
+
+export function KeyBar({ group }: { group: Group }) {
+  const { keys, client } = useChat();
+  const { openKeys } = useHost();
+  const encryption = useEncryption();
+  const w = words();
+  const state = encryption?.state ?? "loading";
+  // While the group is open, the SDK reports each later change by itself.
+  useLoaded(async () => encryption?.status(group.id).then((now) => keys.show(now)), `${state} ${client.state}`);
+  if (encryption === undefined) return keys.isMissing && <Bar text={w.device.missing} />;
+  if (state === "ready") return <Access encryption={encryption} group={group} />;
+  if (state === "loading") return encryption.problem !== undefined && <Bar text={w.device.loading} />;
+  return <Bar text={w.device[state]}>{openKeys && button(state === "none" ? w.setUp : w.unlock, openKeys)}</Bar>;
+}
+
+function Access({ encryption, group }: { encryption: Encryption; group: Group }) {
+  const { client } = useChat();
+  const { go } = useHost();
+  const w = words();
+  const status = useConversationKeys(group);
+  const conversation = useConversation(group.id);
+  const nameOf = useNamesIn(group);
+  const mayRestart = useRole(group) >= Role.ADMIN || isDirect(group.id);
+  const [checked, setChecked] = useState<string>();
+  if (status === undefined) return null;
+  const { access, waiting, unconfirmed } = status;
+  const [firstWaiting, firstUnconfirmed] = [waiting[0], unconfirmed[0]];
+  const restart = mayRestart && <Restart encryption={encryption} group={group} className="button is-quiet" />;
+  const bar = (): ReactNode => {
+    if (firstUnconfirmed !== undefined) {
+      const text = w.unconfirmed(isolated(nameOf(firstUnconfirmed)));
+      return <Bar text={text}>{button(w.check, () => setChecked(firstUnconfirmed))}</Bar>;
+    }
+    // Without a connection, a conversation that was never checked also has this value.
+    if (access === "waiting") return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting} />;
+    if (access === "alone") return <Bar text={w.alone(isolated(nameOf(conversation?.peer ?? "")))} />;
+    if (access === "stuck") return <Bar text={w.stuck}>{restart}</Bar>;
+    if (access !== "ready" || firstWaiting === undefined) return null;
+    return waiting.length > 1 ? (
+      <Bar text={w.manyWaiting(waiting.length)}>
+        {button(w.show, () => go({ group: group.id, panel: "encryption" }))}
+      </Bar>
+    ) : (
+      <Bar text={w.isWaiting(isolated(nameOf(firstWaiting)))}>
+        <LetIn key={firstWaiting} encryption={encryption} group={group} user={firstWaiting} />
+      </Bar>
+    );
+  };
+  return (
+    <>
+      {bar()}
+      {checked !== undefined && <SafetyDialog group={group} user={checked} onClose={() => setChecked(undefined)} />}
+    </>
+  );
+}

@@ -1,0 +1,53 @@
+/** The switch with which the user makes a new conversation an encrypted one. */
+import { type ReactNode, Suspense, useState } from "react";
+import { lazyPart } from "../parts/lazy.ts";
+import { Switch } from "../parts/switch.tsx";
+import { t } from "../preferences.ts";
+import { useEncryption } from "./hooks.ts";
+import { ownWords } from "./own_texts.ts";
+import { words } from "./texts.ts";
+
+const KeysDialog = lazyPart(() => import("./dialog.tsx"), "KeysDialog");
+
+export interface Choice {
+  readonly isOn: boolean;
+  /** Stands in the form. */
+  readonly field: ReactNode;
+  /** Stands outside of it: the dialog has forms of its own. */
+  readonly dialog: ReactNode;
+  /** Resolves with false if the conversation cannot be made, because the user has not got keys and saved them. */
+  prepare(): Promise<boolean>;
+}
+
+export function useEncryptedChoice(kind: "direct" | "group"): Choice {
+  const encryption = useEncryption();
+  // The mode is unknown between two sessions. The switch must not turn itself off then.
+  const [mode, setMode] = useState(encryption?.mode);
+  if (encryption?.mode !== undefined && encryption.mode !== mode) setMode(encryption.mode);
+  const [chosen, setChosen] = useState<boolean>();
+  const [onClosed, setOnClosed] = useState<() => void>();
+  const isOn = chosen ?? (mode === "direct" && kind === "direct");
+  const isPrepared = (): boolean => encryption?.state === "ready" && !encryption.isRecoveryKeyUnsaved;
+  const close = (): void => {
+    setOnClosed(undefined);
+    onClosed?.();
+  };
+  const help = kind === "group" ? `${words().summary} ${ownWords().groupHelp}` : words().summary;
+  return {
+    isOn,
+    field: (isOn || mode === "offer" || mode === "direct") && (
+      <Switch name="encrypted" label={t.encrypted} help={help} isOn={isOn} onChange={setChosen} />
+    ),
+    dialog: onClosed !== undefined && (
+      <Suspense>
+        <KeysDialog onClose={close} />
+      </Suspense>
+    ),
+    async prepare() {
+      if (!isOn) return true;
+      if (encryption?.state === "loading") await encryption.refresh();
+      if (!isPrepared()) await new Promise<void>((resolve) => setOnClosed(() => resolve));
+      return isPrepared();
+    },
+  };
+}

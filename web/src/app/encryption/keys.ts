@@ -1,0 +1,53 @@
+/** What the page knows of the user's keys, and of those of the open conversations. The work is the SDK's. */
+import { LocalValues } from "../local_values.ts";
+import { type ConversationKeys, Emitter, type Encryption, type Folkmoot } from "../sdk.ts";
+
+const RETRY_MS = 5_000;
+
+export class Keys extends Emitter<{ change: undefined; status: undefined }> {
+  /** Undefined until it has loaded. */
+  encryption: Encryption | undefined;
+  /** The client has no encryption, as on a page without TLS. */
+  isMissing = false;
+  /** By the id of the group. */
+  readonly statuses = new Map<string, ConversationKeys>();
+  readonly #kept: LocalValues<{ isHeld?: true | undefined }>;
+
+  constructor(client: Folkmoot, keptAs: string | undefined) {
+    super();
+    this.#kept = new LocalValues(keptAs && `keys in ${keptAs}`);
+    void this.#load(client);
+  }
+
+  /** Whether this device has the user's keys. It also knows that while they cannot be loaded. */
+  get isHeld(): boolean {
+    return this.#kept.get("own")?.isHeld === true;
+  }
+
+  show(status: ConversationKeys): void {
+    this.statuses.set(status.group, status);
+    this.emit("status", undefined);
+  }
+
+  forget(): void {
+    this.#kept.forget();
+  }
+
+  async #load(client: Folkmoot): Promise<void> {
+    try {
+      this.encryption = await client.encryption();
+      this.encryption.on("change", () => this.#changed());
+      this.encryption.on("status", (status) => this.show(status));
+    } catch (error) {
+      this.isMissing = (error as Error).name === "no_encryption";
+      if (!this.isMissing) setTimeout(() => client.state !== "closed" && void this.#load(client), RETRY_MS);
+    }
+    this.#changed();
+  }
+
+  #changed(): void {
+    const state = this.encryption?.state ?? "loading";
+    if (state !== "loading") this.#kept.update("own", { isHeld: state === "ready" || undefined });
+    this.emit("change", undefined);
+  }
+}

@@ -1,0 +1,97 @@
+/** Ends the keys of this device before the user signs out. The last device first makes sure of the recovery key. */
+import { useEffect, useRef, useState } from "react";
+import { words as accountWords } from "../accounts/texts.ts";
+import { useChat } from "../chat.ts";
+import { isolated } from "../names.ts";
+import { Dialog } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import type { Encryption } from "../sdk.ts";
+import { ownWords } from "./own_texts.ts";
+import { Progress } from "./parts.tsx";
+import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
+
+type Step =
+  | { readonly kind: "working" }
+  | { readonly kind: "others" | "enter" | "draw"; readonly encryption: Encryption }
+  | { readonly kind: "failed"; readonly error: unknown };
+
+/** `onEnd(true)`: the device may now delete the user's data. */
+export function LeaveKeys({ onEnd }: { onEnd: (leaves: boolean) => void }) {
+  const w = ownWords();
+  const { client, keys } = useChat();
+  const [step, setStep] = useState<Step>({ kind: "working" });
+  const isCancelled = useRef(false);
+  const cancel = (): void => {
+    isCancelled.current = true;
+    onEnd(false);
+  };
+  const fail = (error: unknown): void => setStep({ kind: "failed", error });
+  const end = async (encryption: Encryption): Promise<void> => {
+    if (isCancelled.current) return;
+    setStep({ kind: "working" });
+    await encryption.endDevice(client.device).then(() => onEnd(true), fail);
+  };
+  const begin = async (): Promise<void> => {
+    setStep({ kind: "working" });
+    const encryption = await client.encryption();
+    if ((await encryption.refresh()) !== "ready") return onEnd(!isCancelled.current);
+    if (encryption.isRecoveryKeyUnsaved) setStep({ kind: "draw", encryption });
+    else setStep({ kind: encryption.devices.every(({ isThis }) => isThis) ? "enter" : "others", encryption });
+  };
+  // biome-ignore lint/correctness/useExhaustiveDependencies: it begins once
+  useEffect(() => void begin().catch(fail), []);
+  const content = () => {
+    if (step.kind === "working") return <Progress />;
+    if (step.kind === "failed") {
+      return (
+        <>
+          <Progress error={step.error} />
+          <p>{w.notEnded}</p>
+          {keys.encryption?.isRecoveryKeyUnsaved && <p className="notice">{w.unsaved}</p>}
+          <div className="dialog-buttons">
+            <button type="button" className="button is-quiet is-bad" onClick={() => onEnd(true)}>
+              {w.leaveAnyway}
+            </button>
+            <button type="button" className="button" onClick={() => begin().catch(fail)}>
+              {t.retry}
+            </button>
+          </div>
+        </>
+      );
+    }
+    const { encryption } = step;
+    if (step.kind === "others") {
+      // The list also has browsers that have forgotten their keys. Only the user knows which devices still exist.
+      const others = encryption.devices.filter(({ isThis }) => !isThis);
+      return (
+        <>
+          <p>{w.otherDevices(others.map(({ name }) => isolated(accountWords().deviceName(name))))}</p>
+          <button type="button" className="button" onClick={() => end(encryption)}>
+            {t.signOut}
+          </button>
+          <button type="button" className="link-button optional" onClick={() => setStep({ kind: "enter", encryption })}>
+            {w.noOtherDevice}
+          </button>
+        </>
+      );
+    }
+    if (step.kind === "draw") {
+      const use = (key: string) => encryption.newRecoveryKey(key).then(() => end(encryption));
+      return <DrawRecoveryKey encryption={encryption} use={use} />;
+    }
+    return (
+      <>
+        <p>{w.lastDevice}</p>
+        <EnterRecoveryKey action={t.signOut} use={(typed) => encryption.recover(typed).then(() => end(encryption))} />
+        <button type="button" className="link-button optional" onClick={() => setStep({ kind: "draw", encryption })}>
+          {w.lostRecoveryKey}
+        </button>
+      </>
+    );
+  };
+  return (
+    <Dialog title={step.kind === "draw" ? w.saveTitle : w.leaveTitle} onClose={cancel}>
+      {content()}
+    </Dialog>
+  );
+}

@@ -1,0 +1,122 @@
+/** Above the list of conversations: what the user has to know or do about their keys. It also takes links of new devices. */
+import { type ReactNode, Suspense, useEffect, useState } from "react";
+import { read, write } from "../account.ts";
+import { words as accountWords } from "../accounts/texts.ts";
+import { useChat, useConversations } from "../chat.ts";
+import { useHost } from "../host.ts";
+import { isolated } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
+import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
+import { t } from "../preferences.ts";
+import { type Encryption, isEncrypted } from "../sdk.ts";
+import { LIST } from "../trail.ts";
+import { linkInAddress } from "./device_link.ts";
+import { useEncryption } from "./hooks.ts";
+import { ownWords } from "./own_texts.ts";
+import { words } from "./texts.ts";
+
+const ApproveLink = lazyPart(() => import("./add_device.tsx"), "ApproveLink");
+const Devices = lazyPart(() => import("../accounts/devices.tsx"), "Devices");
+
+/** Each new conversation is unfinished for a moment. */
+const UNFINISHED_MS = 3_000;
+
+function Notice({ text, actions = [] }: { text: string; actions?: [string, (() => void) | undefined][] }) {
+  return (
+    <div className="key-notice">
+      <Icon name="lock" size={18} />
+      <div>
+        <p role="status">{text}</p>
+        {actions.map(([label, run]) => (
+          <button key={label} type="button" className="link-button" onClick={run}>
+            {label}
+          </button>
+        ))}
+      </div>
+    </div>
+  );
+}
+
+/** The link of a new device with which the page was opened. It leaves the address at once. */
+function useLinkInAddress(): [string | undefined, () => void] {
+  const [link, setLink] = useState<string>();
+  useEffect(() => {
+    const take = (): void => {
+      const found = linkInAddress(location.hash);
+      if (found === undefined) return;
+      history.replaceState(history.state, "", LIST);
+      setLink(found);
+    };
+    take();
+    addEventListener("hashchange", take);
+    return () => removeEventListener("hashchange", take);
+  }, []);
+  return [link, () => setLink(undefined)];
+}
+
+function useLasts(isTrue: boolean, ms: number): boolean {
+  const [lasts, setLasts] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setLasts(isTrue), isTrue ? ms : 0);
+    return () => clearTimeout(timer);
+  }, [isTrue, ms]);
+  return isTrue && lasts;
+}
+
+function useLackOfKeys(encryption: Encryption | undefined): ReactNode {
+  const { me } = useChat();
+  const { openKeys } = useHost();
+  const isNeeded = useConversations().some(({ group }) => isEncrypted(group));
+  const key = `closed keys of ${me}`;
+  const [isClosed, setClosed] = useState(false);
+  if (encryption === undefined || encryption.state === "loading" || encryption.state === "ready") return null;
+  const { state, mode } = encryption;
+  const text = ownWords().notice[state];
+  const open: [string, typeof openKeys] = [state === "none" ? words().setUp : words().unlock, openKeys];
+  if (isNeeded) return <Notice text={text} actions={[open]} />;
+  // Where chats are encrypted by default, nobody can begin one with a user without keys.
+  if (mode !== "direct" || isClosed || read(key) === true) return null;
+  const close = (): void => {
+    write(key, true);
+    setClosed(true);
+  };
+  return <Notice text={text} actions={[open, [t.notNow, close]]} />;
+}
+
+export function KeyNotices() {
+  const w = ownWords();
+  const { client } = useChat();
+  const { openKeys } = useHost();
+  const encryption = useEncryption();
+  const lack = useLackOfKeys(encryption);
+  const [link, endLink] = useLinkInAddress();
+  const [showsDevices, setShowsDevices] = useState(false);
+  const isReady = encryption?.state === "ready";
+  const unfinished = isReady ? encryption.unfinished.length : 0;
+  const isSlow = useLasts(unfinished > 0, UNFINISHED_MS);
+  const { withheld } = client.conversations;
+  const seeDevices: [string, () => void] = [w.seeDevices, () => setShowsDevices(true)];
+  return (
+    <>
+      {lack}
+      {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${w.needsTls}`} />}
+      {encryption?.isRecoveryKeyUnsaved && <Notice text={w.unsaved} actions={[[w.saveOne, openKeys]]} />}
+      {isReady &&
+        encryption.devices
+          .filter(({ isNew, isThis }) => isNew && !isThis)
+          .map(({ id, name }) => (
+            <Notice
+              key={id}
+              text={w.newDevice(isolated(accountWords().deviceName(name)))}
+              actions={[[w.itWasMe, () => attempt(() => encryption.markDevicesSeen([id]))], seeDevices]}
+            />
+          ))}
+      {isSlow && <Notice text={w.unfinished(unfinished)} actions={[seeDevices]} />}
+      <Suspense>
+        {link !== undefined && <ApproveLink key={link} link={link} onClose={endLink} />}
+        {showsDevices && <Devices onClose={() => setShowsDevices(false)} />}
+      </Suspense>
+    </>
+  );
+}

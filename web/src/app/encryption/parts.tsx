@@ -1,0 +1,44 @@
+/** What the dialogs about the user's keys share. */
+import { Icon, type IconName } from "../parts/icon.tsx";
+import { keyProblem, ownWords } from "./own_texts.ts";
+
+/** Stands in the place of something that is not there yet. */
+export function Progress({ error }: { error?: unknown }) {
+  return error === undefined ? (
+    <p className="quiet" role="status">
+      {ownWords().working}
+    </p>
+  ) : (
+    <p className="problem" role="alert">
+      {keyProblem(error)}
+    </p>
+  );
+}
+
+export function Way({ icon, text, help, onClick }: { icon: IconName; text: string; help?: string; onClick(): void }) {
+  return (
+    <button type="button" className="menu-item key-way" aria-label={text} title={help} onClick={onClick}>
+      <Icon name={icon} />
+      <span className="two-lines">
+        {text}
+        {help !== undefined && <small className="quiet">{help}</small>}
+      </span>
+    </button>
+  );
+}
+
+/** What a step does, and the button that takes it. */
+export function Effects({ effects, action, onAccept }: { effects: string[]; action: string; onAccept(): void }) {
+  return (
+    <>
+      <ul className="key-effects">
+        {effects.map((effect) => (
+          <li key={effect}>{effect}</li>
+        ))}
+      </ul>
+      <button type="button" className="button is-danger" onClick={onAccept}>
+        {action}
+      </button>
+    </>
+  );
+}

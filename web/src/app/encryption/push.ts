@@ -1,0 +1,48 @@
+/** Opens the message of a push in the service worker. */
+import { loadKeys } from "../../../../client-sdk/web/wasm/keys.ts";
+import { type Account, storeName } from "../account.ts";
+import { BrowserStore, type EncryptionModule, Folkmoot, type KeyStorage } from "../sdk.ts";
+
+/** A notification without its text is better than a late one. */
+const OPEN_MS = 5_000;
+
+const KEYS_WASM = "keys.wasm";
+
+export interface Sealed {
+  readonly header: string;
+  readonly body: string;
+}
+
+/** The file of this worker's version: the server may have a newer one. */
+const startKeys: EncryptionModule["startKeys"] = async () => {
+  const file = (await caches.match(KEYS_WASM)) ?? (await fetch(KEYS_WASM));
+  const keys = await loadKeys(await file.arrayBuffer());
+  return { call: async (name, input) => keys[name as keyof typeof keys](input as never), close: () => {} };
+};
+
+/**
+ * Returns the text, or undefined if the keys on the device do not open it, or its signer is doubtful. Browsers stop a
+ * worker at any moment, so this one changes no key and asks no node: a key that no page has fetched yet is missing.
+ */
+export async function openPushed(account: Account, group: string, sealed: Sealed): Promise<string | undefined> {
+  const store = new BrowserStore({ name: storeName(account) });
+  const keys: KeyStorage = { get: (name) => store.secret(name), set: () => {}, names: () => [] };
+  const client = Folkmoot.connect({
+    urls: [`wss://${location.host}/v1/ws`],
+    token: () => Promise.reject(new Error("this client does not connect")),
+    visit: true,
+    keys,
+    encryption: async () => ({ startKeys }),
+  });
+  try {
+    const message = await Promise.race([
+      client.encryption().then((encryption) => encryption.openNotification(group, sealed)),
+      new Promise<undefined>((resolve) => setTimeout(resolve, OPEN_MS)),
+    ]);
+    // The entry also has words for a message that is only a file or a poll.
+    return message?.signer === "current" ? message.entry.text : undefined;
+  } finally {
+    client.close();
+    store.close();
+  }
+}

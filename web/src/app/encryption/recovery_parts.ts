@@ -1,0 +1,17 @@
+/** The parts of a recovery key, of which the app asks for one. */
+
+/** It forgives what the keys forgive: case, spaces, letters of full width, and those that look alike. */
+function normal(typed: string): string {
+  const signs = typed.normalize("NFKC").toUpperCase();
+  return signs
+    .replace(/[^\p{L}\p{N}]/gu, "")
+    .replace(/O/g, "0")
+    .replace(/[IL]/g, "1")
+    .replace(/U/g, "V");
+}
+
+export const partsOf = (key: string): string[] => normal(key).match(/.{4}/g) ?? [];
+
+/** A password manager may fill in the whole key. */
+export const hasPart = (key: string, at: number, typed: string): boolean =>
+  [partsOf(key)[at], normal(key)].includes(normal(typed));

@@ -1,0 +1,70 @@
+/** The three ways in which a device gets the keys of a user who has some. */
+import { useState } from "react";
+import { useLoaded } from "../hooks.ts";
+import { QrCode } from "../invites/qr.tsx";
+import { IconButton } from "../parts/button.tsx";
+import { copy, Dialog } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import type { Encryption } from "../sdk.ts";
+import { addressOfLink } from "./device_link.ts";
+import { ownWords } from "./own_texts.ts";
+import { Effects, Progress, Way } from "./parts.tsx";
+import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
+
+interface Props {
+  encryption: Encryption;
+  why: "locked" | "forgotten" | "ended";
+  onClose: () => void;
+}
+
+/** Each way ends with the state `ready`. */
+export function Unlock({ encryption, why, onClose }: Props) {
+  const w = ownWords();
+  const [way, setWay] = useState<"link" | "key" | "loss" | "new">();
+  const titles = { link: w.byLink, key: w.byRecoveryKey, loss: w.makeNewKeys, new: w.saveTitle };
+  return (
+    <Dialog title={way === undefined ? w.unlockTitle : titles[way]} onClose={onClose}>
+      {way === undefined && (
+        <>
+          <p className="quiet">{w.why[why]}</p>
+          <div className="account-rows">
+            <Way icon="qr" text={w.byLink} help={w.byLinkHelp} onClick={() => setWay("link")} />
+            <Way icon="key" text={w.byRecoveryKey} help={w.byRecoveryKeyHelp} onClick={() => setWay("key")} />
+            <Way icon="alert" text={w.neither} help={w.neitherHelp} onClick={() => setWay("loss")} />
+          </div>
+        </>
+      )}
+      {way === "link" && <OwnLink encryption={encryption} />}
+      {way === "key" && <EnterRecoveryKey action={w.continue} use={(typed) => encryption.recover(typed)} />}
+      {way === "loss" && (
+        <Effects effects={Object.values(w.lossEffects)} action={w.giveUp} onAccept={() => setWay("new")} />
+      )}
+      {way === "new" && <DrawRecoveryKey encryption={encryption} use={(key) => encryption.newKeys(key)} />}
+      {way !== undefined && (
+        <button type="button" className="button is-quiet" onClick={() => setWay(undefined)}>
+          {t.back}
+        </button>
+      )}
+    </Dialog>
+  );
+}
+
+function OwnLink({ encryption }: { encryption: Encryption }) {
+  const w = ownWords();
+  const { value: link, error } = useLoaded(() => encryption.requestLink(), "");
+  if (link === undefined) return <Progress error={error} />;
+  const address = addressOfLink(location.origin + location.pathname, link);
+  return (
+    <>
+      <QrCode address={address} label={w.link} />
+      <p className="quiet">{w.scanHelp}</p>
+      <div className="find-form">
+        <input className="field" readOnly value={address} aria-label={w.link} onFocus={(e) => e.target.select()} />
+        <IconButton icon="copy" label={t.copyLink} className="is-accent" onClick={() => copy(address)} />
+      </div>
+      <p className="key-waiting" role="status">
+        {w.awaitsApproval}
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,44 @@
+/**
+ * The people, groups and messages that the search above the list finds. A user who has encrypted conversations may type
+ * words from them, so their text reaches no server until they ask for that.
+ */
+import { useState } from "react";
+import { useChat, useConversations } from "../chat.ts";
+import { FoundPeople } from "../people/found.tsx";
+import { isEncrypted } from "../sdk.ts";
+import { Hits } from "./hits.tsx";
+import { words } from "./texts.ts";
+
+interface Props {
+  text: string;
+  onText: (text: string) => void;
+  onOpen: (group: string) => void;
+  onFound: (group: string, seq: number) => void;
+}
+
+export function Everywhere({ text, onText, onOpen, onFound }: Props) {
+  const { client, keys } = useChat();
+  const hasEncrypted = useConversations().some(({ group }) => isEncrypted(group));
+  /** The text that the server may get. */
+  const [allowed, setAllowed] = useState<string>();
+  const onDevice = (hasEncrypted || (keys.isHeld && !client.conversations.loaded)) && allowed !== text;
+  const filter = (filtered: string): void => {
+    setAllowed(filtered);
+    onText(filtered);
+  };
+  return (
+    <>
+      {!onDevice && <FoundPeople text={text} onOpen={onOpen} />}
+      <Hits text={text} onDevice={onDevice} onText={filter} onOpen={onFound} />
+      {onDevice && (
+        <div className="search-server">
+          <button type="button" className="button is-quiet" onClick={() => setAllowed(text)}>
+            {words().onServer}
+          </button>
+          <small className="quiet">{words().onServerHelp}</small>
+        </div>
+      )}
+      {hasEncrypted && <p className="list-help">{words().olderEncrypted}</p>}
+    </>
+  );
+}

@@ -1,0 +1,54 @@
+// Decisions about keys that need no browser.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { appModule } from "./bundle.mjs";
+
+test("the question about a recovery key forgives what the keys forgive, and nothing else", async () => {
+  const { hasPart } = await appModule("encryption/recovery_parts.ts");
+  const key = "ABCD-01VX-2345-6789-EFGH-JKMN-PQRS";
+  for (const typed of ["01VX", " o l-ux", "０１ＶＸ", key.toLowerCase()]) assert.ok(hasPart(key, 1, typed), typed);
+  for (const typed of ["", "01V", "ABCD", "01VX2", "01VX中"]) assert.ok(!hasPart(key, 1, typed), typed);
+});
+
+test("the link of a device is in the fragment, and survives being pasted", async () => {
+  const { addressOfLink, linkInAddress, pastedLink } = await appModule("encryption/device_link.ts");
+  const address = addressOfLink("https://chat.example/", "a-b_c");
+  assert.equal(new URL(address).hash, "#device=a-b_c");
+  for (const text of [address, " a-b_c\n", address.replace("_", "\n_")]) assert.equal(pastedLink(text), "a-b_c");
+  assert.equal(linkInAddress("https://chat.example/#/friends"), undefined);
+});
+
+test("a device is named by its browser and system", async () => {
+  const { deviceName } = await appModule("encryption/device_name.ts");
+  for (const [agent, name] of [
+    ["(Windows NT 10.0) Chrome/120 Safari/537 Edg/120", "Edge on Windows"],
+    ["(iPhone; CPU iPhone OS 17_0 like Mac OS X) Safari/604", "Safari on iPhone"],
+    ["(Linux; Android 14) Chrome/120 Safari/537", "Chrome on Android"],
+    ["", "Browser"],
+  ]) {
+    assert.equal(deviceName(agent), name);
+  }
+});
+
+test("no session that the node names hides a device with keys", async () => {
+  const { deviceRows } = await appModule("accounts/device_rows.ts");
+  const sessions = [{ id: "0a", current: true }, { id: "ff" }, { id: "0c" }];
+  const devices = [
+    { id: 1n, session: 10n },
+    { id: 2n, session: 255n, isThis: true },
+    { id: 3n, session: 255n },
+    { id: 4n, session: 255n },
+  ];
+  assert.deepEqual(
+    deviceRows(sessions, devices).map(({ session, keys }) => `${session?.id} ${keys?.id}`),
+    ["0a 2", "ff 3", "0c undefined", "undefined 1", "undefined 4"],
+  );
+});
+
+test("a sender is an outsider unless they read, or have left since", async () => {
+  const { isFromOutsider } = await appModule("encryption/readers.ts");
+  const status = { access: "ready", readers: ["ann"], changes: [{ kind: "left", user: "bob", behind: 9 }] };
+  const isMarked = (sender, seq, access = "ready") => isFromOutsider({ ...status, access }, { sender, seq });
+  assert.deepEqual([isMarked("ann", 5), isMarked("bob", 5), isMarked("eve", 5, "no_keys")], [false, false, false]);
+  assert.deepEqual([isMarked("bob", 10), isMarked("eve", 5)], [true, true]);
+});
