@@ -1,79 +1,358 @@
-// The SDK's encryption in real browsers: its worker, two tabs, a picture, and a deleted database.
+// Encrypted conversations in the app, with a real node. Ann has a desk and a phone; Bob and Cem use the SDK. FOLKMOOT is
+// the path of the program. If SCREENSHOTS is set, each screen is also checked for accessibility and written to that folder.
 import assert from "node:assert/strict";
-import test, { after } from "node:test";
+import test from "node:test";
+import { groupIdBytes } from "../../client-sdk/web/dist/folkmoot.js";
+import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
-import { person, servePage, startNode } from "./encryption_page.mjs";
-import { Firefox } from "./firefox.mjs";
+import { person } from "./encryption_page.mjs";
+import { step, User } from "./user.mjs";
 
+const PASSWORD = "analytical engine";
+/** Every text that must stay on the devices has this word. */
+const SECRET = "quetzal";
+const [DESK, PHONE] = [
+  [1280, 800],
+  [375, 740],
+];
 const REKEY = 20;
 
-const node = await startNode();
-after(() => node.stop());
+/** Opens another page in the same program: a tab, or with `isDevice` one that shares no data with the others. */
+async function openPage(t, first, url, view, isDevice) {
+  const { port } = new URL(first.browser.socket.url);
+  const whole = new Browser();
+  await whole.connect((await (await fetch(`http://127.0.0.1:${port}/json/version`)).json()).webSocketDebuggerUrl);
+  const context = isDevice ? await whole.call("Target.createBrowserContext") : {};
+  const { targetId } = await whole.call("Target.createTarget", { url: "about:blank", newWindow: true, ...context });
+  whole.socket.close();
+  const user = Object.assign(new User(), { browser: new Browser(), view });
+  await user.browser.connect(`ws://127.0.0.1:${port}/devtools/page/${targetId}`);
+  t.after(() => user.browser.socket.close());
+  for (const domain of ["Page", "Runtime", "Log"]) await user.browser.call(`${domain}.enable`);
+  await user.browser.view(...view, false);
+  await user.browser.go(url);
+  return user;
+}
 
-for (const Kind of process.env.BROWSERS === "both" ? [Browser, Firefox] : [Browser]) {
-  test(`two tabs are one device, which says when it has lost its keys, in ${Kind.title}`, {
-    timeout: 180_000,
-  }, async (t) => {
-    const [bob, cem] = await Promise.all(["bob", "cem"].map((name) => person(node, `${name} ${Kind.title}`)));
-    const [page, browser] = [await servePage(node, Kind.title), await Kind.start()];
-    t.after(() => Promise.all([bob.client, cem.client, page, browser].map((one) => one.close())));
-    await browser.go(`${page.origin}/tabs`);
-    await browser.until("[0, 1].every((tab) => frames[tab]?.encryption?.state === 'none')", "both tabs");
-    assert.ok(await browser.value("frames[0].client.device === frames[1].client.device"));
-    const recoveryKey = await browser.value("frames[0].encryption.setUp()");
-    await browser.until("frames[1].encryption.state === 'ready'", "the keys in the other tab");
-    const id = await browser.value(
-      "frames[1].client.createGroup({ name: 'a', nick: 'ann', encrypted: true }).then(({ id }) => id)",
-    );
-    const group = (tab) => `frames[${tab}].client.group("${id}")`;
-    await browser.value(`${group(0)}.send("one").done`);
-    await browser.value(
-      `Promise.all([${group(0)}.moderation.add("${bob.user}", "bob"), ${group(1)}.moderation.add("${cem.user}", "cem")])`,
-    );
-    await cem.client.group(id).send("two").done;
-    await browser.value(`(async () => {
-      const canvas = new OffscreenCanvas(1280, 320);
-      canvas.getContext("2d").fillRect(0, 0, 99, 99);
-      const picture = await ${group(1)}.media.upload(await canvas.convertToBlob({ type: "image/jpeg" })).done;
-      return ${group(1)}.post({ text: "three", attach: [picture] }).done;
-    })()`);
-    await browser.until(
-      `[0, 1].every((tab) => frames[tab].texts("${id}") === "one,two,three")`,
-      "the texts in both tabs",
-    );
-    const widths = await browser.value(`(async () => {
-      const { width, thumbnail } = frames[0].messages("${id}")[2].attachments[0];
-      const image = Object.assign(new Image(), { src: await ${group(0)}.media.url(thumbnail) });
-      await image.decode();
-      return [width, image.naturalWidth].join();
-    })()`);
-    assert.equal(widths, "1280,640");
-    assert.equal(
-      await browser.value(
-        `${group(0)}.entries.filter(({ header, sender }) => header.kind === ${REKEY} && sender === ${group(0)}.me).length`,
-      ),
-      3,
-      "no tab had to enter again",
-    );
-
-    if (Kind === Browser) {
-      // An open page writes its keys again.
-      await browser.call("Storage.clearDataForOrigin", { origin: page.origin, storageTypes: "indexeddb" });
-      await browser.until(
-        "(frames[0].client.store.secret('device').then((keys) => (window.keys = keys), () => {}), window.keys)",
-        "the keys in the new database",
-      );
-    }
-    await browser.go(page.origin);
-    await browser.until("window.encryption?.state === 'ready'", "the stored keys");
-    await browser.value(`client.group("${id}").send("four").done`);
-
-    await browser.value(
-      "client.close(), client.store.close(), new Promise((done) => (indexedDB.deleteDatabase('folkmoot').onsuccess = () => done(true)))",
-    );
-    await browser.reload();
-    await browser.until(`window.encryption?.state === "forgotten" && texts("${id}").endsWith("no_keys")`, "the loss");
-    await browser.value(`encryption.recover("${recoveryKey}")`);
-    await browser.until(`texts("${id}") === "one,two,three,four"`, "the history");
+/** Adds everything that the page sends to `sent`. */
+async function record({ browser }, sent) {
+  await browser.call("Network.enable");
+  browser.on("Network.webSocketFrameSent", ({ response }) => sent.push(atob(response.payloadData)));
+  browser.on("Network.requestWillBeSent", ({ request: { url, headers, postData } }) => {
+    const names = (headers["upload-metadata"] ?? "").split(",").map((pair) => atob(pair.split(" ")[1] ?? ""));
+    sent.push([url, postData, ...names].join());
   });
 }
+
+async function look(user, name) {
+  if (process.env.SCREENSHOTS === undefined) return;
+  for (const [size, view] of Object.entries({ desk: DESK, phone: PHONE })) {
+    for (const theme of ["light", "dark"]) {
+      await user.browser.view(...view, theme === "dark");
+      await user.sees(`document.documentElement.dataset.theme === "${theme}"`, theme);
+      await user.settled();
+      await user.shot(`encryption-${name}-${size}-${theme}`);
+      await user.audit(`${name}, ${size}, ${theme}`);
+    }
+  }
+  await user.browser.view(...user.view, false);
+}
+
+async function submit(user, fields, form = "dialog") {
+  for (const [name, text] of Object.entries(fields)) await user.write(text, `${form} [name=${name}]`);
+  await user.browser.press("Enter");
+}
+
+async function textOf(user, selector) {
+  await user.sees(`document.querySelector("${selector}")`, selector);
+  return user.browser.value(`(({ value, innerText }) => value ?? innerText)(document.querySelector("${selector}"))`);
+}
+
+/** Reads the key off the screen, and answers the question about it. */
+async function saveRecoveryKey(user, beforeAnswer) {
+  const key = await textOf(user, ".key-text");
+  await user.press("I have saved it", "dialog");
+  const number = Number(/\d/.exec(await textOf(user, "dialog label:has([name=part])"))[0]);
+  await beforeAnswer?.();
+  await submit(user, { part: key.split(" ")[number - 1].toLowerCase() });
+  return key;
+}
+
+async function openSettings(user, row) {
+  await user.click(".sidebar .avatar-button");
+  await user.press(row, "dialog");
+}
+
+async function closeDialogs(user) {
+  await user.sees(`[...document.querySelectorAll(".dialog-head .icon-button")].at(-1)?.click() ?? !document.querySelector("dialog")`, "no dialog");
+}
+
+const open = (user, group) => user.browser.value(`void (location.hash = "#/${group}")`);
+const shownGroup = async (user) => (await user.browser.value("location.hash")).split("/")[1];
+
+async function until(isDone) {
+  for (let turn = 0; !(await isDone()); turn++) {
+    assert.ok(turn < 1_200, `did not happen: ${isDone}`);
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+const receives = (group, text) => until(() => group.view.messages.some((message) => message.text.includes(text)));
+
+test("ann writes encrypted on two devices, and loses no message", { timeout: 600_000 }, async (t) => {
+  const server = await AppServer.start({ accounts: true });
+  t.after(() => server.stop());
+  const { node, url } = server;
+  await until(async () => (await node.connect("dora")).welcome.encryption);
+  const [bob, cem] = await Promise.all(["Bob", "Cem"].map((name) => person(node, name)));
+  t.after(() => [bob, cem].map(({ client }) => client.close()));
+  await Promise.all([bob.client.people.setCard({ name: "Bob" }), cem.client.people.setCard({ name: "Cem" })]);
+  const desk = Object.assign(await User.start(t, Browser, "about:blank", ...DESK), { view: DESK });
+  const sent = [];
+  await record(desk, sent);
+  await desk.browser.go(await node.prints(/the owner's link: (\S+)/));
+  await submit(desk, { name: "Ann", password: PASSWORD, team: "Practice" }, ".account-page");
+  await desk.reads("Practice", ".conversation-head");
+  const newChat = async (name) => {
+    await desk.press("New conversation", ".sidebar");
+    await desk.click("dialog [name=encrypted]");
+    await desk.write(name, "dialog .field");
+    await desk.press("Open chat", "dialog");
+  };
+  let [recoveryKey, chat, group, phone] = [];
+
+  await step("the first encrypted chat sets up keys; who has none gets a normal chat", async () => {
+    await newChat("dora");
+    await desk.reads("This device makes keys", "dialog");
+    await look(desk, "set-up");
+    await desk.press("Set up keys", "dialog");
+    await desk.reads("Save your recovery key", "dialog");
+    await look(desk, "save");
+    recoveryKey = await saveRecoveryKey(desk, async () => {
+      await submit(desk, { part: "no" });
+      await desk.reads("These are other characters", ".problem");
+      await look(desk, "check");
+    });
+    await desk.reads("has not set up keys yet", "dialog");
+    await look(desk, "without-keys");
+    await desk.press("Open a chat without encryption", "dialog");
+    await desk.say("plain toucan");
+    await desk.lacks(".message.is-pending, .conversation-head .lock");
+  });
+
+  await step("a chat has texts, pictures, reactions, edits and drafts, in two tabs", async () => {
+    await newChat("Bob");
+    await desk.sees(`document.querySelector(".conversation-head .lock")`, "the lock");
+    chat = bob.client.group(await shownGroup(desk));
+    await desk.say(`one ${SECRET} https://${SECRET}.example/ :${SECRET}: @${SECRET}`);
+    await receives(chat, "one");
+    const tab = await openPage(t, desk, `${url}#/${chat.id}`, DESK, false);
+    await tab.reads("one", ".timeline");
+    await tab.give("paste", `${SECRET}.png`);
+    await tab.say(`two ${SECRET}`);
+    await receives(chat, "two");
+    await tab.browser.go("about:blank");
+    assert.deepEqual(tab.faults, []);
+    await desk.sees(`document.querySelector(".timeline .picture img[src^=blob]")?.naturalWidth === 192`, "the picture");
+    await desk.give("paste", `${SECRET}.png`);
+    await desk.say(`three ${SECRET}`);
+    const seq = await chat.send(`answer ${SECRET}`).done;
+    await desk.menu(".message", "answer");
+    await desk.press("React 🎉", ".popover");
+    await until(() => chat.view.get(seq)?.reactions[0]?.emoji === "🎉");
+    await chat.editText(seq, `better answer ${SECRET}`);
+    await desk.reads("better answer", ".entry");
+    await desk.write(`draft ${SECRET}`);
+    await desk.lacks(".send-later, [aria-label=Notes]");
+    await look(desk, "chat");
+    assert.equal(chat.entries.filter(({ header }) => header.kind === REKEY).length, 1, "no tab had to enter again");
+  });
+
+  await step("reminders, searches and forwarding keep the text here, or ask", async () => {
+    await desk.menu(".message", "better answer");
+    await desk.press("Remind me", ".popover");
+    await desk.click("dialog .menu-item");
+    await desk.lacks("dialog");
+    await desk.write(SECRET, ".search-box input");
+    await desk.reads("better answer", ".hits");
+    await desk.reads("Only this device has searched", ".hits");
+    await look(desk, "search");
+    await desk.write("toucan", ".search-box input");
+    await desk.press("Also search on the server", ".sidebar");
+    await desk.lacks(".search-server");
+    await desk.write(`toucan ${SECRET}`, ".search-box input");
+    await desk.reads("Also search on the server", ".sidebar");
+    await desk.write("", ".search-box input");
+    await desk.press("Search in this conversation", ".conversation-head");
+    await desk.write(`three ${SECRET}`, ".panel .field");
+    await desk.reads("1 message", ".panel");
+    await desk.menu(".message", "better answer");
+    await desk.press("Forward", ".popover");
+    await desk.choose("dialog .target", "Practice");
+    await desk.reads("Forward without encryption", "dialog");
+    await look(desk, "forward");
+    await closeDialogs(desk);
+  });
+
+  await step("the worker opens a push", async () => {
+    const seqs = [BigInt(await chat.send(`pushed ${SECRET}`).done)];
+    const value = { group: groupIdBytes(chat.id), seqs };
+    const [{ header, body }] = (await bob.client.request({ case: "getMessages", value }, "messages")).entries;
+    const origin = new URL(url).origin;
+    await desk.browser.call("Browser.grantPermissions", { origin, permissions: ["notifications"] });
+    await desk.browser.value(`navigator.serviceWorker.ready.then(() => caches.open("push renewal")).then((cache) =>
+      cache.put("renewal", Response.json({ account: JSON.parse(localStorage["folkmoot account"]) })))`);
+    const found = new Promise((resolve) => desk.browser.on("ServiceWorker.workerRegistrationUpdated", resolve));
+    await desk.browser.call("ServiceWorker.enable");
+    const [{ registrationId }] = (await found).registrations;
+    const shown = "navigator.serviceWorker.ready.then((worker) => worker.getNotifications()).then(([one]) => one?.body)";
+    for (const [bytes, text] of [
+      [body, `pushed ${SECRET}`],
+      [body.map((byte, at) => (at === 40 ? byte ^ 1 : byte)), "New message"],
+    ]) {
+      const encrypted = { header: Buffer.from(header).toString("base64"), body: Buffer.from(bytes).toString("base64") };
+      const data = JSON.stringify({ title: "Bob", body: "New message", group: chat.id, messages: 1, encrypted });
+      await desk.browser.call("ServiceWorker.deliverPushMessage", { origin, registrationId, data });
+      await until(async () => (await desk.browser.value(shown)) === text);
+    }
+  });
+
+  await step("in a group, who comes by a link waits to be let in", async () => {
+    await desk.press("New conversation", ".sidebar");
+    await desk.press("New group", "dialog");
+    await desk.write("Ward", "dialog .field");
+    await desk.click("dialog [name=encrypted]");
+    await desk.click("dialog .check input");
+    await desk.choose("dialog .known-person", "Bob");
+    await look(desk, "new-group");
+    await desk.press("Create", "dialog");
+    await desk.reads("Bob can read from here on", ".timeline");
+    group = await cem.client.joinGroup(await shownGroup(desk), "Cem");
+    await desk.reads("Cem is waiting", ".key-bar");
+    await desk.press("Info", ".conversation-head");
+    await desk.reads("Only the members’ devices", ".panel");
+    await look(desk, "info");
+    await desk.click(".encryption-summary");
+    await desk.reads("are not available here", ".panel");
+    await look(desk, "readers");
+    await desk.press("Let Cem read", ".key-bar");
+    await desk.reads("Cem can read from here on", ".timeline");
+    await desk.say(`welcome ${SECRET}`);
+    await receives(group, "welcome");
+  });
+
+  await step("messages wait while a compared safety number has changed", async () => {
+    const keys = await cem.client.encryption();
+    await group.send("with old keys").done;
+    await desk.press("Safety number: Cem", ".panel");
+    const { digits } = await keys.safetyNumber(group.view.messages.findLast(({ nick }) => nick === "Ann").sender);
+    assert.equal(await textOf(desk, ".key-text"), digits);
+    await desk.press("They are the same", "dialog");
+    await desk.reads("You have compared this number", "dialog");
+    await closeDialogs(desk);
+    await open(desk, group.id);
+    await keys.newKeys(await keys.drawRecoveryKey());
+    await keys.finishRekeys();
+    await desk.reads("The safety number of Cem has changed", ".key-bar");
+    await desk.say(`later ${SECRET}`);
+    await desk.reads("This waits for the keys", ".message.is-pending");
+    await look(desk, "unconfirmed");
+    await desk.press("Check", ".key-bar");
+    await desk.reads("This is not the number that you compared", "dialog");
+    await look(desk, "safety");
+    await desk.press("Accept without comparing", "dialog");
+    await closeDialogs(desk);
+    await receives(group, "later");
+    await desk.reads("Cem has new keys", ".timeline");
+  });
+
+  await step("a new device says why it cannot read, and gets the keys by its link", async () => {
+    phone = await openPage(t, desk, url, PHONE, true);
+    await submit(phone, { name: "Ann", password: PASSWORD }, ".account-page");
+    await phone.reads("This device cannot read your encrypted conversations yet", ".sidebar");
+    await look(phone, "locked-list");
+    await open(phone, chat.id);
+    await phone.reads("This device has no keys for this message", ".timeline");
+    await look(phone, "locked");
+    await phone.press("Get your keys", ".key-bar");
+    await phone.reads("I have neither", "dialog");
+    await look(phone, "unlock");
+    await phone.press("Use another device", "dialog");
+    const address = await textOf(phone, "dialog .field");
+    await look(phone, "link");
+    await desk.browser.go(address);
+    await desk.reads("Add Chrome on Linux?", "dialog");
+    assert.doesNotMatch(await desk.browser.value("location.href"), /device=/);
+    await look(desk, "approve");
+    await desk.press("Add this device", "dialog");
+    await phone.reads("better answer", ".timeline");
+    await phone.holds(`draft ${SECRET}`);
+    await phone.lacks("dialog, .key-bar");
+  });
+
+  await step("a browser that has forgotten its keys gets them with the recovery key", async () => {
+    const clear = () =>
+      phone.browser.call("Storage.clearDataForOrigin", { origin: new URL(url).origin, storageTypes: "indexeddb" });
+    await phone.browser.go(`${url}licenses.txt`);
+    await clear();
+    await phone.browser.go(`${url}#/${group.id}`);
+    await phone.reads("This browser forgot its keys", ".key-bar");
+    await phone.press("Get your keys", ".key-bar");
+    await phone.press("Enter the recovery key", "dialog");
+    await submit(phone, { key: "1234" });
+    await phone.reads("This is not a recovery key", ".problem");
+    await submit(phone, { key: recoveryKey.toLowerCase().replaceAll("0", "o") });
+    await phone.reads(`welcome ${SECRET}`, ".timeline");
+    await phone.reads("Signed with keys that the sender has replaced", ".timeline");
+    await desk.reads("A new device has your keys", ".sidebar");
+    await open(desk, group.id);
+    await desk.reads("You use a new device", ".timeline");
+    await look(desk, "new-device");
+  });
+
+  await step("ending the other devices also ends their keys", async () => {
+    await desk.press("See devices", ".sidebar");
+    await desk.reads("Signed out, but still has your keys", "dialog");
+    await look(desk, "devices");
+    await desk.press("End all others", "dialog");
+    await desk.sees(`document.querySelectorAll("dialog li").length === 1`, "one device");
+    await closeDialogs(desk);
+    await phone.sees(`document.querySelector(".account-page")`, "the end of the session");
+  });
+
+  await step("the last device signs out only with the recovery key", async () => {
+    await openSettings(desk, "Encrypted conversations");
+    await desk.reads("This device has your keys", "dialog");
+    await look(desk, "manage");
+    await desk.press("New keys after a theft", "dialog");
+    await look(desk, "theft");
+    await desk.press("Make new keys", "dialog");
+    const newKey = await saveRecoveryKey(desk);
+    await desk.reads("You have new keys, and your new recovery key works");
+    await closeDialogs(desk);
+    await openSettings(desk, "Sign out");
+    await desk.click("dialog .is-danger");
+    await desk.reads("This is your last device with keys", "dialog");
+    await submit(desk, { key: recoveryKey });
+    await desk.reads("This recovery key does not open your keys", ".problem");
+    await look(desk, "sign-out");
+    const loaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
+    await submit(desk, { key: newKey });
+    await loaded;
+
+    await submit(desk, { name: "Ann", password: PASSWORD }, ".account-page");
+    await desk.press("Get your keys", ".sidebar");
+    await desk.press("Enter the recovery key", "dialog");
+    await submit(desk, { key: newKey });
+    await desk.reads(`later ${SECRET}`, ".entry");
+    await open(desk, chat.id);
+    await desk.reads("better answer", ".timeline");
+    assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => text.includes(key))));
+  });
+
+  assert.ok(sent.some((text) => text.includes("plain toucan")));
+  assert.deepEqual(
+    sent.filter((text) => text.includes(SECRET)),
+    [],
+  );
+  assert.deepEqual([...desk.faults, ...phone.faults], []);
+});

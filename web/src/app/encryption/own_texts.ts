@@ -50,7 +50,7 @@ const en = {
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
     forgotten:
-      "This browser forgot its keys: browsers sometimes delete the data of a site. Your messages are still there.",
+      "This browser forgot its keys: that happens when it deletes the data of this site, or when a session ends. Your messages are still there.",
     ended: "The keys of this device were ended. Your messages are still there.",
   },
   byLink: "Use another device",
@@ -176,7 +176,7 @@ const zh: typeof en = {
   unlockTitle: "获取密钥",
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
-    forgotten: "此浏览器丢失了密钥：浏览器有时会删除网站数据。你的消息仍然存在。",
+    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据或登录结束时会发生这种情况。你的消息仍然存在。",
     ended: "本设备的密钥已被结束。你的消息仍然存在。",
   },
   byLink: "使用另一台设备",
