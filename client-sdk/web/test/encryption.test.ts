@@ -39,6 +39,7 @@ test("a file opens at each size, and not if it is cut, reordered or replaced by 
     const plain = Buffer.alloc(size, "abc");
     const { file, attachment } = await sealFile(new Blob([plain]), "a.svg", "image/svg+xml");
     const { object } = attachment("f");
+    assert.throws(() => attachment(object), { name: "protocol" }, "an id with a key of the node's choice");
     const opened = await openFile(file, object);
     assert.deepEqual([opened.type, await bytesOf(opened)], ["application/octet-stream", plain]);
     const [replaced] = await transform("encrypt", Buffer.from(object.split("#")[1] ?? "", "hex"), latin("other"));

@@ -1,6 +1,6 @@
 /** Encrypts files in numbered pieces with an end mark, and does for pictures what a node does in other conversations. */
 import type { Attachment } from "../attachments.ts";
-import { encryptionError } from "../errors.ts";
+import { encryptionError, protocolError } from "../errors.ts";
 import { splitSecret, withSecret } from "../file_secret.ts";
 import { randomBytes, sameBytes } from "../ids.ts";
 import { MEDIA_KEY_MS } from "../limits.ts";
@@ -76,7 +76,12 @@ export async function sealFile(original: Blob, name: string, claimedType: string
   const { width, height, preview } = (await (type.startsWith("image/") ? measure(plain) : undefined)) ?? {};
   const unknown = { thumbhash: undefined, duration: undefined, waveform: undefined, thumbnail: undefined };
   const described = { ...unknown, name, type, size: plain.size, width, height };
-  return { file, preview, attachment: (id) => ({ ...described, object: withSecret(id, { key, hash, type }) }) };
+  const attachment = (id: string): Attachment => {
+    // With a key and a hash behind the id, the user would sign a file of the node.
+    if (id.includes("#")) throw protocolError("it gave the file an invalid id");
+    return { ...described, object: withSecret(id, { key, hash, type }) };
+  };
+  return { file, preview, attachment };
 }
 
 /** Every member has the key, so only the hash shows that this is the sender's file. */
