@@ -128,6 +128,8 @@ export interface Entry {
   readonly unreadable?: Unreadable | undefined;
   /** Of an encrypted entry that this device has opened. */
   readonly signer?: Signer | undefined;
+  /** @internal Its content with the signature. */
+  readonly proof?: Uint8Array | undefined;
   /** The content was erased; only its hash remains. */
   readonly erased: boolean;
   /** Ids of the mentioned users. */
@@ -147,7 +149,7 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer" | "proof">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
 function readBody(kind: EntryKind, body: Uint8Array, holds: number, fileOf = attachmentOf): Body {
@@ -200,7 +202,7 @@ export function readEntry(sealed: SealedEntry): Entry {
   const erased = sealed.bodyHash.length > 0;
   let body = EMPTY;
   try {
-    if (opening?.content) body = { ...readBody(kind, opening.content, header.holds & HOLDS_POLL, encryptedAttachmentOf), signer: opening.signer };
+    if (opening?.content) body = { ...readBody(kind, opening.content, header.holds & HOLDS_POLL, encryptedAttachmentOf), signer: opening.signer, proof: opening.proof };
     else if (opening?.unreadable) body = { ...EMPTY, unreadable: opening.unreadable };
     else if (!erased && header.cipher === Cipher.NONE) body = readBody(kind, sealed.body, header.holds);
   } catch {

@@ -44,7 +44,7 @@ export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
 export type { Details, FoundUser, People, QuietTime } from "./people.ts";
 export { pollOf, type NewPoll, type Poll, type PollOption } from "./polls.ts";
-export { forwardedCopies } from "./posts.ts";
+export { forwardedCopies, type Forwarded } from "./posts.ts";
 export type { Presence, PresenceWatch } from "./presence.ts";
 export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken } from "./push.ts";
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.ts";

@@ -26,7 +26,7 @@ import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
-import { checkPost, extrasOf, forwardedCopies, keptMessageOf, sendOf } from "./posts.ts";
+import { checkPost, extrasOf, forwardedCopies, keptMessageOf, sendOf, toForward, type Forwarded } from "./posts.ts";
 import { RequestQueue } from "./request_queue.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
@@ -269,11 +269,11 @@ export class Group extends Emitter<GroupEvents> {
 
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
-   * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.
+   * does not name this group, and the author only if you add `author` with a name. A poll begins again there. An encrypted
+   * conversation needs the message that the user saw, not its seq.
    */
-  async forward(message: number | { readonly seq: number; readonly author: string }, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
-    const { seq, author } = typeof message === "number" ? { seq: message, author: undefined } : message;
-    const copies = await forwardedCopies(await this.message(seq), this.media, to, author);
+  async forward(message: Forwarded, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
+    const copies = await forwardedCopies(await toForward(this, message), this.media, to, typeof message === "number" ? undefined : message.author);
     return copies.map(({ group, post }) => group.post(post));
   }
 

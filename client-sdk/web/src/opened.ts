@@ -23,6 +23,8 @@ export interface Opening {
   /** An encoded `Content`. */
   readonly content?: Uint8Array;
   readonly signer?: Signer;
+  /** The signed bytes with their signature, for a report. They end with the content. */
+  readonly proof?: Uint8Array;
   /** The timer that the sender has signed, in milliseconds. */
   readonly keepMs?: number;
   readonly unreadable?: Unreadable;

@@ -38,7 +38,26 @@ export function extrasOf(post: Post): Extras {
   };
 }
 
-/** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */
+/** A message or its seq. `author` is the name that the copy shows. */
+export type Forwarded = number | ((Message | { readonly seq: number }) & { readonly author?: string | undefined });
+
+interface Source {
+  readonly id: string;
+  message(seq: number): Promise<Message | undefined>;
+}
+
+/** @internal No signature covers a seq, so a node could put another encrypted message or edit there, and read its copy. */
+export async function toForward(from: Source, wanted: Forwarded): Promise<Message | undefined> {
+  const named = typeof wanted === "number" ? { seq: wanted } : wanted;
+  if (!isEncrypted(from.id)) return from.message(named.seq);
+  if (!("entry" in named)) throw new TypeError("in an encrypted conversation, forward the message, not its seq");
+  return (await from.message(named.seq))?.recalled === false ? named : undefined;
+}
+
+/**
+ * Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. Pass an
+ * encrypted message as the user saw it: if you read it again by its seq, a node can exchange it.
+ */
 export async function forwardedCopies<Target extends { readonly id: string }>(
   message: Message | undefined,
   media: Media,

@@ -8,15 +8,22 @@ import { groupIdBytes, userIdBytes } from "./ids.ts";
 import { REPORT_QUOTE_MAX } from "./limits.ts";
 import { type ModeratorNotice, REPORT_REASONS, type ReportReason } from "./moderator_notice.ts";
 import type { Session } from "./session.ts";
+import type { Message } from "./view.ts";
 
 /** Characters in the text of a report, and in the answer to a moderator. */
 export const REPORT_TEXT_MAX = 300;
+const PROOF_MAX = 65_536;
 
 /** A message, a group without `seq`, or a person. */
 export type ReportTarget =
   | {
       readonly group: string;
       readonly seq?: number;
+      /**
+       * The message as the user saw it, instead of `seq` and `quote`. Of an encrypted one, moderators then also get this
+       * version with its files and its signature.
+       */
+      readonly message?: Message | undefined;
       /** The text as the user saw it. Moderators get it only if the message is encrypted, or was recalled meanwhile. */
       readonly quote?: string | undefined;
       /** In a direct chat, moderators also get the five entries before and after. In other groups they always do. */
@@ -38,11 +45,14 @@ function checkLength(text: string): void {
 
 function targetToWire(target: ReportTarget) {
   if (!("group" in target)) return { user: userIdBytes(target.user) };
-  const { group, seq = 0, quote = "", withContext = false } = target;
+  const { group, message, seq = message?.seq ?? 0, quote = message?.text ?? "", withContext = false } = target;
+  if (message !== undefined && message.seq !== seq) throw invalid("`seq` is not that of `message`");
   // An unsent message has no seq, and its whole group would be reported.
-  if ("seq" in target && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid("a message is named by its seq");
+  if (("seq" in target || message !== undefined) && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid("a message is named by its seq");
   const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
-  return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, withContext };
+  // Never of a message that is fetched for this: no signature covers the seq, so a node could choose what it gets to read.
+  const proof = message?.proof !== undefined && message.proof.length <= PROOF_MAX ? message.proof : undefined;
+  return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, proof, withContext };
 }
 
 export class Reports extends Emitter<ReportsEvents> {

@@ -50,6 +50,8 @@ export interface Message {
   readonly unreadable?: Unreadable | undefined;
   /** Of an encrypted message. Mark it unless this is `current`. */
   readonly signer?: Signer | undefined;
+  /** @internal The content of this version, with the signature. */
+  readonly proof?: Uint8Array | undefined;
   /** When the timer of the message ends, in milliseconds since 1970. The period of the group may end earlier. */
   readonly disappears?: number | undefined;
   /** Seq of the message that this one answers. Read that message with `get`: it may have changed. */
@@ -96,13 +98,15 @@ export type ViewEvents = {
 };
 
 const set = (seq: bigint): number | undefined => (seq === 0n ? undefined : Number(seq));
+const NOT_OPENED = { unreadable: undefined, proof: undefined };
 const withdrawn = (message: Message): Message => ({
-  ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS, ...(message.unreadable && { unreadable: undefined }),
-  entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: undefined, erased: true },
+  ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS, ...(opened(message) && NOT_OPENED),
+  entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: undefined, erased: true, ...(opened(message) && NOT_OPENED) },
 });
 
 /** The fields that only encrypted messages have. */
-const opened = ({ unreadable, signer }: Entry): Pick<Message, "unreadable" | "signer"> | undefined => (unreadable ?? signer) && { unreadable, signer };
+type Opened = Pick<Message, "unreadable" | "signer" | "proof">;
+const opened = ({ unreadable, signer, proof }: Opened): Opened | undefined => (unreadable ?? signer) && { unreadable, signer, proof };
 
 const shown = ({ text, fallback }: Entry): string => (fallback ? "" : text);
 

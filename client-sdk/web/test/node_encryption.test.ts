@@ -99,10 +99,38 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
       [normal, secret],
       [secret, normal],
     ] as const) {
-      seq = (await (await from.forward(seq, to))[0]?.done) ?? 0;
+      seq = (await (await from.forward((await from.message(seq)) ?? 0, to))[0]?.done) ?? 0;
       const [copy] = (await to.message(seq))?.attachments ?? [];
       assert.deepEqual([copy?.name, await (await to.media.read(copy?.object ?? "")).text()], ["plan.txt", "a plan"]);
     }
+  });
+
+  test("a forward and a report have what the user saw, whatever the node has under its seq by then", async () => {
+    const ann = await person(node);
+    const [group, normal] = [await groupOf(ann), await ann.client.createGroup({ name: "Open", nick: "ann" })];
+    const seq = await group.post({ text: "look", data: { is: "harmless" } }).done;
+    await shows(ann, group.id, "look");
+    const [hit] = (await ann.client.search("look", { group: group.id })).hits;
+    // The node could have held this edit back until now.
+    await group.moderation.edit(seq, "look", { data: { is: "quokka" } });
+    await eventually(() => group.view.get(seq)?.edited !== undefined, "the edit");
+    assert.ok(hit);
+    await assert.rejects(group.forward(seq, normal), TypeError);
+    const [copy] = await group.forward({ ...hit, author: "Ann" }, normal);
+    assert.deepEqual([copy?.data, copy?.forwardedFrom], [{ is: "harmless" }, "Ann"]);
+    await copy?.done;
+
+    const proofs: Buffer[] = [];
+    ann.wire.onRequest = (request) => request.case === "sendReport" && proofs.push(Buffer.from(request.value.proof));
+    for (const target of [{ message: hit }, { seq, quote: "look" }])
+      await ann.client.reports.send({ group: group.id, ...target }, "spam").catch(() => {});
+    assert.deepEqual([proofs[0]?.includes("harmless"), proofs[1]?.length], [true, 0]);
+    assert.ok(!Buffer.concat(ann.wire.sent).includes("quokka"));
+
+    await group.moderation.recall(seq);
+    await eventually(() => group.view.get(seq)?.recalled === true, "the recall");
+    assert.deepEqual([group.view.get(seq)?.proof, group.view.get(seq)?.entry.proof], [undefined, undefined]);
+    await assert.rejects(group.forward(hit, normal), { name: "target_not_found" });
   });
 
   test("a client without encryption counts such conversations, and a user without keys is refused", async () => {

@@ -44,7 +44,7 @@ export class Inbound {
           body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
         return;
       case "messages":
-        // The user would forward another message than the one that was shown.
+        // A quote or an edit would take another message than the one that was shown.
         body.value.entries = body.value.entries.filter((entry) => !this.#opener.isExchanged(group, entry));
         return this.#opener.open(group, [...body.value.entries, ...body.value.changes]);
       case "responses":

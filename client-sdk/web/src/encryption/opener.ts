@@ -1,12 +1,11 @@
 /** Opens entries. For each one that stays closed it says why, and tries again while that can help. */
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { Opened, Sealed } from "../../wasm/keys.ts";
-import { readEntry } from "../entry.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes, userIdBytes } from "../ids.ts";
-import { HOLDS_POLL, REPORT_QUOTE_MAX } from "../limits.ts";
+import { HOLDS_POLL } from "../limits.ts";
 import { openings, type Unreadable, unreadable } from "../opened.ts";
 import type { Device } from "./device.ts";
 import { boundOf, fetchEntries, headerOf, WRITTEN } from "./entries.ts";
@@ -96,15 +95,6 @@ export class Opener {
     await this.open(group, (await fetchEntries(this.#context, group, missing)).entries);
     for (const seq of missing) found.set(seq, this.#known.get(`${group} ${seq}`));
     return found;
-  }
-
-  /** The message or its latest edit with the signature, if the quote is its text: the node may answer with another one. */
-  async proof(group: string, seq: bigint, quote: string): Promise<Uint8Array> {
-    const { entries, changes } = await fetchEntries(this.#context, group, [seq]);
-    const versions = await this.#open(group, [...entries, ...changes]);
-    const isQuoted = ({ entry }: Item): boolean =>
-      [...readEntry(entry).text].slice(0, REPORT_QUOTE_MAX).join("") === quote;
-    return versions.findLast(isQuoted)?.opened?.proof ?? new Uint8Array();
   }
 
   /** Lets the client read a group again if one of its closed entries has another result now. */
@@ -230,8 +220,8 @@ export class Opener {
 
   #record(group: string, { entry, header, opened, key, reason }: Item): void {
     if (opened !== undefined && key !== undefined) {
-      const { content, signer, keepMs } = opened;
-      openings.set(entry, { content, signer, keepMs });
+      const { content } = opened;
+      openings.set(entry, opened);
       const known = {
         key,
         message: header.clientMsgId.slice(),

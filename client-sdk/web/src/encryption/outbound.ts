@@ -32,7 +32,6 @@ const EVENTS: ReadonlySet<Kind> = new Set([
 ]);
 /** Keys that one attempt to send tries. */
 const SEAL_TRIES = 6;
-const PROOF_MAX = 65_536;
 
 const unavailable = (what: string): FolkmootError =>
   new FolkmootError(
@@ -129,14 +128,8 @@ export class Outbound {
         return session.forward(request);
       case "answerApplicant":
         return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
-      case "sendReport": {
-        // Only a quote says that the user wants to show the text to the moderators.
-        const proof =
-          request.value.quote && request.value.seq
-            ? await this.#opener.proof(group, request.value.seq, request.value.quote)
-            : undefined;
-        return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
-      }
+      case "sendReport": // its quote and its proof are what the user wants to show to the moderators
+        return session.forward(request);
       default:
         if (!WITHOUT_CONTENT.has(request.case)) throw unavailable(`the request ${request.case}`);
         return session.forward(request);
