@@ -196,8 +196,8 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number, fileOf = att
 
 /** Decodes a sealed entry. Throws when its header or an id is malformed. */
 export function readEntry(sealed: SealedEntry): Entry {
-  const header = fromBinary(EntryHeaderSchema, sealed.header);
   const opening = openings.get(sealed);
+  const header = opening?.header ?? fromBinary(EntryHeaderSchema, sealed.header);
   const kind = opening?.isHidden ? "unknown" : KINDS[header.kind] ?? "unknown";
   const erased = sealed.bodyHash.length > 0;
   let body = EMPTY;

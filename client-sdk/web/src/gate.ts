@@ -24,7 +24,7 @@ export class Gate implements SessionGate {
     this.#host = host;
     const { store, keys } = host.options;
     if ((store ?? keys) === undefined) throw new TypeError("`encryption` needs a `store` or `keys` to keep its keys");
-    if (store !== undefined) store.openEntries = async (group, entries) => (await this.engine()).open(group, entries);
+    if (store !== undefined) store.openEntries = async (...page) => (await this.engine()).openStored(...page);
   }
 
   engine(): Promise<Engine> {

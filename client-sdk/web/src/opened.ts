@@ -1,5 +1,5 @@
 /** What this device has made of encrypted entries. The entries stay as they are, for their chain and for the store. */
-import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { EntryHeader, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 
 /** Why an encrypted message has no text on this device. */
 export interface Unreadable {
@@ -16,10 +16,16 @@ export interface Unreadable {
   readonly next: "unlock" | "wait" | "ask_sender";
 }
 
-/** With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted. */
-export type Signer = "current" | "former" | "unconfirmed";
+/**
+ * With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted.
+ * `non_reader`: this device has never seen the sender among the readers of the group. Either they left before it came,
+ * or a node has put the message there.
+ */
+export type Signer = "current" | "former" | "unconfirmed" | "non_reader";
 
 export interface Opening {
+  /** Saves decoding it again. */
+  readonly header?: EntryHeader;
   /** An encoded `Content`. */
   readonly content?: Uint8Array;
   readonly signer?: Signer;

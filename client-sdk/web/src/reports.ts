@@ -48,7 +48,8 @@ function targetToWire(target: ReportTarget) {
   const { group, message, seq = message?.seq ?? 0, quote = message?.text ?? "", withContext = false } = target;
   if (message !== undefined && message.seq !== seq) throw invalid("`seq` is not that of `message`");
   // An unsent message has no seq, and its whole group would be reported.
-  if (("seq" in target || message !== undefined) && !(Number.isSafeInteger(seq) && seq > 0)) throw invalid("a message is named by its seq");
+  if (("seq" in target || message !== undefined) && !(Number.isSafeInteger(seq) && seq > 0))
+    throw invalid("a message is named by its seq");
   const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
   // Never of a message that is fetched for this: no signature covers the seq, so a node could choose what it gets to read.
   const proof = message?.proof !== undefined && message.proof.length <= PROOF_MAX ? message.proof : undefined;

@@ -4,11 +4,14 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { create } from "@bufbuild/protobuf";
+import { CheckedPage } from "../src/encryption/checked_page.ts";
 import { openFile, sealFile, transform } from "../src/encryption/files.ts";
 import { keyCheck } from "../src/encryption/keyring.ts";
 import { withoutPlaces } from "../src/encryption/places.ts";
+import { Vault } from "../src/encryption/vault.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
 import { ClientFrameSchema, SentSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { SealedEntrySchema } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes } from "../src/ids.ts";
 import { Outbox } from "../src/outbox.ts";
 import type { Request } from "../src/session.ts";
@@ -47,6 +50,32 @@ test("a file opens at each size, and not if it is cut, reordered or replaced by 
     for (const wrong of [replaced, new Blob([]), ...(rest.size > 0 ? [first, new Blob([rest, first])] : [])]) {
       await assert.rejects(openFile(wrong, object), { name: "damaged" });
     }
+  }
+});
+
+test("the record of a checked page opens only for the same device, conversation and entries", async () => {
+  const values = new Map<string, Uint8Array | undefined>();
+  // All conversations get the same record.
+  const keys = {
+    get: () => values.get(""),
+    set: (_: string, value?: Uint8Array) => values.set("", value),
+    names: () => [],
+  };
+  const vault = new Vault({ keys, token: "" });
+  const [own, proof] = [randomBytes(99), Uint8Array.of(1, 2, 3)];
+  const entries = [1, 2].map((byte) =>
+    create(SealedEntrySchema, { header: Uint8Array.of(byte), body: randomBytes(9) }),
+  );
+  const results = [undefined, { key: new Uint8Array(32), proof, content: proof.slice(1), keepMs: 7 }];
+  await new CheckedPage(vault, own, "a", entries).write(results);
+  assert.deepEqual(await new CheckedPage(vault, own, "a", entries).read(), results);
+  const others = ["header", "body", "bodyHash"].map((part) => entries.map((entry) => ({ ...entry, [part]: proof })));
+  for (const page of [
+    new CheckedPage(vault, randomBytes(99), "a", entries),
+    new CheckedPage(vault, own, "b", entries),
+    ...[entries.slice(1), ...others].map((other) => new CheckedPage(vault, own, "a", other)),
+  ]) {
+    assert.deepEqual(await page.read(), []);
   }
 });
 

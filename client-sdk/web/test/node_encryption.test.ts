@@ -8,7 +8,7 @@ import { ErrorSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, EntryHeaderSchema, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { Scheduled } from "../src/scheduled.ts";
 import { BrowserStore } from "../src/store/browser.ts";
-import { device, encryption, groupOf, person, say, shows, startNode, written } from "./support/devices.ts";
+import { device, encryption, groupOf, MemoryKeys, person, say, shows, startNode, written } from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
 
@@ -270,6 +270,96 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     ann.wire.onRequest = (request) =>
       request.case === "createGroup" && Object.assign(request.value, { encrypted: false });
     await assert.rejects(groupOf(ann), { name: "protocol" });
+  });
+
+  test("a message of somebody whom this device has never seen as a reader is marked, and gets no reaction", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const group = await groupOf(ann, bob, cem);
+    const { id } = group;
+    const poll = await cem.client.group(id).post({ poll: { question: "when?", options: ["a", "b"] } }).done;
+    const seq = await say(cem, id, "from cem");
+    await shows(bob, id, "", "from cem");
+    await group.moderation.remove(cem.user);
+    await ann.keys.status(id);
+    await bob.client.group(id).react(seq, "🦘");
+    assert.equal(written(bob, id)[1]?.signer, "current");
+
+    // For a device that comes now, Cem is like an account of the node.
+    const laptop = await device(node, bob.name);
+    await laptop.keys.recover(bob.recoveryKey);
+    await eventually(() => laptop.client.conversations.list[0]?.last?.seq === seq, "the last line");
+    await shows(laptop, id, "", "from cem");
+    assert.equal(laptop.client.conversations.list[0]?.last?.text, "");
+    await say(ann, id, "from ann");
+    await shows(laptop, id, "", "from cem", "from ann");
+    assert.deepEqual(
+      written(laptop, id).map(({ signer }) => signer),
+      ["non_reader", "non_reader", "current"],
+    );
+    const theirs = laptop.client.group(id);
+    for (const refused of [
+      () => theirs.react(seq, "🦘"),
+      () => theirs.vote(poll, [0]),
+      () => theirs.reactors(seq, { emoji: "🦘" }),
+    ])
+      await assert.rejects(refused, { name: "forbidden" });
+  });
+
+  test("no reaction is sealed for a seq under which the node has given two messages", async () => {
+    const ann = await person(node);
+    const group = await groupOf(ann);
+    const [one, other] = [await group.send("one").done, await group.send("two").done];
+    await shows(ann, group.id, "one", "two");
+    ann.wire.onAnswer = (body) => {
+      for (const entry of body.case === "log" ? body.value.entries : []) {
+        const header = fromBinary(EntryHeaderSchema, entry.header);
+        if (header.seq === BigInt(other)) entry.header = toBinary(EntryHeaderSchema, { ...header, seq: BigInt(one) });
+      }
+    };
+    await ann.client.search("two", { group: group.id });
+    await assert.rejects(group.react(one, "🦘"), { name: "forbidden" });
+    await group.react(other, "🦘");
+  });
+
+  test("a stored page is checked once, and again when a contact's keys have changed", async () => {
+    const opened: unknown[] = [];
+    const port = await (await encryption()).startKeys();
+    const call = (name: string, input: unknown) => {
+      if (name === "open") opened.push(...(input as { messages: unknown[] }).messages);
+      return port.call(name, input);
+    };
+    const storage = new MemoryKeys();
+    const stored = () => ({ store: new BrowserStore({ name: "checked" }) });
+    /** What a start without a connection shows, and how many signatures it has checked. */
+    const start = async () => {
+      opened.length = 0;
+      const [counted, token] = [async () => ({ startKeys: async () => ({ ...port, call }) }), () => Promise.reject()];
+      const client = node.client({ ...stored(), keys: storage, encryption: counted, token });
+      const before = storage.get(page);
+      await client.group(id).restored;
+      if (opened.length > 0) await eventually(() => storage.get(page) !== before, "the record");
+      const shown = written({ ...bob, client }, id).map(({ text, signer, proof }) => `${text} ${signer} ${!!proof}`);
+      client.close();
+      return [opened.length, ...shown];
+    };
+    const [ann, bob] = [await device(node, "checks once", storage, stored()), await person(node)];
+    await ann.keys.setUp();
+    const { id } = await groupOf(bob, ann);
+    const page = `group.${id}.page`;
+    await say(bob, id, "bilby");
+    await say(ann, id, "dingo");
+    await shows(ann, id, "bilby", "dingo");
+    await eventually(() => storage.get(page) !== undefined, "the record");
+    ann.client.close();
+    await start(); // in case the record is from before the second message
+    assert.deepEqual(await start(), [0, "bilby current true", "dingo current true"]);
+    assert.ok(!Buffer.from(storage.get(page) ?? []).includes("bilby"));
+
+    await bob.keys.newKeys(await bob.keys.drawRecoveryKey());
+    const again = await device(node, ann.name, storage, stored());
+    await again.keys.hasKeys(bob.user);
+    again.client.close();
+    assert.deepEqual(await start(), [2, "bilby former true", "dingo current true"]);
   });
 
   test("a tree of noise stops a newcomer until an admin restarts it", async () => {

@@ -9,6 +9,7 @@ import { EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { type Message, messageOf } from "../view.ts";
 import type { Device } from "./device.ts";
+import { isFromReader } from "./entries.ts";
 import { type Context, needSession } from "./host.ts";
 import type { Opener } from "./opener.ts";
 import type { Sweep } from "./sweep.ts";
@@ -214,7 +215,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
       const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
       await this.#opener.open(encrypted(group), [sealed]);
       const entry = readEntry(sealed);
-      return entry.signer && messageOf(entry);
+      return isFromReader(entry) ? messageOf(entry) : undefined;
     } catch {
       return undefined;
     }

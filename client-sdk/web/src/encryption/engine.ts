@@ -2,6 +2,7 @@
 import { noEncryption } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, isEncrypted } from "../ids.ts";
+import { FIRST_PAGE } from "../limits.ts";
 import { isSelfGroup } from "../moderator_notice.ts";
 import { isForEncrypted, type PushBody, type Request, type Session } from "../session.ts";
 import { Api } from "./api.ts";
@@ -12,6 +13,7 @@ import { Inbound } from "./inbound.ts";
 import { Keyring } from "./keyring.ts";
 import { Opener } from "./opener.ts";
 import { Outbound } from "./outbound.ts";
+import { Readers } from "./readers.ts";
 import { searchLog } from "./search.ts";
 import { Sweep } from "./sweep.ts";
 import { Timers } from "./timers.ts";
@@ -20,6 +22,8 @@ import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
 
 const KEY_EVENTS_MAX = 200;
+/** A burst of messages needs one check of the stored page. */
+const CHECK_PAGE_MS = 5_000;
 /** A session can last longer than a key package. */
 const RENEW_EVERY_MS = 86_400_000;
 
@@ -33,6 +37,7 @@ export class Engine {
   readonly #context: Context;
   readonly #device: Device;
   readonly #keyring: Keyring;
+  readonly #readers: Readers;
   readonly #opener: Opener;
   readonly #trees: Trees;
   readonly #sweep: Sweep;
@@ -58,13 +63,17 @@ export class Engine {
     this.#context = context;
     this.#device = device;
     this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
-    this.#opener = new Opener(context, device, this.#keyring, (group, seq) => this.#trees.sawLeave(group, seq));
+    this.#readers = new Readers(context, (group) => this.#trees.update(group));
+    this.#opener = new Opener(context, device, this.#keyring, this.#readers, (group, seq) =>
+      this.#trees.sawLeave(group, seq),
+    );
     this.#trees = new Trees(context, device, {
       learned: async (group, keys) => {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
       },
       checked: (status) => {
         if (status.access === "ready" || status.access === "unconfirmed") host.gotKeys(status.group, false);
+        this.#opener.retry(status.group); // it may have further readers
         this.encryption.emit("status", status);
       },
     });
@@ -108,12 +117,12 @@ export class Engine {
     this.#refreshAfter(0);
   }
 
-  open(group: string, entries: readonly SealedEntry[]): Promise<void> {
-    return this.#opener.open(group, entries);
+  openStored(group: string, entries: readonly SealedEntry[], isNewestPage: boolean): Promise<void> {
+    return isNewestPage ? this.#opener.openPage(group, entries) : this.#opener.open(group, entries);
   }
 
   openBody(body: PushBody): Promise<void> {
-    return this.#inbound.open(body, encryptedGroupOf(body));
+    return this.#open(body, encryptedGroupOf(body));
   }
 
   async request(session: Session, request: Request): Promise<PushBody> {
@@ -123,13 +132,24 @@ export class Engine {
       return { case: "searchResults", value: await searchLog(this.#context, this.#opener, request.value) };
     }
     const reply = await (group === undefined ? session.forward(request) : this.#outbound.send(session, group, request));
-    await this.#inbound.open(reply, group);
+    await this.#open(reply, group);
     return reply;
   }
 
   close(): void {
     const { timers, core, vault } = this.#context;
     for (const part of [timers, core, vault]) part.close();
+  }
+
+  async #open(body: PushBody, group: string | undefined): Promise<void> {
+    await this.#inbound.open(body, group);
+    const { store } = this.#context.host.options;
+    if (store === undefined || group === undefined || (body.case !== "deliver" && body.case !== "log")) return;
+    // The store has another newest page. Reading it now makes the conversation open fast the next time.
+    this.#context.timers.run(`check the page of ${group}`, CHECK_PAGE_MS, async () => {
+      await store.written;
+      await store.page(group, undefined, FIRST_PAGE);
+    });
   }
 
   #refreshAfter(ms: number): void {
@@ -143,7 +163,7 @@ export class Engine {
 
   #deviceChanged(before: EncryptionState): void {
     const { state, generation, problem } = this.#device;
-    if (state === "ended") for (const part of [this.#keyring, this.#opener]) part.forget();
+    if (state === "ended") for (const part of [this.#keyring, this.#readers, this.#opener]) part.forget();
     const isUnlocked = before !== "ready" && before !== "loading";
     if (state === "ready" && problem === undefined && (isUnlocked || this.#inbound.lacksDrafts)) {
       this.#inbound.lacksDrafts = false;

@@ -1,6 +1,7 @@
 /** Reads entries as the node has them. */
 import { create, fromBinary } from "@bufbuild/protobuf";
 import type { Header } from "../../wasm/keys.ts";
+import type { Entry } from "../entry.ts";
 import { GetMessagesSchema, type Messages, type Send } from "../gen/folkmoot/v1/client_pb.ts";
 import { type EntryHeader, EntryHeaderSchema, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes } from "../ids.ts";
@@ -11,6 +12,9 @@ import { ask, type Context } from "./host.ts";
 export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
 
 export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
+
+/** For the places that cannot mark a message. */
+export const isFromReader = ({ signer }: Entry): boolean => signer !== undefined && signer !== "non_reader";
 
 /** What a ciphertext is bound to. */
 export function boundOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {

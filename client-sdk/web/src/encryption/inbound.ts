@@ -7,7 +7,7 @@ import type { OwnState } from "../gen/folkmoot/v1/own_pb.ts";
 import { groupIdText, isEncrypted, sameBytes } from "../ids.ts";
 import type { PushBody } from "../session.ts";
 import type { Device } from "./device.ts";
-import { fetchEntries } from "./entries.ts";
+import { fetchEntries, isFromReader } from "./entries.ts";
 import type { Context } from "./host.ts";
 import type { Opener } from "./opener.ts";
 import { openResponses } from "./responses.ts";
@@ -41,7 +41,7 @@ export class Inbound {
       case "tentative":
         await this.#opener.open(group, body.value.entries);
         if (body.case === "tentative")
-          body.value.entries = body.value.entries.filter((entry) => readEntry(entry).signer);
+          body.value.entries = body.value.entries.filter((entry) => isFromReader(readEntry(entry)));
         return;
       case "messages":
         // A quote or an edit would take another message than the one that was shown.

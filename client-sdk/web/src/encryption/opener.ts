@@ -1,20 +1,22 @@
 /** Opens entries. For each one that stays closed it says why, and tries again while that can help. */
 import { create, fromBinary } from "@bufbuild/protobuf";
-import type { Opened, Sealed } from "../../wasm/keys.ts";
+import type { Sealed } from "../../wasm/keys.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes, userIdBytes } from "../ids.ts";
 import { HOLDS_POLL } from "../limits.ts";
-import { openings, type Unreadable, unreadable } from "../opened.ts";
+import { openings, type Signer, type Unreadable, unreadable } from "../opened.ts";
+import { type Checked, CheckedPage } from "./checked_page.ts";
 import type { Device } from "./device.ts";
 import { boundOf, fetchEntries, headerOf, WRITTEN } from "./entries.ts";
 import { ask, type Context, remember } from "./host.ts";
 import type { Keyring } from "./keyring.ts";
+import type { Readers } from "./readers.ts";
 import { isChatOf } from "./tree_update.ts";
 
 const MESSAGES_IN_MEMORY = 5_000;
-/** Closed entries of a group that are tried again. One for each key and sender is enough to notice a change. */
+/** Closed or doubted entries of a group that are tried again. One for each key and sender is enough to notice a change. */
 const SAMPLES = 50;
 const SAMPLED_GROUPS = 2_000;
 const RETRY_MS = 1_000;
@@ -34,6 +36,10 @@ export interface KnownMessage {
   readonly message: Uint8Array;
   /** Only if it has a poll. */
   readonly content: Uint8Array | undefined;
+  /** Nothing shows that only readers have its key. */
+  readonly isDoubted: boolean;
+  /** The node has given another message for its seq too. */
+  readonly isContested: boolean;
 }
 
 interface Item {
@@ -41,7 +47,7 @@ interface Item {
   readonly header: EntryHeader;
   readonly sealed: Sealed | undefined;
   key?: Uint8Array;
-  opened?: Opened;
+  opened?: Omit<Checked, "key"> & { readonly signer: Signer };
   reason: Reason;
   /** Of the keys, after the last attempt. */
   code?: string;
@@ -61,10 +67,14 @@ function sealedOf(
   }
 }
 
+/** A node can make such a message, with a key of its own. */
+const isDoubted = (signer: Signer): boolean => signer === "unconfirmed" || signer === "non_reader";
+
 export class Opener {
   readonly #context: Context;
   readonly #device: Device;
   readonly #keyring: Keyring;
+  readonly #readers: Readers;
   readonly #sawLeave: (group: string, seq: number) => void;
   /** By group and seq. */
   readonly #known = new Map<string, KnownMessage>();
@@ -73,19 +83,41 @@ export class Opener {
   readonly #met = new Map<string, true>();
   readonly #samples = new Map<string, Map<string, SealedEntry>>();
 
-  constructor(context: Context, device: Device, keyring: Keyring, sawLeave: (group: string, seq: number) => void) {
+  constructor(
+    context: Context,
+    device: Device,
+    keyring: Keyring,
+    readers: Readers,
+    sawLeave: (group: string, seq: number) => void,
+  ) {
     this.#context = context;
     this.#device = device;
     this.#keyring = keyring;
+    this.#readers = readers;
     this.#sawLeave = sawLeave;
   }
 
   /** Afterwards `readEntry` has their texts, or the reasons. */
   async open(group: string, entries: readonly SealedEntry[]): Promise<void> {
-    const items = await this.#open(group, entries);
-    const canOpen = ({ reason }: Item): boolean =>
-      reason === "key_pending" || (reason === "no_keys" && this.#device.state === "ready");
-    if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
+    this.#retryClosed(group, await this.#open(group, entries));
+  }
+
+  /** The same for the newest page of the store, which it checks only once. */
+  async openPage(group: string, entries: readonly SealedEntry[]): Promise<void> {
+    const own = entries.length === 0 ? undefined : await this.#device.own().catch(() => undefined);
+    if (own === undefined) return this.open(group, entries);
+    const page = new CheckedPage(this.#context.vault, own, group, entries);
+    const before = await page.read();
+    const items = await this.#open(group, entries, before);
+    this.#retryClosed(group, items);
+    const checked = new Map(
+      items.map(({ entry, key, opened }) => [
+        entry,
+        key && opened?.signer === "current" ? { ...opened, key } : undefined,
+      ]),
+    );
+    const after = entries.map((entry) => checked.get(entry));
+    if (after.some((one, at) => one && !before[at])) page.write(after).catch(() => {});
   }
 
   /** The messages that this device can open, by seq. */
@@ -97,10 +129,11 @@ export class Opener {
     return found;
   }
 
-  /** Lets the client read a group again if one of its closed entries has another result now. */
+  /** Lets the client read a group again if one of its closed or doubted entries has another result now. */
   retry(group: string, ms = 0): void {
     const { timers, host } = this.#context;
-    const reasons = (entries: SealedEntry[]) => entries.map((entry) => openings.get(entry)?.unreadable?.reason);
+    const reasons = (entries: SealedEntry[]) =>
+      entries.map((entry) => openings.get(entry)).map((one) => one?.unreadable?.reason ?? one?.signer);
     timers.run(`open ${group}`, ms, async () => {
       if (host.session() === undefined) return; // the next session tries
       const entries = [...(this.#samples.get(group)?.values() ?? [])];
@@ -136,10 +169,26 @@ export class Opener {
     for (const name of this.#known.keys()) if (name.startsWith(group)) this.#known.delete(name);
   }
 
-  async #open(group: string, entries: readonly SealedEntry[]): Promise<Item[]> {
+  #retryClosed(group: string, items: readonly Item[]): void {
+    const canOpen = ({ reason }: Item): boolean =>
+      reason === "key_pending" || (reason === "no_keys" && this.#device.state === "ready");
+    if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
+  }
+
+  /** `checked` has the results that are known, by the place of their entry. */
+  async #open(
+    group: string,
+    entries: readonly SealedEntry[],
+    checked: readonly (Checked | undefined)[] = [],
+  ): Promise<Item[]> {
     const items: Item[] = [];
-    for (const entry of entries) {
-      const header = headerOf(entry);
+    for (const [at, entry] of entries.entries()) {
+      const [header, known] = [headerOf(entry), checked[at]];
+      if (known !== undefined) {
+        const opened = { ...known, signer: "current" } as const;
+        items.push({ entry, header, sealed: undefined, key: known.key, opened, reason: "damaged" });
+        continue;
+      }
       if (header.kind === Kind.LEAVE || header.kind === Kind.BAN) this.#sawLeave(group, Number(header.seq));
       if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === Kind.NOTICE)) continue;
       if (header.kind === Kind.NOTICE || header.cipher !== Cipher.MLS) {
@@ -161,6 +210,7 @@ export class Opener {
     } catch (error) {
       for (const item of wellFormed) item.reason = asError(error).name === "no_keys" ? "no_keys" : "key_pending";
     }
+    await this.#markNonReaders(group, wellFormed);
     for (const item of items) this.#record(group, item);
     this.#count(
       group,
@@ -200,9 +250,25 @@ export class Opener {
 
   /** With a forged copy, a node could write into a direct chat from an account of its own. */
   #mayWrite(group: string, sender: Uint8Array): boolean {
-    if (!isDirect(group)) return true;
-    const me = this.#context.host.session()?.welcome.user ?? userIdBytes(this.#device.notes.user ?? "");
-    return sameBytes(sender, me) || isChatOf(groupIdBytes(group), me, sender);
+    return !isDirect(group) || sameBytes(sender, this.#me) || isChatOf(groupIdBytes(group), this.#me, sender);
+  }
+
+  /** The same for groups, where the sender may also have left before this device came. */
+  async #markNonReaders(group: string, items: readonly Item[]): Promise<void> {
+    const others = items.filter(
+      ({ opened, header }) => opened && !isDirect(group) && !sameBytes(header.sender, this.#me),
+    );
+    const written = others.map(({ header }) => ({ sender: hex(header.sender), key: Number(header.key) }));
+    const verdicts = await this.#readers.judge(group, written);
+    for (const [at, item] of others.entries()) {
+      if (verdicts[at] === "reader") continue;
+      item.opened = verdicts[at] === "non_reader" && item.opened ? { ...item.opened, signer: "non_reader" } : undefined;
+      item.reason = "key_pending";
+    }
+  }
+
+  get #me(): Uint8Array {
+    return this.#context.host.session()?.welcome.user ?? userIdBytes(this.#device.notes.user ?? "");
   }
 
   #hasUnknownSender({ code, opened, header }: Item): boolean {
@@ -220,23 +286,30 @@ export class Opener {
 
   #record(group: string, { entry, header, opened, key, reason }: Item): void {
     if (opened !== undefined && key !== undefined) {
-      const { content } = opened;
-      openings.set(entry, opened);
-      const known = {
+      const { content, signer, proof, keepMs } = opened;
+      openings.set(entry, { header, content, signer, proof, keepMs });
+      this.#know(`${group} ${header.seq}`, {
         key,
         message: header.clientMsgId.slice(),
         content: header.holds & HOLDS_POLL ? content : undefined,
-      };
-      // No signature covers the seq, so a later entry must not take the place of the shown one.
-      const name = `${group} ${header.seq}`;
-      remember(this.#known, name, this.#known.get(name) ?? known, MESSAGES_IN_MEMORY);
-      return;
+        isDoubted: isDoubted(signer),
+        isContested: false,
+      });
+      if (!isDoubted(signer)) return;
+    } else {
+      openings.set(entry, { unreadable: unreadable(reason) });
+      if (reason === "damaged" || reason === "forged") return;
     }
-    openings.set(entry, { unreadable: unreadable(reason) });
-    if (reason === "damaged" || reason === "forged") return;
     const samples = this.#samples.get(group) ?? new Map<string, SealedEntry>();
     remember(samples, `${header.key} ${hex(header.sender)}`, entry, SAMPLES);
     remember(this.#samples, group, samples, SAMPLED_GROUPS);
+  }
+
+  /** No signature covers the seq, so a later entry must not take the place of the shown one. */
+  #know(name: string, next: KnownMessage): void {
+    const first = this.#known.get(name) ?? next;
+    const isSame = !first.isContested && sameBytes(first.message, next.message) && sameBytes(first.key, next.key);
+    remember(this.#known, name, isSame ? next : { ...first, isContested: true }, MESSAGES_IN_MEMORY);
   }
 
   /** Tells the node's metric of the messages that this device should have read. */

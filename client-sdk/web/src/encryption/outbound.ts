@@ -41,6 +41,13 @@ const unavailable = (what: string): FolkmootError =>
     false,
   );
 
+/** A reaction or a vote takes the key of its message, so that must be one that only readers have. */
+function trusted(known: KnownMessage): KnownMessage {
+  if (!known.isDoubted && !known.isContested) return known;
+  const why = "nothing proves that a reader wrote this message, so the server might read a reaction or a vote";
+  throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+}
+
 /** Adds what the node must know of the content. */
 function withFilesAndPoll(send: Send): Send {
   const { attachments, poll } = fromBinary(ContentSchema, send.body);
@@ -95,10 +102,10 @@ export class Outbound {
           : this.#sendEvent(session, group, request.value);
       case "reactTo":
         return sendWith(request, {
-          emoji: await sealEmoji(core, await this.#message(group, request.value.seq), request.value.emoji),
+          emoji: await sealEmoji(core, trusted(await this.#message(group, request.value.seq)), request.value.emoji),
         });
       case "voteIn": {
-        const order = await pollOrder(core, await this.#message(group, request.value.seq));
+        const order = await pollOrder(core, trusted(await this.#message(group, request.value.seq)));
         const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
         if (choices.includes(-1))
           throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
@@ -107,7 +114,7 @@ export class Outbound {
       case "getReactors": {
         const { seq, emoji } = request.value;
         const known = await this.#message(group, seq);
-        const reply = await sendWith(request, { emoji: emoji && (await sealEmoji(core, known, emoji)) });
+        const reply = await sendWith(request, { emoji: emoji && (await sealEmoji(core, trusted(known), emoji)) });
         await openReactors(core, known, replyOf(reply, "reactors").reactors);
         return reply;
       }

@@ -100,7 +100,7 @@ export class Sweep {
     } catch (error) {
       if (!OVER.includes(asError(error).code)) throw error;
     }
-    for (const part of isListed ? [] : (["state", "keys"] as const))
+    for (const part of isListed ? [] : (["state", "keys", "page"] as const))
       await this.#context.vault.set(nameOf(group, part), undefined);
     return head;
   }

@@ -27,6 +27,7 @@ import { nameOf } from "./vault.ts";
 const STEPS_MAX = 100;
 const CONFLICTS_MAX = 12;
 const CHANGES_MAX = 200;
+const KNOWN_READERS_MAX = 2_000;
 const NONE: Uint8Array = new Uint8Array();
 
 export interface Wish {
@@ -40,11 +41,16 @@ export interface Wish {
 export interface TreeNotes extends Omit<ConversationKeys, "group"> {
   /** Seq of the last leave that this device knew of when it was last ready. */
   readonly lastLeave: number;
+  /** The ids of all who were readers in a tree of this device, in hexadecimal. */
+  readonly knownReaders: readonly string[];
+  /** Of the home's key at the last update; -1 before the first one. */
+  readonly number: number;
 }
 
 export async function readNotes({ vault }: Context, group: string): Promise<TreeNotes> {
   const stored = await vault.getJson<TreeNotes>(nameOf(group, "notes"));
-  return { access: "waiting", waiting: [], unconfirmed: [], readers: [], changes: [], lastLeave: 0, ...stored };
+  const lists = { waiting: [], unconfirmed: [], readers: [], knownReaders: [], changes: [] };
+  return { access: "waiting", ...lists, lastLeave: 0, number: -1, ...stored };
 }
 
 /** Whether the id of a direct chat derives from these two users. */
@@ -276,6 +282,7 @@ export class TreeUpdate {
   async #store(conversation: Uint8Array, key: GroupKey | undefined): Promise<void> {
     await this.#device.own(); // it may have been ended meanwhile
     if (!this.#hasTree) await this.#compareFirstTree(conversation);
+    await this.#noteReaders(conversation);
     if (!sameBytes(conversation, this.#conversation))
       await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
     this.#conversation = conversation;
@@ -285,6 +292,12 @@ export class TreeUpdate {
   async #readersOf(conversation: Uint8Array): Promise<string[]> {
     const { readers } = await this.#context.core.call("describe", { conversation });
     return [...new Set(readers.map(({ user }) => userIdText(user)))];
+  }
+
+  async #noteReaders(conversation: Uint8Array): Promise<void> {
+    const { readers } = await this.#context.core.call("describe", { conversation });
+    const all = new Set([...this.#notes.knownReaders, ...readers.map(({ user }) => hex(user))]);
+    await this.#note({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
   }
 
   /** A device that has lost its state has only its notes to tell who is new. */
@@ -318,6 +331,7 @@ export class TreeUpdate {
   async #end(result: Partial<TreeNotes>): Promise<TreeNotes> {
     const readers = await this.#readersOf(this.#conversation);
     await this.#note({
+      number: Number(this.#home.number),
       unconfirmed: [],
       waiting: this.#home.waiting.map(userIdText),
       readers: readers.length > 0 ? readers : this.#notes.readers,

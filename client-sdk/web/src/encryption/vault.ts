@@ -45,7 +45,7 @@ const inStore = (store: Store): KeyStorage => ({
 });
 
 /** What the vault has of a conversation. */
-export const nameOf = (group: string, part: "state" | "notes" | "keys"): string => `group.${group}.${part}`;
+export const nameOf = (group: string, part: "state" | "notes" | "keys" | "page"): string => `group.${group}.${part}`;
 
 export class Vault {
   readonly #storage: KeyStorage;

@@ -74,7 +74,7 @@ async function rememberHandover(db: Tables, id: string): Promise<void> {
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
 export abstract class Store {
   /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
-  openEntries: ((group: string, entries: readonly SealedEntry[]) => Promise<void>) | undefined;
+  openEntries: ((group: string, entries: readonly SealedEntry[], isNewestPage: boolean) => Promise<void>) | undefined;
   readonly #limits: StoreLimits;
   readonly #database: Database;
   readonly #rawKey: Uint8Array | undefined;
@@ -223,7 +223,7 @@ export abstract class Store {
       const end = before ?? (await db.lastSeq(group)) + 1;
       const rows = await db.entries(group, end - limit, end - 1);
       const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
-      return this.#openedEntries(group, rows.slice(gap + 1));
+      return this.#openedEntries(group, rows.slice(gap + 1), before === undefined);
     }, []);
   }
 
@@ -526,10 +526,10 @@ export abstract class Store {
   }
 
   /** Returns none of an encrypted conversation if nothing can check them. */
-  async #openedEntries(group: string, rows: readonly EntryRow[]): Promise<SealedEntry[]> {
+  async #openedEntries(group: string, rows: readonly EntryRow[], isNewestPage = false): Promise<SealedEntry[]> {
     const entries = await Promise.all(rows.map((row) => this.#sealedEntry(row)));
     if (!isEncrypted(group)) return entries;
-    return this.openEntries?.(group, entries).then(() => entries, () => []) ?? [];
+    return this.openEntries?.(group, entries, isNewestPage).then(() => entries, () => []) ?? [];
   }
 
   async #sealedEntry(row: EntryRow): Promise<SealedEntry> {

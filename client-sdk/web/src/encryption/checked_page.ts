@@ -1,0 +1,100 @@
+/**
+ * Keeps what the newest stored page of a conversation has opened to: its signatures take several times as long as the
+ * rest of a timeline. The record is encrypted with a hash of this device's keys, its contacts and every byte of the page.
+ * So it opens only where checking again would give the same, and never after a recall or the end of the device.
+ */
+import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
+import { randomBytes } from "../ids.ts";
+import { nameOf, type Vault } from "./vault.ts";
+
+const IV = 12;
+const KEY = 32;
+/** Bytes of a record. A longer page is checked each time. */
+const RECORD_MAX = 262_144;
+const LABEL = "folkmoot v1 checked page";
+
+/** A message that a reader has signed with their present keys. */
+export interface Checked {
+  readonly key: Uint8Array;
+  /** It ends with the content. */
+  readonly proof: Uint8Array;
+  readonly content: Uint8Array;
+  readonly keepMs: number;
+}
+
+/** For each entry of the page. */
+type Results = readonly (Checked | undefined)[];
+
+/** Each part behind its length. */
+function joined(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + 4 + length, 0));
+  const view = new DataView(all.buffer);
+  let at = 0;
+  for (const part of parts) {
+    view.setUint32(at, part.length);
+    all.set(part, at + 4);
+    at += 4 + part.length;
+  }
+  return all;
+}
+
+function split(all: ArrayBuffer): Uint8Array[] {
+  const [view, parts] = [new DataView(all), [] as Uint8Array[]];
+  for (let at = 0; at < all.byteLength; at += 4 + view.getUint32(at))
+    parts.push(new Uint8Array(all, at + 4, view.getUint32(at)));
+  return parts;
+}
+
+function encode(results: Results): Uint8Array<ArrayBuffer> {
+  const numbers = results.map((one) => one && [one.content.length, one.keepMs]);
+  const bytes = results.map((one) => Uint8Array.from(one ? [...one.key, ...one.proof] : []));
+  return joined([new TextEncoder().encode(JSON.stringify(numbers)), ...bytes]);
+}
+
+function decode(record: ArrayBuffer): Results {
+  const [first, ...parts] = split(record);
+  const numbers = JSON.parse(new TextDecoder().decode(first)) as ([number, number] | null)[];
+  return parts.map((part, at) => {
+    const [length, keepMs = 0] = numbers[at] ?? [];
+    if (length === undefined) return undefined;
+    const content = part.subarray(part.length - length);
+    return { key: part.slice(0, KEY), proof: part.subarray(KEY), content, keepMs };
+  });
+}
+
+export class CheckedPage {
+  readonly #vault: Vault;
+  readonly #name: string;
+  readonly #key: Promise<CryptoKey>;
+
+  /** `own`: the saved device. */
+  constructor(vault: Vault, own: Uint8Array, group: string, entries: readonly SealedEntry[]) {
+    this.#vault = vault;
+    this.#name = nameOf(group, "page");
+    const page = entries.flatMap(({ header, body, bodyHash }) => [header, body, bodyHash]);
+    this.#key = crypto.subtle
+      .digest("SHA-256", joined([new TextEncoder().encode(`${LABEL} ${group}`), own, ...page]))
+      .then((hash) => crypto.subtle.importKey("raw", hash, "AES-GCM", false, ["encrypt", "decrypt"]));
+  }
+
+  /** Empty if there is no record of this page. */
+  async read(): Promise<Results> {
+    try {
+      const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);
+      if (record === undefined) return [];
+      return decode(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
+    } catch {
+      return [];
+    }
+  }
+
+  async write(results: Results): Promise<void> {
+    if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
+    const iv = randomBytes(IV) as Uint8Array<ArrayBuffer>;
+    const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode(results));
+    const record = new Uint8Array(IV + sealed.byteLength);
+    record.set(iv);
+    record.set(new Uint8Array(sealed), IV);
+    await this.#vault.set(this.#name, record);
+  }
+}
