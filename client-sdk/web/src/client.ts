@@ -114,7 +114,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       options, platform: this.#platform, session: () => this.#session, device: () => this.#device, leads: () => this.#tabs?.leads !== false,
       report: (error) => this.emit("error", error), readLists: () => (this.#kept.readAgain(), this.people.contacts.readAgain()),
       hides: (group, seq) => this.hides(group, seq),
-      gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), readsAgain && this.#conversations?.touch(id)),
+      gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), this.#conversations?.gotKeys(id, readsAgain)),
     });
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
     this.push = new Push(() => this.#need());

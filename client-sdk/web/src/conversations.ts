@@ -218,6 +218,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#kick();
   }
 
+  /** @internal The user is in an encrypted conversation. `readsAgain`: its last line may open now. */
+  gotKeys(group: string, readsAgain: boolean): void {
+    if (readsAgain || this.#groups.get(group)?.shown.waits) this.touch(group);
+  }
+
   /** @internal The user has read a group up to here. */
   read(group: string, cursor: Cursor): void {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import type { ConversationKeys } from "../src/encryption/types.ts";
 import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
@@ -77,6 +78,30 @@ describe("devices", { concurrency: 4 }, () => {
     const thief = await device(node, ann.name, stolen);
     thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
     await shows(thief, id, "one", "two", "three", "[key_pending]");
+  });
+
+  test("a device that gets no push still finds its approval, and that it was let in", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const group = await groupOf(ann);
+    bob.client.close();
+    const laptop = await device(node, bob.name);
+    laptop.wire.dropPushes();
+    const link = await laptop.keys.requestLink();
+    await (await device(node, bob.name, bob.storage)).keys.approveLink(link);
+    await eventually(() => laptop.keys.state === "ready", "the approval");
+
+    ann.wire.dropPushes("deliver");
+    const [hers, his] = [ann, laptop].map(({ keys }) => {
+      const all: ConversationKeys[] = [];
+      keys.on("status", (status) => all.push(status));
+      return all;
+    });
+    await laptop.client.joinBy(await group.invites.link());
+    await eventually(() => hers?.at(-1)?.waiting[0] === bob.user && his?.at(-1)?.access === "waiting", "the waiting");
+    await ann.keys.letIn(group.id, [bob.user]);
+    await say(ann, group.id, "welcome");
+    await eventually(() => his?.at(-1)?.access === "ready", "the key");
+    await shows(laptop, group.id, "welcome");
   });
 
   test("other devices hear of one that used the recovery key", async () => {

@@ -123,11 +123,8 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     });
   }
 
-  async requestLink(): Promise<string> {
-    await this.#device.refreshOnce();
-    return (
-      await this.#device.change((own) => this.#context.core.call("linkRequest", { own, about: this.#device.about }))
-    ).value;
+  requestLink(): Promise<string> {
+    return this.#device.requestLink();
   }
 
   async readLink(link: string): Promise<string> {

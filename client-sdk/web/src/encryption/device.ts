@@ -39,6 +39,8 @@ export class Device {
   state: EncryptionState = "loading";
   problem: FolkmootError | undefined;
   notes: Partial<Notes> = {};
+  /** The `performance.now()` of the link that waits for its approval. */
+  linkAskedAt: number | undefined;
   readonly #context: Context;
   readonly #changed: (before: EncryptionState) => void;
   /** As last read or written. */
@@ -118,6 +120,14 @@ export class Device {
       this.#own = result.own;
       return result;
     });
+  }
+
+  async requestLink(): Promise<string> {
+    await this.refreshOnce();
+    const { value } = await this.change((own) => this.#context.core.call("linkRequest", { own, about: this.about }));
+    this.linkAskedAt = performance.now();
+    this.#changed(this.state);
+    return value;
   }
 
   async note(change: (notes: Partial<Notes>) => Partial<Notes>): Promise<void> {
@@ -349,6 +359,7 @@ export class Device {
     const before = this.state;
     this.state = state;
     this.problem = undefined;
+    if (state === "ready") this.linkAskedAt = undefined;
     if (state !== before) this.#context.log(`this device is ${state}`);
     this.#changed(before);
   }

@@ -8,6 +8,7 @@ import { isForEncrypted, type PushBody, type Request, type Session } from "../se
 import { Api } from "./api.ts";
 import { Core } from "./core.ts";
 import { Device } from "./device.ts";
+import { changesKeys } from "./entries.ts";
 import type { Context, EncryptionHost } from "./host.ts";
 import { Inbound } from "./inbound.ts";
 import { Keyring } from "./keyring.ts";
@@ -16,7 +17,7 @@ import { Outbound } from "./outbound.ts";
 import { Readers } from "./readers.ts";
 import { searchLog } from "./search.ts";
 import { Sweep } from "./sweep.ts";
-import { Timers } from "./timers.ts";
+import { askAgainAfter, Timers } from "./timers.ts";
 import { Trees } from "./trees.ts";
 import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
@@ -24,8 +25,6 @@ import { Vault } from "./vault.ts";
 const KEY_EVENTS_MAX = 200;
 /** A burst of messages needs one check of the stored page. */
 const CHECK_PAGE_MS = 5_000;
-/** A session can last longer than a key package. */
-const RENEW_EVERY_MS = 86_400_000;
 
 function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
   const { group } = value as { group?: Uint8Array };
@@ -72,7 +71,7 @@ export class Engine {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
       },
       checked: (status) => {
-        if (status.access === "ready" || status.access === "unconfirmed") host.gotKeys(status.group, false);
+        if (["ready", "unconfirmed", "stuck"].includes(status.access)) host.gotKeys(status.group, false);
         this.#opener.retry(status.group); // it may have further readers
         this.encryption.emit("status", status);
       },
@@ -143,6 +142,9 @@ export class Engine {
 
   async #open(body: PushBody, group: string | undefined): Promise<void> {
     await this.#inbound.open(body, group);
+    // Unlike `keysChanged`, an entry is never dropped without a word.
+    if (group !== undefined && body.case === "deliver" && body.value.entries.some(changesKeys))
+      this.#trees.changed(group);
     const { store } = this.#context.host.options;
     if (store === undefined || group === undefined || (body.case !== "deliver" && body.case !== "log")) return;
     // The store has another newest page. Reading it now makes the conversation open fast the next time.
@@ -152,12 +154,17 @@ export class Engine {
     });
   }
 
+  /** It goes on by itself, which also renews the key package in a long session. */
   #refreshAfter(ms: number): void {
     this.#context.timers.run("check the devices", ms, async () => {
+      if (this.#context.host.session() === undefined) return; // the next session begins again
       if (ms > 0) this.#device.doubt();
-      await this.#device.refreshOnce();
-      this.#sweep.runInBackground();
-      this.#refreshAfter(RENEW_EVERY_MS);
+      try {
+        await this.#device.refreshOnce();
+        this.#sweep.runInBackground();
+      } finally {
+        this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+      }
     });
   }
 
@@ -175,6 +182,7 @@ export class Engine {
       this.#trees.allChanged();
       this.#sweep.runInBackground();
     }
+    if (this.#device.linkAskedAt !== undefined) this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
     this.encryption.emit("change", undefined);
   }
 }

@@ -6,12 +6,17 @@ import { GetMessagesSchema, type Messages, type Send } from "../gen/folkmoot/v1/
 import { type EntryHeader, EntryHeaderSchema, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes } from "../ids.ts";
 import { MESSAGES_AT_ONCE } from "../limits.ts";
+import { openings } from "../opened.ts";
 import { ask, type Context } from "./host.ts";
 
 /** The kinds whose body is encrypted. */
 export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
 
 export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
+
+/** Whether the readers, or those who wait, may be others after this entry. */
+export const changesKeys = (entry: SealedEntry): boolean =>
+  !openings.has(entry) && [Kind.JOIN, Kind.LEAVE, Kind.BAN, Kind.REKEY].includes(headerOf(entry).kind);
 
 /** For the places that cannot mark a message. */
 export const isFromReader = ({ signer }: Entry): boolean => signer !== undefined && signer !== "non_reader";

@@ -7,6 +7,8 @@ const PAUSE_STEP_MS = 500;
 
 const SLOW_MS = 2_000;
 const GIVEN_UP_MS = 10_000;
+const ASK_AGAIN_MIN_MS = 2_000;
+const ASK_AGAIN_MAX_MS = 900_000;
 
 export class Timers {
   readonly #slowFailures = new Map<string, unknown>();
@@ -56,6 +58,13 @@ export class Timers {
     for (const { timer } of this.#waiting.values()) clearTimeout(timer);
   }
 }
+
+/**
+ * The pause before asking the node for what it should push: it drops pushes for a slow client, and has none for some
+ * news. `since` is the `performance.now()` at which a user began to wait; the pause grows with that wait.
+ */
+export const askAgainAfter = (since = -Infinity): number =>
+  Math.min(Math.max((performance.now() - since) / 10, ASK_AGAIN_MIN_MS), ASK_AGAIN_MAX_MS);
 
 export const backOff = (attempt: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, fullJitter(Math.min(attempt, 3))));

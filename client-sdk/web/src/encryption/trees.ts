@@ -7,6 +7,7 @@ import { groupIdBytes } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { type Device, noKeys } from "./device.ts";
 import { ask, type Context } from "./host.ts";
+import { askAgainAfter } from "./timers.ts";
 import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.ts";
 import type { ConversationKeys } from "./types.ts";
 import { nameOf } from "./vault.ts";
@@ -30,6 +31,14 @@ export function checkAccess({ access }: Pick<ConversationKeys, "access">): void 
 
 const isUnreachable = ({ code }: FolkmootError): boolean => code === Code.Unavailable || code === Code.Deadline;
 
+interface Active {
+  readonly session: Session | undefined;
+  /** No change has come since the last look. */
+  isCurrent: boolean;
+  /** The `performance.now()` since which somebody else has to act before the user can write. */
+  waitsSince?: number | undefined;
+}
+
 export interface TreeHooks {
   learned(group: string, keys: ReadonlyMap<number, Uint8Array>): Promise<void>;
   checked(status: ConversationKeys): void;
@@ -39,8 +48,8 @@ export class Trees {
   readonly #context: Context;
   readonly #device: Device;
   readonly #hooks: TreeHooks;
-  /** The groups whose changes a session pushes. `isCurrent`: none has come since the last look. */
-  readonly #active = new Map<string, { readonly session: Session | undefined; isCurrent: boolean }>();
+  /** The groups whose changes a session pushes. */
+  readonly #active = new Map<string, Active>();
   readonly #removed = new Map<string, readonly string[]>();
   readonly #lastLeaves = new Map<string, number>();
   /** The groups whose key is known to be unfit, until an update has succeeded. */
@@ -161,6 +170,7 @@ export class Trees {
     if (this.#device.state === "ready") notes = await this.#run(group, update, wish);
     const status = this.#statusOf(group, notes);
     this.#hooks.checked(status);
+    this.#askAgain(status);
     for (const user of wish.letIn ?? []) {
       checkAccess(status);
       if (update.withoutKeys.has(user)) throw withoutKeys(user);
@@ -168,6 +178,14 @@ export class Trees {
         throw encryptionError("no_room", `the conversation has no room for the devices of ${user}`);
     }
     return status;
+  }
+
+  #askAgain({ group, access }: ConversationKeys): void {
+    const active = this.#active.get(group);
+    if (active === undefined) return;
+    active.waitsSince =
+      access === "ready" || access === "no_keys" ? undefined : (active.waitsSince ?? performance.now());
+    this.#context.timers.run(`ask about ${group}`, askAgainAfter(active.waitsSince), async () => this.changed(group));
   }
 
   async #run(group: string, update: TreeUpdate, wish: Wish): Promise<TreeNotes> {

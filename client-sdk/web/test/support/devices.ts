@@ -40,9 +40,15 @@ export class MemoryKeys implements KeyStorage {
 
 export class Wire {
   readonly sent: Buffer[] = [];
+  #pushes: ServerFrame["body"]["case"][] | undefined;
   /** Both may change the frame. With "cut", the connection breaks instead. */
   onRequest: (request: ClientFrame["request"]) => unknown = () => {};
   onAnswer: (body: ServerFrame["body"]) => unknown = () => {};
+
+  /** From now on, the client hears only the answers to its requests, except for these pushes. */
+  dropPushes(...except: ServerFrame["body"]["case"][]): void {
+    this.#pushes = except;
+  }
 
   get Socket(): SocketConstructor {
     const wire = this;
@@ -59,6 +65,7 @@ export class Wire {
       override emit(name: string, ...args: unknown[]): boolean {
         if (name !== "message") return super.emit(name, ...args);
         const frame = fromBinary(ServerFrameSchema, new Uint8Array(args[0] as ArrayBuffer));
+        if (frame.id === 0n && wire.#pushes?.includes(frame.body.case) === false) return false;
         if (wire.onAnswer(frame.body) === "cut") this.terminate();
         return (
           this.readyState === this.OPEN && super.emit(name, toBinary(ServerFrameSchema, frame).slice().buffer, true)
