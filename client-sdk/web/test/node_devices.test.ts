@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { ConversationKeys } from "../src/encryption/types.ts";
+import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
@@ -33,7 +34,8 @@ describe("devices", { concurrency: 4 }, () => {
     const { ann, bob, id } = await pair();
     assert.equal(ann.keys.isRecoveryKeyUnsaved, true);
     await assert.rejects(ann.keys.endDevice(ann.client.device), { name: "last_device" });
-    const key = await ann.keys.drawRecoveryKey();
+    let key = "";
+    while (!key.includes("0")) key = await ann.keys.drawRecoveryKey();
     await assert.rejects(ann.keys.newRecoveryKey("chosen"), { name: "mistyped_recovery_key" });
     await ann.keys.newRecoveryKey(key);
     assert.equal(ann.keys.isRecoveryKeyUnsaved, false);
@@ -168,6 +170,49 @@ describe("devices", { concurrency: 4 }, () => {
     assert.equal(await (await device(node, ann.name, old)).keys.refresh(), "forgotten");
   });
 
+  test("an old copy of the storage brings back neither an ended device nor a replaced recovery key", async () => {
+    const { ann, bob, id } = await pair();
+    const lost = await device(node, ann.name);
+    await lost.keys.recover(ann.recoveryKey);
+    await lost.keys.finishRekeys();
+    lost.client.close();
+    await ann.keys.refresh();
+    await ann.keys.status(id);
+    const old = new MemoryKeys(ann.storage);
+    await ann.keys.newRecoveryKey(await ann.keys.drawRecoveryKey());
+    await ann.keys.endDevice(lost.client.device);
+    await say(bob, id, "three");
+    ann.client.close();
+    const restored = await device(node, ann.name, old);
+    await say(restored, id, "four");
+    for (const one of [restored, bob]) await shows(one, id, "one", "two", "three", "four");
+    assert.equal(restored.keys.devices.length, 1);
+    const back = await device(node, ann.name, lost.storage);
+    assert.equal(await back.keys.refresh(), "ended");
+    await assert.rejects(back.keys.recover(ann.recoveryKey), { name: "wrong_recovery_key" });
+  });
+
+  test("a group goes on after its only member with keys has lost the phone", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const [kept, left] = [await groupOf(ann), await groupOf(ann)];
+    for (const group of [kept, left]) {
+      await group.send("lost").done;
+      await bob.client.joinBy(await group.invites.link());
+    }
+    await left.moderation.setRole(bob.user, Role.ADMIN);
+    ann.client.close();
+    const [first, second] = [kept, left].map(({ id }) => bob.client.group(id).send("anybody?"));
+    await eventually(() => [first, second].every((one) => one?.delayedBy?.name === "waiting"), "the reason");
+
+    // An admin need not wait for her.
+    await bob.keys.restart(left.id);
+    await shows(bob, left.id, "anybody?");
+    const phone = await device(node, ann.name);
+    await phone.keys.newKeys(await phone.keys.drawRecoveryKey());
+    await phone.keys.letIn(kept.id, [bob.user]);
+    await shows(phone, kept.id, "[before_keys]", "anybody?");
+  });
+
   test("new keys on a ready device keep the history, and a device with the replaced ones stays locked", async () => {
     const { ann, bob, id } = await pair();
     const stolen = await device(node, ann.name);
@@ -243,12 +288,18 @@ describe("devices", { concurrency: 4 }, () => {
 test("a clock that is years off changes nothing", async (t) => {
   const { ann, bob, id } = await pair();
   const now = Date.now;
-  t.mock.method(Date, "now", () => now() + 5 * 365 * 86_400_000);
-  const wrong = await device(node, ann.name);
-  await wrong.keys.recover(ann.recoveryKey);
-  await say(wrong, id, "three");
-  await shows(bob, id, "one", "two", "three");
-  assert.ok(wrong.keys.devices.every(({ renewedAt }) => renewedAt < now() + 86_400_000));
+  const texts = ["one", "two"];
+  for (const years of [5, -30]) {
+    const clock = t.mock.method(Date, "now", () => now() + years * 365 * 86_400_000);
+    const wrong = await device(node, ann.name);
+    await wrong.keys.recover(ann.recoveryKey);
+    await wrong.client.group(id).post({ text: `${years}`, keepFor: 3_600_000 }).done;
+    texts.push(`${years}`);
+    await shows(wrong, id, ...texts);
+    clock.mock.restore();
+    await shows(bob, id, ...texts);
+    assert.ok(wrong.keys.devices.every(({ renewedAt }) => Math.abs(renewedAt - now()) < 86_400_000));
+  }
 });
 
 test("after a restored backup, all write on, and a device that was ended since stays ended", async () => {
