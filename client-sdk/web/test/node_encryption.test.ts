@@ -6,6 +6,7 @@ import "fake-indexeddb/auto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ErrorSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, EntryHeaderSchema, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { userIdBytes } from "../src/ids.ts";
 import { Scheduled } from "../src/scheduled.ts";
 import { BrowserStore } from "../src/store/browser.ts";
 import { device, encryption, groupOf, MemoryKeys, person, say, shows, startNode, written } from "./support/devices.ts";
@@ -303,6 +304,23 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
       () => theirs.reactors(seq, { emoji: "🦘" }),
     ])
       await assert.rejects(refused, { name: "forbidden" });
+  });
+
+  test("the list names as the other person only the one from whom the id of the chat derives", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    await Promise.all([
+      groupOf(ann),
+      ...[bob, cem].map(({ user }) => ann.client.openDirect(user, { encrypted: true })),
+    ]);
+    ann.wire.onAnswer = (body) => {
+      for (const summary of body.case === "groups" ? body.value.groups : []) summary.peer = userIdBytes(bob.user);
+    };
+    const { conversations } = ann.client;
+    await eventually(() => conversations.list.length === 3, "the list");
+    assert.deepEqual(
+      conversations.list.flatMap(({ peer }) => peer ?? []),
+      [bob.user],
+    );
   });
 
   test("no reaction is sealed for a seq under which the node has given two messages", async () => {

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
 import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
-import { hlcMillis, sameBytes, userIdText } from "../ids.ts";
+import { hlcMillis, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
 import { ask, type Context, needSession } from "./host.ts";
@@ -56,6 +56,11 @@ export class Device {
     this.#changed = changed;
     const { keys, store } = context.host.options;
     if (keys === undefined) store?.holdSecret(OWN, () => this.#own);
+  }
+
+  /** Also without a connection, once the device has had keys. */
+  get user(): Uint8Array {
+    return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
   }
 
   get generation(): string {

@@ -4,13 +4,14 @@ import { readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import type { GroupSummary } from "../gen/folkmoot/v1/client_pb.ts";
 import type { OwnState } from "../gen/folkmoot/v1/own_pb.ts";
-import { groupIdText, isEncrypted, sameBytes } from "../ids.ts";
+import { groupIdText, isDirect, isEncrypted, sameBytes } from "../ids.ts";
 import type { PushBody } from "../session.ts";
 import type { Device } from "./device.ts";
 import { fetchEntries, isFromReader } from "./entries.ts";
 import type { Context } from "./host.ts";
 import type { Opener } from "./opener.ts";
 import { openResponses } from "./responses.ts";
+import { isChatOf } from "./tree_update.ts";
 
 /** Characters of a last line. */
 const LINE_MAX = 200;
@@ -30,7 +31,10 @@ export class Inbound {
 
   /** `group` is that of the request or the push, if it is encrypted: a reply could name another one. */
   async open(body: PushBody, group: string | undefined): Promise<void> {
-    if (body.case === "groups") await Promise.all(body.value.groups.map((summary) => this.#openLastLine(summary)));
+    if (body.case === "groups") {
+      for (const summary of body.value.groups) this.#checkPeer(summary);
+      await Promise.all(body.value.groups.map((summary) => this.#openLastLine(summary)));
+    }
     if (body.case === "own" || body.case === "ownChanged")
       await Promise.all(body.value.groups.map((state) => this.#openDraft(state)));
     if (body.case === "searchResults") body.value.hits = body.value.hits.filter((hit) => !isEncrypted(hit.group));
@@ -64,6 +68,15 @@ export class Inbound {
           announcement: "",
         });
     }
+  }
+
+  /** Else a node could pass off a conversation with its own account as the chat with a compared contact. */
+  #checkPeer(summary: GroupSummary): void {
+    if (!isEncrypted(summary.group)) return;
+    const isChat = isDirect(groupIdText(summary.group));
+    if (isChat && isChatOf(summary.group, this.#device.user, summary.peer)) return;
+    summary.peer = new Uint8Array();
+    if (isChat) summary.name = "";
   }
 
   async #openLastLine({ group: id, last }: GroupSummary): Promise<void> {

@@ -4,7 +4,7 @@ import type { Sealed } from "../../wasm/keys.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, ReportUnreadableSchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
-import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes, userIdBytes } from "../ids.ts";
+import { groupIdBytes, hex, isDirect, PLACED_LEN, sameBytes } from "../ids.ts";
 import { HOLDS_POLL } from "../limits.ts";
 import { openings, type Signer, type Unreadable, unreadable } from "../opened.ts";
 import { type Checked, CheckedPage } from "./checked_page.ts";
@@ -250,13 +250,17 @@ export class Opener {
 
   /** With a forged copy, a node could write into a direct chat from an account of its own. */
   #mayWrite(group: string, sender: Uint8Array): boolean {
-    return !isDirect(group) || sameBytes(sender, this.#me) || isChatOf(groupIdBytes(group), this.#me, sender);
+    return (
+      !isDirect(group) ||
+      sameBytes(sender, this.#device.user) ||
+      isChatOf(groupIdBytes(group), this.#device.user, sender)
+    );
   }
 
   /** The same for groups, where the sender may also have left before this device came. */
   async #markNonReaders(group: string, items: readonly Item[]): Promise<void> {
     const others = items.filter(
-      ({ opened, header }) => opened && !isDirect(group) && !sameBytes(header.sender, this.#me),
+      ({ opened, header }) => opened && !isDirect(group) && !sameBytes(header.sender, this.#device.user),
     );
     const written = others.map(({ header }) => ({ sender: hex(header.sender), key: Number(header.key) }));
     const verdicts = await this.#readers.judge(group, written);
@@ -265,10 +269,6 @@ export class Opener {
       item.opened = verdicts[at] === "non_reader" && item.opened ? { ...item.opened, signer: "non_reader" } : undefined;
       item.reason = "key_pending";
     }
-  }
-
-  get #me(): Uint8Array {
-    return this.#context.host.session()?.welcome.user ?? userIdBytes(this.#device.notes.user ?? "");
   }
 
   #hasUnknownSender({ code, opened, header }: Item): boolean {
