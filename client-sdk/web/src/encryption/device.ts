@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
 import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
-import { hlcMillis, sameBytes, userIdText } from "../ids.ts";
+import { hlcMillis, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
 import { ask, type Context, needSession } from "./host.ts";
@@ -39,6 +39,8 @@ export class Device {
   state: EncryptionState = "loading";
   problem: FolkmootError | undefined;
   notes: Partial<Notes> = {};
+  /** The `performance.now()` of the link that waits for its approval. */
+  linkAskedAt: number | undefined;
   readonly #context: Context;
   readonly #changed: (before: EncryptionState) => void;
   /** As last read or written. */
@@ -54,6 +56,11 @@ export class Device {
     this.#changed = changed;
     const { keys, store } = context.host.options;
     if (keys === undefined) store?.holdSecret(OWN, () => this.#own);
+  }
+
+  /** Also without a connection, once the device has had keys. */
+  get user(): Uint8Array {
+    return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
   }
 
   get generation(): string {
@@ -118,6 +125,14 @@ export class Device {
       this.#own = result.own;
       return result;
     });
+  }
+
+  async requestLink(): Promise<string> {
+    await this.refreshOnce();
+    const { value } = await this.change((own) => this.#context.core.call("linkRequest", { own, about: this.about }));
+    this.linkAskedAt = performance.now();
+    this.#changed(this.state);
+    return value;
   }
 
   async note(change: (notes: Partial<Notes>) => Partial<Notes>): Promise<void> {
@@ -349,6 +364,7 @@ export class Device {
     const before = this.state;
     this.state = state;
     this.problem = undefined;
+    if (state === "ready") this.linkAskedAt = undefined;
     if (state !== before) this.#context.log(`this device is ${state}`);
     this.#changed(before);
   }
