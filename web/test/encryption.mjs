@@ -1,5 +1,5 @@
-// Encrypted conversations in the app, with a real node. Ann has a desk and a phone; Bob and Cem use the SDK. FOLKMOOT is
-// the path of the program. If SCREENSHOTS is set, each screen is also checked for accessibility and written to that folder.
+// Encrypted conversations in the app, with a real node. Ann has a desk and a phone; the others use the SDK. FOLKMOOT
+// is the path of the program. If SCREENSHOTS is set, each screen is checked for accessibility and written to that folder.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { groupIdBytes } from "../../client-sdk/web/dist/folkmoot.js";
@@ -102,26 +102,32 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   const server = await AppServer.start({ accounts: true });
   t.after(() => server.stop());
   const { node, url } = server;
-  await until(async () => (await node.connect("dora")).welcome.encryption);
-  const [bob, cem] = await Promise.all(["Bob", "Cem"].map((name) => person(node, name)));
-  t.after(() => [bob, cem].map(({ client }) => client.close()));
-  await Promise.all([bob.client.people.setCard({ name: "Bob" }), cem.client.people.setCard({ name: "Cem" })]);
+  await until(async () => (await node.connect("first")).welcome.encryption);
   const desk = Object.assign(await User.start(t, Browser, "about:blank", ...DESK), { view: DESK });
   const sent = [];
   await record(desk, sent);
   await desk.browser.go(await node.prints(/the owner's link: (\S+)/));
   await submit(desk, { name: "Ann", password: PASSWORD, team: "Practice" }, ".account-page");
   await desk.reads("Practice", ".conversation-head");
+  await desk.press("QR code", ".above");
+  const invitation = await textOf(desk, "dialog .field");
+  await closeDialogs(desk);
+  const [bob, cem] = await Promise.all(["Bob", "Cem"].map((name) => person(node, name)));
+  t.after(() => [bob, cem].map(({ client }) => client.close()));
+  for (const [name, client] of Object.entries({ Bob: bob.client, Cem: cem.client, Dora: await node.connect("Dora") })) {
+    await client.people.setCard({ name });
+    await client.joinBy(invitation, name);
+  }
+  await desk.reads("4 members", ".conversation-head");
   const newChat = async (name) => {
     await desk.press("New conversation", ".sidebar");
     await desk.click("dialog [name=encrypted]");
-    await desk.write(name, "dialog .field");
-    await desk.press("Open chat", "dialog");
+    await desk.choose("dialog .known-person", name);
   };
   let [recoveryKey, chat, group, phone] = [];
 
   await step("the first encrypted chat sets up keys; who has none gets a normal chat", async () => {
-    await newChat("dora");
+    await newChat("Dora");
     await desk.reads("This device makes keys", "dialog");
     await look(desk, "set-up");
     await desk.press("Set up keys", "dialog");
@@ -135,15 +141,16 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads("has not set up keys yet", "dialog");
     await look(desk, "without-keys");
     await desk.press("Open a chat without encryption", "dialog");
+    await desk.reads("Dora", ".conversation-head");
     await desk.say("plain toucan");
     await desk.lacks(".message.is-pending, .conversation-head .lock");
   });
 
   await step("a chat has texts, pictures, reactions, edits and drafts, in two tabs", async () => {
     await newChat("Bob");
-    await desk.sees(`document.querySelector(".conversation-head .lock")`, "the lock");
+    await desk.reads("Bob", ".conversation-head .line:has(.lock)");
     chat = bob.client.group(await shownGroup(desk));
-    await desk.say(`one ${SECRET} https://${SECRET}.example/ :${SECRET}: @${SECRET}`);
+    await desk.say(`one ${SECRET} https://${SECRET}.example/ @${SECRET}`);
     await receives(chat, "one");
     const tab = await openPage(t, desk, `${url}#/${chat.id}`, DESK, false);
     await tab.reads("one", ".timeline");
@@ -155,6 +162,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.sees(`document.querySelector(".timeline .picture img[src^=blob]")?.naturalWidth === 192`, "the picture");
     await desk.give("paste", `${SECRET}.png`);
     await desk.say(`three ${SECRET}`);
+    await receives(chat, "three");
     const seq = await chat.send(`answer ${SECRET}`).done;
     await desk.menu(".message", "answer");
     await desk.press("React 🎉", ".popover");
@@ -343,7 +351,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.press("Get your keys", ".sidebar");
     await desk.press("Enter the recovery key", "dialog");
     await submit(desk, { key: newKey });
-    await desk.reads(`later ${SECRET}`, ".entry");
+    await desk.reads(`draft ${SECRET}`, ".entry");
     await open(desk, chat.id);
     await desk.reads("better answer", ".timeline");
     assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => text.includes(key))));

@@ -44,11 +44,3 @@ test("no session that the node names hides a device with keys", async () => {
     ["0a 2", "ff 3", "0c undefined", "undefined 1", "undefined 4"],
   );
 });
-
-test("a sender is an outsider unless they read, or have left since", async () => {
-  const { isFromOutsider } = await appModule("encryption/readers.ts");
-  const status = { access: "ready", readers: ["ann"], changes: [{ kind: "left", user: "bob", behind: 9 }] };
-  const isMarked = (sender, seq, access = "ready") => isFromOutsider({ ...status, access }, { sender, seq });
-  assert.deepEqual([isMarked("ann", 5), isMarked("bob", 5), isMarked("eve", 5, "no_keys")], [false, false, false]);
-  assert.deepEqual([isMarked("bob", 10), isMarked("eve", 5)], [true, true]);
-});

@@ -2,8 +2,8 @@
 import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { useEncryptedChoice } from "./encryption/choice.tsx";
+import { ENCRYPTED_MEMBERS_MOST } from "./encryption/limits.ts";
 import { ownWords } from "./encryption/own_texts.ts";
-import { ENCRYPTED_MEMBERS_MOST } from "./encryption/readers.ts";
 import { isWithoutKeys, openChosenDirect } from "./friends/direct.ts";
 import { hasScreenKeyboard } from "./hooks.ts";
 import { isComposing } from "./keys.ts";

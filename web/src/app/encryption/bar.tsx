@@ -63,7 +63,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
       return <Bar text={text}>{button(w.check, () => setChecked(firstUnconfirmed))}</Bar>;
     }
     // Without a connection, a conversation that was never checked also has this value.
-    if (access === "waiting") return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting} />;
+    if (access === "waiting") return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting}>{restart}</Bar>;
     if (access === "alone") return <Bar text={w.alone(isolated(nameOf(conversation?.peer ?? "")))} />;
     if (access === "stuck") return <Bar text={w.stuck}>{restart}</Bar>;
     if (access !== "ready" || firstWaiting === undefined) return null;

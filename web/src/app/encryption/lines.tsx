@@ -1,9 +1,7 @@
 /** What the timeline says about keys: changes of the readers, and messages that are unreadable or doubtful. */
 import { isolated, useMe, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
-import { type Group, isDirect, type KeyChange, type Message, type Unreadable } from "../sdk.ts";
-import { useConversationKeys } from "./hooks.ts";
-import { isFromOutsider } from "./readers.ts";
+import type { Group, KeyChange, Signer, Unreadable } from "../sdk.ts";
 import { words } from "./texts.ts";
 
 export function KeyLine({ group, change: { kind, user } }: { group: Group; change: KeyChange }) {
@@ -23,16 +21,10 @@ export function UnreadableLine({ unreadable }: { unreadable: Unreadable }) {
 }
 
 /** Stands above a message that may not be what it seems. */
-export function Doubt({ group, message }: { group: Group; message: Pick<Message, "sender" | "seq" | "signer"> }) {
-  const status = useConversationKeys(group);
-  const { signer } = message;
-  const isOutsider = status !== undefined && !isDirect(group.id) && isFromOutsider(status, message);
-  const text = signer !== undefined && signer !== "current" ? words().signer[signer] : isOutsider && words().noReader;
+export function Doubt({ signer }: { signer: Exclude<Signer, "current"> }) {
   return (
-    text && (
-      <p className={signer === "unconfirmed" ? "doubt is-strong" : "doubt"}>
-        <Icon name="alert" size={14} /> {text}
-      </p>
-    )
+    <p className={signer === "former" ? "doubt" : "doubt is-strong"}>
+      <Icon name="alert" size={14} /> {words().signer[signer]}
+    </p>
   );
 }

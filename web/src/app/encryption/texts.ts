@@ -20,8 +20,8 @@ const en = {
   signer: {
     former: "Signed with keys that the sender has replaced",
     unconfirmed: "Signed with keys that you have not confirmed",
+    non_reader: "This device has never seen the sender among the readers here",
   },
-  noReader: "The sender is not among the readers of this conversation",
   change: {
     joined: (name: string) => `${name} can read from here on`,
     newDevice: (name: string) => `${name} uses a new device`,
@@ -92,8 +92,7 @@ const zh: typeof en = {
     damaged: "这条消息已损坏。请让发送者重新发送。",
     forged: "无法证明这条消息是谁写的，因此不予显示。请询问发送者，并告知服务器运营者。",
   },
-  signer: { former: "签名所用的密钥已被发送者更换", unconfirmed: "签名所用的密钥未经你确认" },
-  noReader: "发送者不在此会话的可读成员之中",
+  signer: { former: "签名所用的密钥已被发送者更换", unconfirmed: "签名所用的密钥未经你确认", non_reader: "本设备从未在可读成员中见过发送者" },
   change: {
     joined: (name) => `${name} 可以读取此后的消息`,
     newDevice: (name) => `${name} 使用了新设备`,

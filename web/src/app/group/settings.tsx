@@ -1,7 +1,7 @@
 /** The settings of a group. Admins change what the group is about, and the owner who may do what. */
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
-import { ENCRYPTED_MEMBERS_MOST } from "../encryption/readers.ts";
+import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Confirm, copy, tell } from "../parts/popover.tsx";

@@ -40,11 +40,14 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
     setBusy(true);
     try {
       const groups = await Promise.all(chosen.map((id) => chat.ready(id)));
-      for (const { seq, text, sender, nick } of messages.filter(({ seq }) => !forwarded.has(seq))) {
+      for (const shown of messages.filter(({ seq }) => !forwarded.has(seq))) {
+        const { seq, text, sender, nick } = shown;
         await shareEmojiIn(chat, text, group, groups);
         // Not the name that this user has given a friend: that one is private.
         const [author] = sender === "" ? [] : (await chat.client.people.get([sender]).catch(() => undefined))?.values() ?? [];
-        const copies = await forwardedCopies(await group.message(seq), group.media, groups, author || withBotLabel(sender, nick));
+        const current = await group.message(seq);
+        // A node could put another encrypted message in its place, and read the copy.
+        const copies = await forwardedCopies(isEncrypted(group.id) && current?.recalled === false ? shown : current, group.media, groups, author || withBotLabel(sender, nick));
         for (const copy of copies) chat.uploads.send(copy.group, copy.post, []);
         forwarded.add(seq);
       }

@@ -93,15 +93,12 @@ export function ReportMessage({ group, message, onClose }: { group: Group; messa
   const name = useNamesIn(group)(message.sender, message.nick);
   // Without profiles, only a direct chat has a way to end a block.
   const mayBlock = useFeatures(group)("members") || isDirect(group);
-  const isSealed = isEncrypted(group.id);
-  // The SDK adds the signature only to the very text that was signed.
-  const quote = message.text || (isSealed ? message.entry.text : inWords(message));
   return (
     <Report
-      target={{ group: group.id, seq: message.seq, quote }}
+      target={{ group: group.id, seq: message.seq, message, quote: message.text || inWords(message) }}
       name={name}
       person={mayBlock ? message.sender : undefined}
-      asksForContext={isDirect(group) && !isSealed}
+      asksForContext={isDirect(group) && !isEncrypted(group.id)}
       onClose={onClose}
     />
   );

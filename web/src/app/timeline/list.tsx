@@ -10,7 +10,7 @@ import {
   useRef,
   useState,
 } from "react";
-import { KeyLine } from "../encryption/lazy_lines.ts";
+import { KeyLine } from "../encryption/lazy_lines.tsx";
 import { consume, hasFocus } from "../keys.ts";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -154,11 +154,7 @@ export function RowList(props: RowListProps) {
       case "notice":
         return <NoticeRow group={group} notice={row.notice} />;
       case "keys":
-        return (
-          <Suspense>
-            <KeyLine group={group} change={row.change} />
-          </Suspense>
-        );
+        return <KeyLine group={group} change={row.change} />;
       case "tentative":
         return <TentativeRow {...common} entry={row.entry} />;
       case "outgoing":

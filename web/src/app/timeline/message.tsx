@@ -1,6 +1,6 @@
 /** One message, as it stands in a timeline or a thread. */
 import { memo, Suspense, useState } from "react";
-import { Doubt, UnreadableLine } from "../encryption/lazy_lines.ts";
+import { Doubt, UnreadableLine } from "../encryption/lazy_lines.tsx";
 import { Collapsed, useIsCollapsed } from "../friends/blocked.tsx";
 import { useMessage } from "../group/messages.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
@@ -67,9 +67,6 @@ function ShownMessage(props: MessageProps) {
   const isOwn = sender === me;
   const isForMe = !recalled && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
-  // These two stand in until their parts have loaded.
-  const withoutReason = unreadable && <p className="is-recalled">{t.unreadable}</p>;
-  const warning = signer !== "current" && "⚠";
   const [firstReactions] = useState(reactions);
   const touches = useTouches(message);
   const selection = useSelection();
@@ -102,7 +99,7 @@ function ShownMessage(props: MessageProps) {
       </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
-        {signer !== undefined && !recalled && <Suspense fallback={warning}><Doubt group={group} message={message} fallback={warning} /></Suspense>}
+        {!recalled && <Doubt signer={signer} />}
         {alsoInGroup && thread !== undefined && (inThread ? <p className="forwarded">{t.sentToGroup}</p> : <ThreadOrigin group={group} root={thread} seq={seq} />)}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
         {message.disappears !== undefined && <p className="forwarded is-timer"><Icon name="disappearing" size={16} />{t.disappearsAt(dayAndTime(message.disappears))}</p>}
@@ -110,9 +107,7 @@ function ShownMessage(props: MessageProps) {
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <Suspense fallback={<CardOutline height={PACKET_PX} />}><PacketCard group={group} packet={packet} message={message} /></Suspense>}
-        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? (
-          <Suspense fallback={withoutReason}><UnreadableLine unreadable={unreadable} fallback={withoutReason} /></Suspense>
-        ) : (
+        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? <UnreadableLine unreadable={unreadable} /> : (
           <MessageBody group={group.id} message={message} sender={sender} text={text} contentKind={message.contentKind} data={message.data}>
             {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
               <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>

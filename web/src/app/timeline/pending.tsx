@@ -2,7 +2,7 @@
 import { type ReactNode, Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
 import { hasComposer, returnToComposer } from "../composer/returned.ts";
-import { Doubt } from "../encryption/lazy_lines.ts";
+import { Doubt } from "../encryption/lazy_lines.tsx";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
@@ -253,11 +253,7 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
       </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
-        {entry.signer !== undefined && entry.signer !== "current" && (
-          <Suspense>
-            <Doubt group={group} message={entry} />
-          </Suspense>
-        )}
+        <Doubt signer={entry.signer} />
         <MessageBody group={group.id} text={text} sender={sender} contentKind={entry.contentKind} data={entry.data}>
           <div className="text">
             <Text group={group} text={text} mentions={mentions} />
