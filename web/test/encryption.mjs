@@ -262,7 +262,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await keys.finishRekeys();
     await desk.reads("The safety number of Cem has changed", ".key-bar");
     await desk.say(`later ${SECRET}`);
-    await desk.reads("This waits for the keys", ".message.is-pending");
+    await desk.reads("The keys of this conversation are not ready", ".message.is-pending");
     await look(desk, "unconfirmed");
     await desk.press("Check", ".key-bar");
     await desk.reads("This is not the number that you compared", "dialog");
@@ -284,7 +284,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await phone.press("Get your keys", ".key-bar");
     await phone.reads("I have neither", "dialog");
     await look(phone, "unlock");
-    await phone.press("Use another device", "dialog");
+    await phone.choose("dialog .key-way", "Use another device");
     const address = await textOf(phone, "dialog .field");
     await look(phone, "link");
     await desk.browser.go(address);
@@ -305,7 +305,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await phone.browser.go(`${url}#/${group.id}`);
     await phone.reads("This browser forgot its keys", ".key-bar");
     await phone.press("Get your keys", ".key-bar");
-    await phone.press("Enter the recovery key", "dialog");
+    await phone.choose("dialog .key-way", "Enter the recovery key");
     await submit(phone, { key: "1234" });
     await phone.reads("This is not a recovery key", ".problem");
     await submit(phone, { key: recoveryKey.toLowerCase().replaceAll("0", "o") });
@@ -331,7 +331,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await openSettings(desk, "Encrypted conversations");
     await desk.reads("This device has your keys", "dialog");
     await look(desk, "manage");
-    await desk.press("New keys after a theft", "dialog");
+    await desk.choose("dialog .key-way", "New keys after a theft");
     await look(desk, "theft");
     await desk.press("Make new keys", "dialog");
     const newKey = await saveRecoveryKey(desk);
@@ -349,7 +349,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
 
     await submit(desk, { name: "Ann", password: PASSWORD }, ".account-page");
     await desk.press("Get your keys", ".sidebar");
-    await desk.press("Enter the recovery key", "dialog");
+    await desk.choose("dialog .key-way", "Enter the recovery key");
     await submit(desk, { key: newKey });
     await desk.reads(`draft ${SECRET}`, ".entry");
     await open(desk, chat.id);

@@ -41,6 +41,6 @@ test("no session that the node names hides a device with keys", async () => {
   ];
   assert.deepEqual(
     deviceRows(sessions, devices).map(({ session, keys }) => `${session?.id} ${keys?.id}`),
-    ["0a 2", "ff 3", "0c undefined", "undefined 1", "undefined 4"],
+    ["0a 2", "ff 4", "0c undefined", "undefined 1", "undefined 3"],
   );
 });

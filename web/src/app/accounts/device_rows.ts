@@ -23,7 +23,7 @@ export function deviceRows(sessions: readonly SignedInDevice[], devices: readonl
   const belongs = ({ isThis, session }: KeyDevice, { id, current }: SignedInDevice): boolean =>
     isThis || current ? isThis && current : session === BigInt(`0x${id}`);
   const rows = sessions.map((session) => {
-    const keys = devices.find((device) => belongs(device, session));
+    const keys = devices.findLast((device) => belongs(device, session));
     return { key: session.id, name: session.device, isThis: session.current, session, keys };
   });
   const others = devices

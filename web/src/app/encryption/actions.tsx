@@ -24,7 +24,7 @@ export function LetIn({ encryption, group, user, isShort = false }: Props & { us
     setBusy(false);
   };
   return (
-    <button type="button" className="button" aria-label={w.letIn(name)} aria-disabled={isBusy} onClick={letIn}>
+    <button type="button" className="button" aria-label={isShort ? `${w.letRead}: ${name}` : undefined} aria-disabled={isBusy} onClick={letIn}>
       {isShort ? w.letRead : w.letIn(name)}
     </button>
   );

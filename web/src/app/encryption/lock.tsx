@@ -2,7 +2,7 @@ import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import { isEncrypted } from "../sdk.ts";
 
-/** Stands beside the name of a conversation if that is encrypted. No name or picture can imitate it. */
+/** Stands beside the name of a conversation if that is encrypted. */
 export function Lock({ group }: { group: string }) {
   return (
     isEncrypted(group) && (

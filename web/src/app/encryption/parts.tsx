@@ -17,7 +17,7 @@ export function Progress({ error }: { error?: unknown }) {
 
 export function Way({ icon, text, help, onClick }: { icon: IconName; text: string; help?: string; onClick(): void }) {
   return (
-    <button type="button" className="menu-item key-way" aria-label={text} title={help} onClick={onClick}>
+    <button type="button" className="menu-item key-way" onClick={onClick}>
       <Icon name={icon} />
       <span className="two-lines">
         {text}

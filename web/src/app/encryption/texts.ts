@@ -5,7 +5,7 @@ const en = {
   summary: "Only the members’ devices can read messages and files. The server sees names, members and times.",
   lacks:
     "Topics, announcements, notes, stickers, scheduled messages, red packets, link previews and bots are not available here: the server could read them.",
-  details: "Who can read, and what is different here",
+  details: "Readers and limits",
   serverSees:
     "The server also sees the group’s name and picture, the reasons of moderators, and who mentions, reacts, votes and reads. Its search and “Download my data” have no texts from here.",
   unreadable: {
@@ -81,7 +81,7 @@ const en = {
 const zh: typeof en = {
   summary: "只有成员的设备能读取消息和文件。服务器能看到名称、成员和时间。",
   lacks: "这里不能使用群简介、公告、笔记、贴纸、定时消息、红包、链接预览和机器人，因为服务器能读取它们。",
-  details: "谁能读取，以及这里有何不同",
+  details: "可读成员和功能限制",
   serverSees:
     "服务器还能看到群名称和头像、管理操作的原因，以及谁提及、回应、投票和已读。服务器搜索和“下载我的数据”不包含这里的文字。",
   unreadable: {

@@ -39,7 +39,7 @@ export const errorsEn = byName([
   ["rekey_first old_key", "The keys of this conversation are changing. Try again in a moment."],
   ["no_keys", "This device does not have your keys."],
   ["without_keys alone", "They have no device with keys."],
-  [WITHOUT_KEY, "This waits for the keys of the conversation."],
+  [WITHOUT_KEY, "The keys of this conversation are not ready."],
   ["no_room", "The group has too many devices."],
   ["not_loaded key_storage", "The keys cannot be loaded at the moment."],
   ["damaged", "This is damaged. Ask for it again."],

@@ -28,7 +28,7 @@ export const errorsZh = byName([
   ["rekey_first old_key", "此会话的密钥正在更新，请稍后再试。"],
   ["no_keys", "本设备没有你的密钥。"],
   ["without_keys alone", "对方没有持有密钥的设备。"],
-  [WITHOUT_KEY, "正在等待此会话的密钥。"],
+  [WITHOUT_KEY, "此会话的密钥尚未就绪。"],
   ["no_room", "此群组的设备太多。"],
   ["not_loaded key_storage", "暂时无法加载密钥。"],
   ["damaged", "内容已损坏，请让对方重新发送。"],
