@@ -289,6 +289,7 @@ test("a clock that is years off changes nothing", async (t) => {
   const { ann, bob, id } = await pair();
   const now = Date.now;
   const texts = ["one", "two"];
+  for (const { client } of [ann, bob]) client.close(); // they would have the wrong clock too
   for (const years of [5, -30]) {
     const clock = t.mock.method(Date, "now", () => now() + years * 365 * 86_400_000);
     const wrong = await device(node, ann.name);
@@ -296,10 +297,11 @@ test("a clock that is years off changes nothing", async (t) => {
     await wrong.client.group(id).post({ text: `${years}`, keepFor: 3_600_000 }).done;
     texts.push(`${years}`);
     await shows(wrong, id, ...texts);
-    clock.mock.restore();
-    await shows(bob, id, ...texts);
     assert.ok(wrong.keys.devices.every(({ renewedAt }) => Math.abs(renewedAt - now()) < 86_400_000));
+    wrong.client.close();
+    clock.mock.restore();
   }
+  await shows(await device(node, bob.name, bob.storage), id, ...texts);
 });
 
 test("after a restored backup, all write on, and a device that was ended since stays ended", async () => {
