@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ConversationKeys } from "../src/encryption/types.ts";
 import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
@@ -100,6 +101,7 @@ describe("devices", { concurrency: 4 }, () => {
     });
     await laptop.client.joinBy(await group.invites.link());
     await eventually(() => hers?.at(-1)?.waiting[0] === bob.user && his?.at(-1)?.access === "waiting", "the waiting");
+    await sleep(1_000); // the checks that follow a join would find the key by chance
     await ann.keys.letIn(group.id, [bob.user]);
     await say(ann, group.id, "welcome");
     await eventually(() => his?.at(-1)?.access === "ready", "the key");
