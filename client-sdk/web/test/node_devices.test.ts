@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ConversationKeys } from "../src/encryption/types.ts";
 import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
@@ -100,6 +101,7 @@ describe("devices", { concurrency: 4 }, () => {
     });
     await laptop.client.joinBy(await group.invites.link());
     await eventually(() => hers?.at(-1)?.waiting[0] === bob.user && his?.at(-1)?.access === "waiting", "the waiting");
+    await sleep(1_000); // the checks that follow a join would find the key by chance
     await ann.keys.letIn(group.id, [bob.user]);
     await say(ann, group.id, "welcome");
     await eventually(() => his?.at(-1)?.access === "ready", "the key");
@@ -289,6 +291,7 @@ test("a clock that is years off changes nothing", async (t) => {
   const { ann, bob, id } = await pair();
   const now = Date.now;
   const texts = ["one", "two"];
+  for (const { client } of [ann, bob]) client.close(); // they would have the wrong clock too
   for (const years of [5, -30]) {
     const clock = t.mock.method(Date, "now", () => now() + years * 365 * 86_400_000);
     const wrong = await device(node, ann.name);
@@ -296,10 +299,11 @@ test("a clock that is years off changes nothing", async (t) => {
     await wrong.client.group(id).post({ text: `${years}`, keepFor: 3_600_000 }).done;
     texts.push(`${years}`);
     await shows(wrong, id, ...texts);
-    clock.mock.restore();
-    await shows(bob, id, ...texts);
     assert.ok(wrong.keys.devices.every(({ renewedAt }) => Math.abs(renewedAt - now()) < 86_400_000));
+    wrong.client.close();
+    clock.mock.restore();
   }
+  await shows(await device(node, bob.name, bob.storage), id, ...texts);
 });
 
 test("after a restored backup, all write on, and a device that was ended since stays ended", async () => {
