@@ -84,7 +84,10 @@ async function openSettings(user, row) {
 }
 
 async function closeDialogs(user) {
-  await user.sees(`[...document.querySelectorAll(".dialog-head .icon-button")].at(-1)?.click() ?? !document.querySelector("dialog")`, "no dialog");
+  await user.sees(
+    `[...document.querySelectorAll(".dialog-head .icon-button")].at(-1)?.click() ?? !document.querySelector("dialog")`,
+    "no dialog",
+  );
 }
 
 const open = (user, group) => user.browser.value(`void (location.hash = "#/${group}")`);
@@ -212,7 +215,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     const found = new Promise((resolve) => desk.browser.on("ServiceWorker.workerRegistrationUpdated", resolve));
     await desk.browser.call("ServiceWorker.enable");
     const [{ registrationId }] = (await found).registrations;
-    const shown = "navigator.serviceWorker.ready.then((worker) => worker.getNotifications()).then(([one]) => one?.body)";
+    const shown =
+      "navigator.serviceWorker.ready.then((worker) => worker.getNotifications()).then(([one]) => one?.body)";
     for (const [bytes, text] of [
       [body, `pushed ${SECRET}`],
       [body.map((byte, at) => (at === 40 ? byte ^ 1 : byte)), "New message"],

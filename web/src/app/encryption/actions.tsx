@@ -1,10 +1,11 @@
 /** The buttons that change who can read a conversation. */
 import { useState } from "react";
+import { useRole } from "../group/live.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, tell } from "../parts/popover.tsx";
 import { reason } from "../preferences.ts";
-import type { Encryption, Group } from "../sdk.ts";
+import { type Encryption, type Group, isDirect, Role } from "../sdk.ts";
 import { words } from "./texts.ts";
 
 interface Props {
@@ -24,11 +25,20 @@ export function LetIn({ encryption, group, user, isShort = false }: Props & { us
     setBusy(false);
   };
   return (
-    <button type="button" className="button" aria-label={isShort ? `${w.letRead}: ${name}` : undefined} aria-disabled={isBusy} onClick={letIn}>
+    <button
+      type="button"
+      className="button"
+      aria-label={isShort ? `${w.letRead}: ${name}` : undefined}
+      aria-disabled={isBusy}
+      onClick={letIn}
+    >
       {isShort ? w.letRead : w.letIn(name)}
     </button>
   );
 }
+
+/** Others may too if no other member has keys, which only the server knows. */
+export const useMayRestart = (group: Group): boolean => useRole(group) >= Role.ADMIN || isDirect(group.id);
 
 export function Restart({ encryption, group, className }: Props & { className: string }) {
   const w = words();

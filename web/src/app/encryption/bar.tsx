@@ -1,13 +1,12 @@
 /** Above the composer of an encrypted conversation: why the user cannot read or write, and who waits to be let in. */
 import { type ReactNode, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
-import { useRole } from "../group/live.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
-import { type Encryption, type Group, isDirect, Role } from "../sdk.ts";
-import { LetIn, Restart } from "./actions.tsx";
+import type { Encryption, Group } from "../sdk.ts";
+import { LetIn, Restart, useMayRestart } from "./actions.tsx";
 import { useConversationKeys, useEncryption } from "./hooks.ts";
 import { SafetyDialog } from "./safety.tsx";
 import { words } from "./texts.ts";
@@ -51,7 +50,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
   const status = useConversationKeys(group);
   const conversation = useConversation(group.id);
   const nameOf = useNamesIn(group);
-  const mayRestart = useRole(group) >= Role.ADMIN || isDirect(group.id);
+  const mayRestart = useMayRestart(group);
   const [checked, setChecked] = useState<string>();
   if (status === undefined) return null;
   const { access, waiting, unconfirmed } = status;
@@ -63,7 +62,8 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
       return <Bar text={text}>{button(w.check, () => setChecked(firstUnconfirmed))}</Bar>;
     }
     // Without a connection, a conversation that was never checked also has this value.
-    if (access === "waiting") return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting}>{restart}</Bar>;
+    if (access === "waiting")
+      return (client.state === "online" || conversation?.waits) && <Bar text={w.waiting}>{restart}</Bar>;
     if (access === "alone") return <Bar text={w.alone(isolated(nameOf(conversation?.peer ?? "")))} />;
     if (access === "stuck") return <Bar text={w.stuck}>{restart}</Bar>;
     if (access !== "ready" || firstWaiting === undefined) return null;

@@ -53,7 +53,7 @@ export function LeaveKeys({ onEnd }: { onEnd: (leaves: boolean) => void }) {
               {w.leaveAnyway}
             </button>
             <button type="button" className="button" onClick={() => begin().catch(fail)}>
-              {t.retry}
+              {w.tryAgain}
             </button>
           </div>
         </>

@@ -50,7 +50,7 @@ const en = {
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
     forgotten:
-      "This browser forgot its keys: that happens when it deletes the data of this site, or when a session ends. Your messages are still there.",
+      "This browser forgot its keys: that happens when it deletes the data of this site, when a session ends, and when you make new keys on another device.",
     ended: "The keys of this device were ended. Your messages are still there.",
   },
   byLink: "Use another device",
@@ -96,7 +96,7 @@ const en = {
   notice: {
     none: "Set up keys, so that you can have encrypted conversations.",
     locked: "This device cannot read your encrypted conversations yet.",
-    forgotten: "This browser forgot its keys.",
+    forgotten: "This browser forgot its keys, or they were replaced.",
     ended: "The keys of this device were ended.",
   },
   unsaved: "You have not saved a recovery key. Without one, your encrypted messages are lost with this device.",
@@ -114,6 +114,7 @@ const en = {
   lostRecoveryKey: "I do not have it: make a new one",
   notEnded:
     "The keys of this device could not be ended. If you sign out anyway, you need another device or your recovery key to read your encrypted messages. End this device from there.",
+  tryAgain: "Try again",
   leaveAnyway: "Sign out anyway",
 
   hasNoKeys: (name: string) => `${name} has not set up keys yet, so a chat with them cannot be encrypted.`,
@@ -176,7 +177,7 @@ const zh: typeof en = {
   unlockTitle: "获取密钥",
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
-    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据或登录结束时会发生这种情况。你的消息仍然存在。",
+    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据、登录结束或你在其他设备上更换密钥时，会发生这种情况。",
     ended: "本设备的密钥已被结束。你的消息仍然存在。",
   },
   byLink: "使用另一台设备",
@@ -218,7 +219,7 @@ const zh: typeof en = {
   notice: {
     none: "设置密钥后即可使用加密会话。",
     locked: "本设备还不能读取你的加密会话。",
-    forgotten: "此浏览器丢失了密钥。",
+    forgotten: "此浏览器丢失了密钥，或密钥已被更换。",
     ended: "本设备的密钥已被结束。",
   },
   unsaved: "你还没有保存恢复密钥。没有它，本设备丢失时加密消息也会丢失。",
@@ -233,6 +234,7 @@ const zh: typeof en = {
   noOtherDevice: "这些设备我都不再使用",
   lostRecoveryKey: "我没有：生成一个新的",
   notEnded: "无法结束本设备的密钥。如果仍要退出，你需要另一台设备或恢复密钥才能读取加密消息，并请在那里结束本设备。",
+  tryAgain: "重试",
   leaveAnyway: "仍然退出",
 
   hasNoKeys: (name) => `${name} 还没有设置密钥，因此无法与其加密聊天。`,

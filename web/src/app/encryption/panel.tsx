@@ -7,7 +7,7 @@ import { Icon } from "../parts/icon.tsx";
 import { copy } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
-import { LetIn, Restart } from "./actions.tsx";
+import { LetIn, Restart, useMayRestart } from "./actions.tsx";
 import { useConversationKeys, useEncryption } from "./hooks.ts";
 import { SafetyDialog } from "./safety.tsx";
 import { words } from "./texts.ts";
@@ -35,6 +35,7 @@ export function EncryptionPanel({ group }: { group: Group }) {
   const status = useConversationKeys(group);
   const me = useMe();
   const nameOf = useNamesIn(group);
+  const mayRestart = useMayRestart(group);
   const [checked, setChecked] = useState<string>();
   const people = (users: readonly string[], action: (user: string) => ReactNode) => (
     <ul className="account-list">
@@ -89,7 +90,7 @@ export function EncryptionPanel({ group }: { group: Group }) {
       </section>
       <small className="quiet">{w.lacks}</small>
       <small className="quiet">{w.serverSees}</small>
-      {encryption?.state === "ready" && (
+      {encryption?.state === "ready" && (mayRestart || status?.access !== "ready") && (
         <section>
           <Restart encryption={encryption} group={group} className="button is-quiet" />
           <small className="quiet">{w.restartHelp}</small>

@@ -39,7 +39,8 @@ const en = {
     missing: "This page cannot open encrypted conversations.",
     none: "You need keys to read and write here.",
     locked: "This device does not have your keys yet. Until it does, it cannot read here, and your messages wait.",
-    forgotten: "This browser forgot its keys. Until it has them again, it cannot read here, and your messages wait.",
+    forgotten:
+      "This browser forgot its keys, or they were replaced. Until it has them again, it cannot read here, and your messages wait.",
     ended: "The keys of this device were ended. Until it has them again, it cannot read here, and your messages wait.",
   },
   notEncrypted: "This chat is not encrypted, because one of you has no keys.",
@@ -92,7 +93,11 @@ const zh: typeof en = {
     damaged: "这条消息已损坏。请让发送者重新发送。",
     forged: "无法证明这条消息是谁写的，因此不予显示。请询问发送者，并告知服务器运营者。",
   },
-  signer: { former: "签名所用的密钥已被发送者更换", unconfirmed: "签名所用的密钥未经你确认", non_reader: "本设备从未在可读成员中见过发送者" },
+  signer: {
+    former: "签名所用的密钥已被发送者更换",
+    unconfirmed: "签名所用的密钥未经你确认",
+    non_reader: "本设备从未在可读成员中见过发送者",
+  },
   change: {
     joined: (name) => `${name} 可以读取此后的消息`,
     newDevice: (name) => `${name} 使用了新设备`,
@@ -110,7 +115,7 @@ const zh: typeof en = {
     missing: "此页面无法打开加密会话。",
     none: "需要密钥才能在这里读写消息。",
     locked: "本设备还没有你的密钥。在此之前无法读取这里的消息，你的消息会等待发送。",
-    forgotten: "此浏览器丢失了密钥。重新获得之前无法读取这里的消息，你的消息会等待发送。",
+    forgotten: "此浏览器丢失了密钥，或密钥已被更换。重新获得之前无法读取这里的消息，你的消息会等待发送。",
     ended: "本设备的密钥已被结束。重新获得之前无法读取这里的消息，你的消息会等待发送。",
   },
   notEncrypted: "此聊天未加密，因为你们中有一方没有密钥。",

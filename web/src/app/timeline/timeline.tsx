@@ -15,7 +15,7 @@ import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
 import { useFeatures } from "../rights.ts";
-import type { Group } from "../sdk.ts";
+import { isEncrypted, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
 import { Outlines, RowList, useList } from "./list.tsx";
@@ -164,7 +164,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const seen = Math.max(before ?? 0, isOpen && !missed.isMoving ? onScreen : 0);
   const isLooking = useLooking(client);
   useReadLive(box, group.id, isLooking && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
-  useSeen(box, seen, isLooking && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
+  // What this device cannot open yet stays unread for the user's other devices.
+  const isLocked = isEncrypted(group.id) && messages.findLast(({ kind, recalled }) => kind === "message" && !recalled)?.unreadable?.next === "unlock";
+  useSeen(box, seen, isLooking && !isLocked && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);
 
   const older = useOlder(group, list.rowsAbove <= AHEAD);
