@@ -244,6 +244,13 @@ describe("devices", { concurrency: 4 }, () => {
       const fresh = await device(node, ann.name);
       await fresh.keys.recover(key);
       await shows(fresh, id, "one");
+      fresh.client.close();
+
+      // The device is found again. It may repeat its call, but only until that has succeeded.
+      const found = await device(node, ann.name, ann.storage);
+      await found.keys[call](key);
+      for (const used of [key, ann.recoveryKey])
+        await assert.rejects(found.keys[call](used), { name: "used_recovery_key" });
     });
   }
 
@@ -270,6 +277,33 @@ describe("devices", { concurrency: 4 }, () => {
       () => bob.keys.keyEvents.some(({ what }) => what.includes("0 devices added, 1 removed")),
       "the rekey",
     );
+  });
+
+  test("whoever adds a user just while a device of theirs is ended takes that device out before writing", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const lost = await device(node, bob.name);
+    await lost.keys.recover(bob.recoveryKey);
+    lost.client.close();
+    let oldList: object | undefined;
+    ann.wire.onAnswer = (body) => {
+      if (body.case !== "devices") return;
+      oldList ??= body.value;
+      Object.assign(body.value, oldList);
+    };
+    await ann.keys.hasKeys(bob.user);
+    await bob.keys.endDevice(lost.client.device);
+    bob.client.close();
+    const group = await groupOf(ann);
+    ann.wire.onRequest = (request) => {
+      if (request.case === "rekey") ann.wire.onAnswer = () => {};
+    };
+    await group.moderation.add(bob.user, "bob");
+    await say(ann, group.id, "secret");
+    await shows(await device(node, bob.name, bob.storage), group.id, "secret");
+    // The device never hears of its end.
+    const thief = await device(node, bob.name, lost.storage);
+    thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+    await shows(thief, group.id, "[key_pending]");
   });
 
   test("a bot with a folder answers what came while it was off", async () => {

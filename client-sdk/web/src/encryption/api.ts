@@ -101,14 +101,21 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
       const { own, value } = await this.#context.core.call("createKeys", { ...input, replace: true, recoveryKey });
       return { own, ...value };
     }, true);
-    await this.markRecoveryKeySaved();
+    await this.#finishKeyChange();
   }
 
   async newRecoveryKey(recoveryKey: string): Promise<void> {
-    await this.#device.write(({ own, about }) =>
-      this.#context.core.call("newRecoveryKey", { own, about, recoveryKey }),
-    );
+    await this.#device.write(async ({ own: before, about }) => {
+      const { own, value } = await this.#context.core.call("newRecoveryKey", { own: before, about, recoveryKey });
+      return { own, ...value };
+    });
+    await this.#finishKeyChange();
+  }
+
+  /** Last, because until then the call can be repeated with the same recovery key. */
+  async #finishKeyChange(): Promise<void> {
     await this.markRecoveryKeySaved();
+    await this.#device.change(async (own) => ({ own: await this.#context.core.call("finishKeyChange", { own }) }));
   }
 
   async markRecoveryKeySaved(): Promise<void> {

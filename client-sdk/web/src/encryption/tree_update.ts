@@ -41,7 +41,7 @@ export interface Wish {
 export interface TreeNotes extends Omit<ConversationKeys, "group"> {
   /** Seq of the last leave that this device knew of when it was last ready. */
   readonly lastLeave: number;
-  /** The ids of all who were readers in a tree of this device, in hexadecimal. */
+  /** The ids of all who were readers in a tree of this device, without intruders, in hexadecimal. */
   readonly knownReaders: readonly string[];
   /** Of the home's key at the last update; -1 before the first one. */
   readonly number: number;
@@ -294,9 +294,10 @@ export class TreeUpdate {
     return [...new Set(readers.map(({ user }) => userIdText(user)))];
   }
 
+  /** The notes outlast the state. */
   async #noteReaders(conversation: Uint8Array): Promise<void> {
-    const { readers } = await this.#context.core.call("describe", { conversation });
-    const all = new Set([...this.#notes.knownReaders, ...readers.map(({ user }) => hex(user))]);
+    const { knownReaders } = await this.#context.core.call("describe", { conversation });
+    const all = new Set([...this.#notes.knownReaders, ...knownReaders.map(hex)]);
     await this.#note({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
   }
 
