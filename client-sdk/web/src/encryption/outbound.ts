@@ -32,7 +32,6 @@ const EVENTS: ReadonlySet<Kind> = new Set([
 ]);
 /** Keys that one attempt to send tries. */
 const SEAL_TRIES = 6;
-const PROOF_MAX = 65_536;
 
 const unavailable = (what: string): FolkmootError =>
   new FolkmootError(
@@ -41,6 +40,13 @@ const unavailable = (what: string): FolkmootError =>
     `${what} is not available in an encrypted conversation: the server could read it`,
     false,
   );
+
+/** A reaction or a vote takes the key of its message, so that must be one that only readers have. */
+function trusted(known: KnownMessage): KnownMessage {
+  if (!known.isDoubted && !known.isContested) return known;
+  const why = "nothing proves that a reader wrote this message, so the server might read a reaction or a vote";
+  throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+}
 
 /** Adds what the node must know of the content. */
 function withFilesAndPoll(send: Send): Send {
@@ -96,10 +102,10 @@ export class Outbound {
           : this.#sendEvent(session, group, request.value);
       case "reactTo":
         return sendWith(request, {
-          emoji: await sealEmoji(core, await this.#message(group, request.value.seq), request.value.emoji),
+          emoji: await sealEmoji(core, trusted(await this.#message(group, request.value.seq)), request.value.emoji),
         });
       case "voteIn": {
-        const order = await pollOrder(core, await this.#message(group, request.value.seq));
+        const order = await pollOrder(core, trusted(await this.#message(group, request.value.seq)));
         const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
         if (choices.includes(-1))
           throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
@@ -108,7 +114,7 @@ export class Outbound {
       case "getReactors": {
         const { seq, emoji } = request.value;
         const known = await this.#message(group, seq);
-        const reply = await sendWith(request, { emoji: emoji && (await sealEmoji(core, known, emoji)) });
+        const reply = await sendWith(request, { emoji: emoji && (await sealEmoji(core, trusted(known), emoji)) });
         await openReactors(core, known, replyOf(reply, "reactors").reactors);
         return reply;
       }
@@ -129,14 +135,8 @@ export class Outbound {
         return session.forward(request);
       case "answerApplicant":
         return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
-      case "sendReport": {
-        // Only a quote says that the user wants to show the text to the moderators.
-        const proof =
-          request.value.quote && request.value.seq
-            ? await this.#opener.proof(group, request.value.seq, request.value.quote)
-            : undefined;
-        return sendWith(request, proof && proof.length <= PROOF_MAX ? { proof } : {});
-      }
+      case "sendReport": // its quote and its proof are what the user wants to show to the moderators
+        return session.forward(request);
       default:
         if (!WITHOUT_CONTENT.has(request.case)) throw unavailable(`the request ${request.case}`);
         return session.forward(request);
