@@ -134,6 +134,7 @@ export class TreeUpdate {
     const stored = await vault.get(nameOf(this.#group, "state"));
     const described = stored && (await core.call("describe", { conversation: stored }).catch(ifRefused));
     if (stored !== undefined && !described) log("the stored state is damaged", this.#group);
+    if (described) await this.#noteReaders(described.knownReaders); // the notes may be damaged
     this.#storedNumber = described?.number ?? 0;
     this.#hasTree = this.#storedNumber > 0;
     this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
@@ -282,9 +283,10 @@ export class TreeUpdate {
   async #store(conversation: Uint8Array, key: GroupKey | undefined): Promise<void> {
     await this.#device.own(); // it may have been ended meanwhile
     if (!this.#hasTree) await this.#compareFirstTree(conversation);
-    await this.#noteReaders(conversation);
-    if (!sameBytes(conversation, this.#conversation))
+    if (!sameBytes(conversation, this.#conversation)) {
+      await this.#noteReaders((await this.#context.core.call("describe", { conversation })).knownReaders);
       await this.#context.vault.set(nameOf(this.#group, "state"), conversation);
+    }
     this.#conversation = conversation;
     if (key !== undefined) this.keys.set(key.number, key.key);
   }
@@ -295,8 +297,7 @@ export class TreeUpdate {
   }
 
   /** The notes outlast the state. */
-  async #noteReaders(conversation: Uint8Array): Promise<void> {
-    const { knownReaders } = await this.#context.core.call("describe", { conversation });
+  async #noteReaders(knownReaders: readonly Uint8Array[]): Promise<void> {
     const all = new Set([...this.#notes.knownReaders, ...knownReaders.map(hex)]);
     await this.#note({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
   }
