@@ -181,7 +181,8 @@ var calls = {
   refresh: [record({ own, rows, about }), record({ own, value: refreshed })],
   drawRecoveryKey: [record({ own }), text],
   createKeys: [record({ own, rows, about, replace: flag, recoveryKey: text }), record({ own, value: created })],
-  newRecoveryKey: [record({ own, about, recoveryKey: text }), created],
+  newRecoveryKey: [record({ own, about, recoveryKey: text }), record({ own, value: created })],
+  finishKeyChange: [record({ own }), own],
   recover: [record({ own, rows, typed: text, about }), record({ own, value: write })],
   linkRequest: [record({ own, about }), record({ own, value: text })],
   readLink: [record({ link: text }), link],
@@ -191,7 +192,10 @@ var calls = {
   contact: [record({ own, user: id }), optional(contact)],
   confirm: [record({ own, user: id, safetyNumber: text, compared: flag }), own],
   newConversation: [record({ group: id }), conversation],
-  describe: [record({ conversation }), record({ number: u64, key: optional(groupKey), readers: list(leaf) })],
+  describe: [
+    record({ conversation }),
+    record({ number: u64, key: optional(groupKey), readers: list(leaf), knownReaders: ids })
+  ],
   follow: [
     record({ own, conversation, commit }),
     record({ conversation, key: optional(groupKey), changes: list(change) })

@@ -35,7 +35,7 @@ export type { NewPacket, Packet } from "./packets.js";
 export type { Notice } from "./own_values.js";
 export type { Details, FoundUser, People, QuietTime } from "./people.js";
 export { pollOf, type NewPoll, type Poll, type PollOption } from "./polls.js";
-export { forwardedCopies } from "./posts.js";
+export { forwardedCopies, type Forwarded } from "./posts.js";
 export type { Presence, PresenceWatch } from "./presence.js";
 export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken } from "./push.js";
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.js";

@@ -14,6 +14,7 @@ import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
 import { type Outgoing } from "./outbox.js";
 import type { NewPacket } from "./packets.js";
+import { type Forwarded } from "./posts.js";
 import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
 import { PresenceWatch } from "./presence.js";
@@ -90,12 +91,10 @@ export declare class Group extends Emitter<GroupEvents> {
     editText(seq: number, text: string, options?: TextEdit): Promise<number>;
     /**
      * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
-     * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.
+     * does not name this group, and the author only if you add `author` with a name. A poll begins again there. An encrypted
+     * conversation needs the message that the user saw, not its seq.
      */
-    forward(message: number | {
-        readonly seq: number;
-        readonly author: string;
-    }, ...to: readonly Group[]): Promise<readonly Outgoing[]>;
+    forward(message: Forwarded, ...to: readonly Group[]): Promise<readonly Outgoing[]>;
     /**
      * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
      * Without a connection, that can take long.

@@ -1,5 +1,5 @@
 /** What this device has made of encrypted entries. The entries stay as they are, for their chain and for the store. */
-import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.js";
+import type { EntryHeader, SealedEntry } from "./gen/folkmoot/v1/entry_pb.js";
 /** Why an encrypted message has no text on this device. */
 export interface Unreadable {
     /**
@@ -14,12 +14,20 @@ export interface Unreadable {
     /** `unlock`: it opens once this device has the keys. `wait`: the client tries again. `ask_sender`: it stays unreadable. */
     readonly next: "unlock" | "wait" | "ask_sender";
 }
-/** With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted. */
-export type Signer = "current" | "former" | "unconfirmed";
+/**
+ * With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted.
+ * `non_reader`: this device has never seen the sender among the readers of the group. Either they left before it came,
+ * or a node has put the message there.
+ */
+export type Signer = "current" | "former" | "unconfirmed" | "non_reader";
 export interface Opening {
+    /** Saves decoding it again. */
+    readonly header?: EntryHeader;
     /** An encoded `Content`. */
     readonly content?: Uint8Array;
     readonly signer?: Signer;
+    /** The signed bytes with their signature, for a report. They end with the content. */
+    readonly proof?: Uint8Array;
     /** The timer that the sender has signed, in milliseconds. */
     readonly keepMs?: number;
     readonly unreadable?: Unreadable;

@@ -8,7 +8,16 @@ import type { Message } from "./view.js";
 export declare function checkPost({ text, attach: attachments, poll }: Post): void;
 /** Throws a TypeError if the data is no object. */
 export declare function extrasOf(post: Post): Extras;
-/** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */
+/** A message or its seq. `author` is the name that the copy shows. */
+export type Forwarded = number | ((Message | {
+    readonly seq: number;
+}) & {
+    readonly author?: string | undefined;
+});
+/**
+ * Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. Pass an
+ * encrypted message as the user saw it: if you read it again by its seq, a node can exchange it.
+ */
 export declare function forwardedCopies<Target extends {
     readonly id: string;
 }>(message: Message | undefined, media: Media, to: readonly Target[], author: string | undefined): Promise<{

@@ -1,12 +1,18 @@
 import { Emitter } from "./emitter.js";
 import { type ModeratorNotice, type ReportReason } from "./moderator_notice.js";
 import type { Session } from "./session.js";
+import type { Message } from "./view.js";
 /** Characters in the text of a report, and in the answer to a moderator. */
 export declare const REPORT_TEXT_MAX = 300;
 /** A message, a group without `seq`, or a person. */
 export type ReportTarget = {
     readonly group: string;
     readonly seq?: number;
+    /**
+     * The message as the user saw it, instead of `seq` and `quote`. Of an encrypted one, moderators then also get this
+     * version with its files and its signature.
+     */
+    readonly message?: Message | undefined;
     /** The text as the user saw it. Moderators get it only if the message is encrypted, or was recalled meanwhile. */
     readonly quote?: string | undefined;
     /** In a direct chat, moderators also get the five entries before and after. In other groups they always do. */

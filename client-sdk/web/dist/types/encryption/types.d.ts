@@ -105,7 +105,10 @@ export interface Encryption {
     setUp(): Promise<string>;
     /** Changes nothing. Let the user save the key, then pass it to `newRecoveryKey` or `newKeys`. */
     drawRecoveryKey(): Promise<string>;
-    /** Replaces the recovery key with a drawn one. After an error, one of the two works: repeat the call with the same key. */
+    /**
+     * Replaces the recovery key with a drawn one. After an error, one of the two works: repeat the call with the same key,
+     * on this device. The present key and earlier ones get `used_recovery_key`.
+     */
     newRecoveryKey(drawn: string): Promise<void>;
     markRecoveryKeySaved(): Promise<void>;
     /** Unlocks this device. Case, spaces and look-alike letters do not matter. */

@@ -3,7 +3,7 @@ import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
 import type { PushValue } from "./push_pb.js";
-import type { AuthorCasesValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
+import type { AuthorCasesValue, AwaitedFileValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
 import type { ScheduledValue } from "./scheduled_pb.js";
 import type { StickersValue } from "./stickers_pb.js";
@@ -2775,6 +2775,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: CaseCountValue;
         case: "caseCount";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AwaitedFileValue awaited_file = 404;
+         */
+        value: AwaitedFileValue;
+        case: "awaitedFile";
     } | {
         /**
          * @generated from field: folkmoot.v1.SweepValue sweep = 440;

@@ -329,6 +329,12 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
      * @generated from field: uint64 news_ms = 17;
      */
     newsMs: bigint;
+    /**
+     * the lowest seqs of the versions that were copied with their text
+     *
+     * @generated from field: repeated uint64 texts = 18;
+     */
+    texts: bigint[];
 };
 /**
  * Describes the message folkmoot.v1.CaseValue.
@@ -393,6 +399,34 @@ export type CaseCountValue = Message<"folkmoot.v1.CaseCountValue"> & {
  * Use `create(CaseCountValueSchema)` to create a new message.
  */
 export declare const CaseCountValueSchema: GenMessage<CaseCountValue>;
+/**
+ * A file that must not be deleted yet, because moderators have no copy of it.
+ *
+ * @generated from message folkmoot.v1.AwaitedFileValue
+ */
+export type AwaitedFileValue = Message<"folkmoot.v1.AwaitedFileValue"> & {
+    /**
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * of the file
+     *
+     * @generated from field: bytes group = 2;
+     */
+    group: Uint8Array;
+    /**
+     * in a record: of the cases. In the group: of the entries whose reports wait
+     *
+     * @generated from field: repeated uint64 seqs = 3;
+     */
+    seqs: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.AwaitedFileValue.
+ * Use `create(AwaitedFileValueSchema)` to create a new message.
+ */
+export declare const AwaitedFileValueSchema: GenMessage<AwaitedFileValue>;
 /**
  * @generated from enum folkmoot.v1.ReportReason
  */

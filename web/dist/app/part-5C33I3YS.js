@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-NBGOEJMO.js";import"./part-QPTBBMK6.js";import"./part-BUFE3QD7.js";import"./part-F7INQNSD.js";import"./part-2QUPG67L.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-RKGZDR7C.js";import"./part-WYMEJALS.js";import"./part-IN6KZIKV.js";import"./part-VZCNU6Z7.js";import"./part-2QUPG67L.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

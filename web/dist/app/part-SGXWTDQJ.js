@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OHU3GV7F.js";import"./part-KKEYI7AL.js";import"./part-GNR2DSLT.js";import"./part-MJWEDSWE.js";import"./part-OA5IAYLW.js";import"./part-ULRZ7H7Z.js";import"./part-VZCNU6Z7.js";import"./part-2QUPG67L.js";export{r as Members,o as roleName};
