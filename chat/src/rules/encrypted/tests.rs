@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     GroupKind, KeyCopy, Leaf, ProfileBody, React, Reaction, RecallAll, RekeyBody, SetContact,
     SetOwn, SetSticker, Tell, WriteNote, cut_log,
 };
-use folkmoot_wire::{RegionId, Slot};
+use folkmoot_wire::{RegionId, Slot, limits};
 use prost::Message;
 
 use super::*;
