@@ -15,6 +15,7 @@ use crate::core::reactions::ResponseKeys;
 use crate::core::versions::Version;
 use crate::entry::Entry;
 use crate::error::Result;
+use crate::unreadable::SignedWith;
 
 /// What the engine has learned.
 #[derive(Debug, Clone, Copy)]
@@ -105,4 +106,15 @@ pub(crate) fn turned_off() -> Fault {
     let detail =
         "this client has no encrypted conversations: turn `encryption` on when you create it";
     Fault::new(Code::Forbidden, detail)
+}
+
+/// Refuses a reaction or a vote that a node could read: it may have made the key of the message.
+pub(crate) fn require_trusted_key(message: &Entry) -> Result<()> {
+    match message.signed_with() {
+        Some(SignedWith::Unconfirmed | SignedWith::NonReader) => {
+            let detail = "nothing proves that a reader of this conversation wrote the message, so a node might read your response: nothing was sent";
+            Err(Fault::new(Code::Forbidden, detail).into())
+        }
+        _ => Ok(()),
+    }
 }

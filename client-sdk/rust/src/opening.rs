@@ -32,17 +32,6 @@ fn exchanged() -> Fault {
     Fault::new(Code::TargetNotFound, detail)
 }
 
-/// Refuses a reaction or a vote that a node could read: it may have made the key of the message.
-pub(crate) fn require_trusted_key(message: &Entry) -> Result<()> {
-    match message.signed_with() {
-        Some(SignedWith::Unconfirmed | SignedWith::NonReader) => {
-            let detail = "nothing proves that a reader of this conversation wrote the message, so a node might read your response: nothing was sent";
-            Err(Fault::new(Code::Forbidden, detail).into())
-        }
-        _ => Ok(()),
-    }
-}
-
 impl Group {
     /// The keys, if this conversation is encrypted.
     pub(crate) fn keys(&self) -> Result<Option<Arc<dyn Keys>>> {

@@ -8,7 +8,7 @@ use folkmoot_wire::{Code, Fault};
 
 use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
-use crate::opening::require_trusted_key;
+use crate::keys::require_trusted_key;
 
 /// A question to the members of a group, for [`Post::poll`](crate::Post::poll).
 #[derive(Debug, Clone, Default, PartialEq)]

@@ -16,8 +16,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::group::Group;
-use crate::keys::{Patience, Showing};
-use crate::opening::require_trusted_key;
+use crate::keys::{Patience, Showing, require_trusted_key};
 
 /// A part of a thread.
 #[derive(Debug, Clone, PartialEq)]
