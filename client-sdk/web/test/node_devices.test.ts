@@ -4,6 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ConversationKeys } from "../src/encryption/types.ts";
+import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
@@ -32,7 +35,8 @@ describe("devices", { concurrency: 4 }, () => {
     const { ann, bob, id } = await pair();
     assert.equal(ann.keys.isRecoveryKeyUnsaved, true);
     await assert.rejects(ann.keys.endDevice(ann.client.device), { name: "last_device" });
-    const key = await ann.keys.drawRecoveryKey();
+    let key = "";
+    while (!key.includes("0")) key = await ann.keys.drawRecoveryKey();
     await assert.rejects(ann.keys.newRecoveryKey("chosen"), { name: "mistyped_recovery_key" });
     await ann.keys.newRecoveryKey(key);
     assert.equal(ann.keys.isRecoveryKeyUnsaved, false);
@@ -77,6 +81,31 @@ describe("devices", { concurrency: 4 }, () => {
     const thief = await device(node, ann.name, stolen);
     thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
     await shows(thief, id, "one", "two", "three", "[key_pending]");
+  });
+
+  test("a device that gets no push still finds its approval, and that it was let in", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const group = await groupOf(ann);
+    bob.client.close();
+    const laptop = await device(node, bob.name);
+    laptop.wire.dropPushes();
+    const link = await laptop.keys.requestLink();
+    await (await device(node, bob.name, bob.storage)).keys.approveLink(link);
+    await eventually(() => laptop.keys.state === "ready", "the approval");
+
+    ann.wire.dropPushes("deliver");
+    const [hers, his] = [ann, laptop].map(({ keys }) => {
+      const all: ConversationKeys[] = [];
+      keys.on("status", (status) => all.push(status));
+      return all;
+    });
+    await laptop.client.joinBy(await group.invites.link());
+    await eventually(() => hers?.at(-1)?.waiting[0] === bob.user && his?.at(-1)?.access === "waiting", "the waiting");
+    await sleep(1_000); // the checks that follow a join would find the key by chance
+    await ann.keys.letIn(group.id, [bob.user]);
+    await say(ann, group.id, "welcome");
+    await eventually(() => his?.at(-1)?.access === "ready", "the key");
+    await shows(laptop, group.id, "welcome");
   });
 
   test("other devices hear of one that used the recovery key", async () => {
@@ -143,6 +172,49 @@ describe("devices", { concurrency: 4 }, () => {
     assert.equal(await (await device(node, ann.name, old)).keys.refresh(), "forgotten");
   });
 
+  test("an old copy of the storage brings back neither an ended device nor a replaced recovery key", async () => {
+    const { ann, bob, id } = await pair();
+    const lost = await device(node, ann.name);
+    await lost.keys.recover(ann.recoveryKey);
+    await lost.keys.finishRekeys();
+    lost.client.close();
+    await ann.keys.refresh();
+    await ann.keys.status(id);
+    const old = new MemoryKeys(ann.storage);
+    await ann.keys.newRecoveryKey(await ann.keys.drawRecoveryKey());
+    await ann.keys.endDevice(lost.client.device);
+    await say(bob, id, "three");
+    ann.client.close();
+    const restored = await device(node, ann.name, old);
+    await say(restored, id, "four");
+    for (const one of [restored, bob]) await shows(one, id, "one", "two", "three", "four");
+    assert.equal(restored.keys.devices.length, 1);
+    const back = await device(node, ann.name, lost.storage);
+    assert.equal(await back.keys.refresh(), "ended");
+    await assert.rejects(back.keys.recover(ann.recoveryKey), { name: "wrong_recovery_key" });
+  });
+
+  test("a group goes on after its only member with keys has lost the phone", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const [kept, left] = [await groupOf(ann), await groupOf(ann)];
+    for (const group of [kept, left]) {
+      await group.send("lost").done;
+      await bob.client.joinBy(await group.invites.link());
+    }
+    await left.moderation.setRole(bob.user, Role.ADMIN);
+    ann.client.close();
+    const [first, second] = [kept, left].map(({ id }) => bob.client.group(id).send("anybody?"));
+    await eventually(() => [first, second].every((one) => one?.delayedBy?.name === "waiting"), "the reason");
+
+    // An admin need not wait for her.
+    await bob.keys.restart(left.id);
+    await shows(bob, left.id, "anybody?");
+    const phone = await device(node, ann.name);
+    await phone.keys.newKeys(await phone.keys.drawRecoveryKey());
+    await phone.keys.letIn(kept.id, [bob.user]);
+    await shows(phone, kept.id, "[before_keys]", "anybody?");
+  });
+
   test("new keys on a ready device keep the history, and a device with the replaced ones stays locked", async () => {
     const { ann, bob, id } = await pair();
     const stolen = await device(node, ann.name);
@@ -172,6 +244,13 @@ describe("devices", { concurrency: 4 }, () => {
       const fresh = await device(node, ann.name);
       await fresh.keys.recover(key);
       await shows(fresh, id, "one");
+      fresh.client.close();
+
+      // The device is found again. It may repeat its call, but only until that has succeeded.
+      const found = await device(node, ann.name, ann.storage);
+      await found.keys[call](key);
+      for (const used of [key, ann.recoveryKey])
+        await assert.rejects(found.keys[call](used), { name: "used_recovery_key" });
     });
   }
 
@@ -200,6 +279,33 @@ describe("devices", { concurrency: 4 }, () => {
     );
   });
 
+  test("whoever adds a user just while a device of theirs is ended takes that device out before writing", async () => {
+    const [ann, bob] = await Promise.all([person(node), person(node)]);
+    const lost = await device(node, bob.name);
+    await lost.keys.recover(bob.recoveryKey);
+    lost.client.close();
+    let oldList: object | undefined;
+    ann.wire.onAnswer = (body) => {
+      if (body.case !== "devices") return;
+      oldList ??= body.value;
+      Object.assign(body.value, oldList);
+    };
+    await ann.keys.hasKeys(bob.user);
+    await bob.keys.endDevice(lost.client.device);
+    bob.client.close();
+    const group = await groupOf(ann);
+    ann.wire.onRequest = (request) => {
+      if (request.case === "rekey") ann.wire.onAnswer = () => {};
+    };
+    await group.moderation.add(bob.user, "bob");
+    await say(ann, group.id, "secret");
+    await shows(await device(node, bob.name, bob.storage), group.id, "secret");
+    // The device never hears of its end.
+    const thief = await device(node, bob.name, lost.storage);
+    thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+    await shows(thief, group.id, "[key_pending]");
+  });
+
   test("a bot with a folder answers what came while it was off", async () => {
     const options = { keys: join(folder, "keys"), positions: join(folder, "positions") };
     const [ann, bot] = [await person(node), await device(node, "bot", undefined, options)];
@@ -218,12 +324,20 @@ describe("devices", { concurrency: 4 }, () => {
 test("a clock that is years off changes nothing", async (t) => {
   const { ann, bob, id } = await pair();
   const now = Date.now;
-  t.mock.method(Date, "now", () => now() + 5 * 365 * 86_400_000);
-  const wrong = await device(node, ann.name);
-  await wrong.keys.recover(ann.recoveryKey);
-  await say(wrong, id, "three");
-  await shows(bob, id, "one", "two", "three");
-  assert.ok(wrong.keys.devices.every(({ renewedAt }) => renewedAt < now() + 86_400_000));
+  const texts = ["one", "two"];
+  for (const { client } of [ann, bob]) client.close(); // they would have the wrong clock too
+  for (const years of [5, -30]) {
+    const clock = t.mock.method(Date, "now", () => now() + years * 365 * 86_400_000);
+    const wrong = await device(node, ann.name);
+    await wrong.keys.recover(ann.recoveryKey);
+    await wrong.client.group(id).post({ text: `${years}`, keepFor: 3_600_000 }).done;
+    texts.push(`${years}`);
+    await shows(wrong, id, ...texts);
+    assert.ok(wrong.keys.devices.every(({ renewedAt }) => Math.abs(renewedAt - now()) < 86_400_000));
+    wrong.client.close();
+    clock.mock.restore();
+  }
+  await shows(await device(node, bob.name, bob.storage), id, ...texts);
 });
 
 test("after a restored backup, all write on, and a device that was ended since stays ended", async () => {

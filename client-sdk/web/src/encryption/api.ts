@@ -9,6 +9,7 @@ import { EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { type Message, messageOf } from "../view.ts";
 import type { Device } from "./device.ts";
+import { isFromReader } from "./entries.ts";
 import { type Context, needSession } from "./host.ts";
 import type { Opener } from "./opener.ts";
 import type { Sweep } from "./sweep.ts";
@@ -100,14 +101,21 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
       const { own, value } = await this.#context.core.call("createKeys", { ...input, replace: true, recoveryKey });
       return { own, ...value };
     }, true);
-    await this.markRecoveryKeySaved();
+    await this.#finishKeyChange();
   }
 
   async newRecoveryKey(recoveryKey: string): Promise<void> {
-    await this.#device.write(({ own, about }) =>
-      this.#context.core.call("newRecoveryKey", { own, about, recoveryKey }),
-    );
+    await this.#device.write(async ({ own: before, about }) => {
+      const { own, value } = await this.#context.core.call("newRecoveryKey", { own: before, about, recoveryKey });
+      return { own, ...value };
+    });
+    await this.#finishKeyChange();
+  }
+
+  /** Last, because until then the call can be repeated with the same recovery key. */
+  async #finishKeyChange(): Promise<void> {
     await this.markRecoveryKeySaved();
+    await this.#device.change(async (own) => ({ own: await this.#context.core.call("finishKeyChange", { own }) }));
   }
 
   async markRecoveryKeySaved(): Promise<void> {
@@ -122,11 +130,8 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     });
   }
 
-  async requestLink(): Promise<string> {
-    await this.#device.refreshOnce();
-    return (
-      await this.#device.change((own) => this.#context.core.call("linkRequest", { own, about: this.#device.about }))
-    ).value;
+  requestLink(): Promise<string> {
+    return this.#device.requestLink();
   }
 
   async readLink(link: string): Promise<string> {
@@ -214,7 +219,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
       const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
       await this.#opener.open(encrypted(group), [sealed]);
       const entry = readEntry(sealed);
-      return entry.signer && messageOf(entry);
+      return isFromReader(entry) ? messageOf(entry) : undefined;
     } catch {
       return undefined;
     }

@@ -12,6 +12,7 @@ import {
   Code,
   FolkmootError,
   type Group,
+  isEncrypted,
   type Message,
   REPORT_REASONS,
   type ReportReason,
@@ -34,13 +35,15 @@ interface ReportProps {
 export function Report({ target, name, person, asksForContext = false, onClose }: ReportProps) {
   const { client } = useChat();
   const w = words();
+  const isSealed = "group" in target && isEncrypted(target.group);
   const [reason, setReason] = useState<ReportReason>();
   const [text, setText] = useState("");
-  const [withContext, setWithContext] = useState(!asksForContext);
+  const [withContext, setWithContext] = useState(!asksForContext && !isSealed);
   const [blocks, setBlocks] = useState(false);
   const { blocked } = useContact(person ?? "");
   const isMessage = "seq" in target;
-  const copied = isMessage ? (withContext ? "context" : "message") : "user" in target ? "person" : "group";
+  const ofMessage = isSealed ? "encryptedMessage" : withContext ? "context" : "message";
+  const copied = isMessage ? ofMessage : "user" in target ? "person" : isSealed ? "encryptedGroup" : "group";
   const send = async (): Promise<void> => {
     if (reason === undefined) return;
     try {
@@ -92,10 +95,10 @@ export function ReportMessage({ group, message, onClose }: { group: Group; messa
   const mayBlock = useFeatures(group)("members") || isDirect(group);
   return (
     <Report
-      target={{ group: group.id, seq: message.seq, quote: message.text || inWords(message) }}
+      target={{ group: group.id, seq: message.seq, message, quote: message.text || inWords(message) }}
       name={name}
       person={mayBlock ? message.sender : undefined}
-      asksForContext={isDirect(group)}
+      asksForContext={isDirect(group) && !isEncrypted(group.id)}
       onClose={onClose}
     />
   );

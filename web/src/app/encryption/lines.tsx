@@ -1,0 +1,30 @@
+/** What the timeline says about keys: changes of the readers, and messages that are unreadable or doubtful. */
+import { isolated, useMe, useNamesIn } from "../names.ts";
+import { Icon } from "../parts/icon.tsx";
+import type { Group, KeyChange, Signer, Unreadable } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+export function KeyLine({ group, change: { kind, user } }: { group: Group; change: KeyChange }) {
+  const name = isolated(useNamesIn(group)(user));
+  const isOwn = useMe() === user;
+  if (kind === "left") return null;
+  return (
+    <div className={kind === "intruder" ? "event key-line is-bad" : "event key-line"} tabIndex={-1}>
+      <Icon name={kind === "intruder" ? "alert" : "lock"} size={14} />{" "}
+      {isOwn ? words().ownChange[kind] : words().change[kind](name)}
+    </div>
+  );
+}
+
+export function UnreadableLine({ unreadable }: { unreadable: Unreadable }) {
+  return <p className="is-recalled is-unreadable">{words().unreadable[unreadable.reason]}</p>;
+}
+
+/** Stands above a message that may not be what it seems. */
+export function Doubt({ signer }: { signer: Exclude<Signer, "current"> }) {
+  return (
+    <p className={signer === "former" ? "doubt" : "doubt is-strong"}>
+      <Icon name="alert" size={14} /> {words().signer[signer]}
+    </p>
+  );
+}
