@@ -29,7 +29,7 @@ records! {
     struct Pending {
         commit_hash: Key,
         epoch: Epoch,
-        /// The users whose leaves it adds, or finds in a tree that this device has not followed.
+        /// The users whose leaves it adds, or the members in a tree that this device has not followed.
         added: Vec<Id>,
     }
 
@@ -117,7 +117,7 @@ impl Conversation {
         leaves(self.members())
     }
 
-    /// The users whom this device has seen in a tree, except intruders. A node can make a copy of a
+    /// The users whom this device has seen in a tree as members. A node can make a copy of a
     /// key of its own, so the messages of anybody else may be from the node.
     #[must_use]
     pub fn known_readers(&self) -> &[Id] {
@@ -206,17 +206,22 @@ impl Conversation {
             Vec::new()
         };
         self.invited.retain(|user| !has_user(&next.members, *user));
+        let admitted = owners(&next.members)
+            .filter(|owner| added.contains(&owner.0) && !self.intruders.contains(owner));
+        self.know(admitted.map(|owner| owner.0).collect());
         add_missing(&mut self.unchecked, added);
         self.unchecked.retain(|user| has_user(&next.members, *user));
-        let admitted = owners(&next.members).filter(|owner| !self.intruders.contains(owner));
-        add_missing(&mut self.known_readers, admitted.map(|owner| owner.0));
-        keep_last(&mut self.known_readers, KNOWN_READERS);
         self.epoch = Some(next);
         self.cut_off = false;
         self.pending = None;
         self.unapplied = (0, Vec::new());
         self.checked = None;
         changes
+    }
+
+    fn know(&mut self, readers: Vec<Id>) {
+        add_missing(&mut self.known_readers, readers);
+        keep_last(&mut self.known_readers, KNOWN_READERS);
     }
 
     fn changes(&self, after: &[Member]) -> Vec<Change> {

@@ -386,7 +386,8 @@ impl Encryption {
     }
 
     /// Gives the readers of a conversation wholly new keys, if it is [stuck](KeyAccess::Stuck) or none
-    /// of them is left to let this user in. Nobody loses a message.
+    /// of them is left to let this user in. Earlier messages stay readable. A member who has no
+    /// device with a current key package must be let in again.
     ///
     /// # Errors
     /// When this user is no admin, and others still have keys.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{GroupSummary, Kind, LastMessage, Reactors};
-use folkmoot_wire::{Code, Fault, GroupId, text};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, text};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -240,6 +240,7 @@ impl Client {
         for groups in groups.chunks_mut(LINES_AT_ONCE) {
             let mut lines = Vec::new();
             for summary in groups {
+                self.check_peer(summary);
                 if let (Ok(group), Some(last)) =
                     (GroupId::from_slice(&summary.group), &mut summary.last)
                     && group.is_encrypted()
@@ -250,6 +251,18 @@ impl Client {
             pending.extend(join_all(lines).await.into_iter().flatten());
         }
         pending
+    }
+
+    /// A node must not pass an encrypted chat off as one with somebody else.
+    fn check_peer(&self, summary: &mut GroupSummary) {
+        if let (Ok(group), Ok(peer)) = (
+            GroupId::from_slice(&summary.group),
+            UserId::from_slice(&summary.peer),
+        ) && group.is_encrypted()
+            && !group.is_direct_of(&self.user(), &peer)
+        {
+            summary.peer.clear();
+        }
     }
 
     async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {

@@ -1,7 +1,7 @@
 //! What a device must do before it may write: get into the current tree, and then see to it that
 //! only the right devices are there.
 
-use super::rekey::{LEAVES, Plan, RENEWED, describe};
+use super::rekey::{LEAVES, Plan, RENEWED, describe, usable};
 use super::{Conversation, Pending, has_user, leaves, owners, users};
 use crate::codec::{Id, Key, add_missing};
 use crate::copies::history_keys;
@@ -72,6 +72,7 @@ impl Conversation {
                 turn.conversation.checked = Some(turn.device.generation());
                 turn.conversation.invited.clear();
                 turn.conversation.unchecked.clear();
+                turn.conversation.know(users(turn.conversation.members()));
             }
             Err(Stop::At(step)) => turn.next.step = *step,
             Err(Stop::Failed(error)) => return Err(error),
@@ -107,6 +108,13 @@ impl Turn<'_> {
     fn holders(&self) -> Vec<Id> {
         let mut users = Vec::new();
         add_missing(&mut users, self.view.leaves.iter().map(|leaf| leaf.user));
+        users.retain(|user| self.view.stays(*user));
+        users
+    }
+
+    /// The users in a tree, without those whom the list of members hides.
+    fn staying(&self, members: &[Member]) -> Vec<Id> {
+        let mut users = users(members);
         users.retain(|user| self.view.stays(*user));
         users
     }
@@ -215,7 +223,7 @@ impl Turn<'_> {
             .join(*group, self.view.number, welcome, &self.view.tree)
             .ok();
         let epoch = epoch.filter(|epoch| Some(epoch.key.0) == key)?;
-        let everybody = users(&epoch.members);
+        let everybody = self.staying(&epoch.members);
         let changes = self.conversation.advance(epoch, everybody);
         self.report(changes);
         Some(())
@@ -393,6 +401,7 @@ impl Turn<'_> {
             // A restored cluster may have lost the list.
             contacts.entry(user).identity.get_or_insert(identity);
         }
+        let (contacts, mls) = (self.device.contacts(), self.device.mls(&self.own));
         let history = history_keys(&admitted);
         admitted.retain(|member| {
             let owner @ (user, _) = member.credential.owner();
@@ -400,7 +409,11 @@ impl Turn<'_> {
             let is_trusted = contacts.trust(owner);
             // A user who could change the keys in this tree need not wait.
             let is_renewed = list.is_some_and(|list| match is_trusted {
-                true => list.outdates(&member.device_key, history.get(&user)),
+                // Without a key package, the user would lose the conversation.
+                true => {
+                    list.outdates(&member.device_key, history.get(&user))
+                        && !usable(&mls, list).is_empty()
+                }
                 false => list.succeeds(owner),
             });
             if is_renewed && self.renewed.len() < RENEWED {
@@ -504,7 +517,7 @@ impl Turn<'_> {
         let copies = self.device.copies(group, &epoch)?;
         let rekey = describe(committed, &epoch, before, &plan, self.view, copies)?;
         let added = match plan.enters {
-            true => users(&epoch.members),
+            true => self.staying(&epoch.members),
             false => rekey.added.iter().map(|leaf| leaf.user).collect(),
         };
         add_missing(&mut self.conversation.invited, plan.left_over);

@@ -81,7 +81,7 @@ impl Plan {
 }
 
 /// The devices whose key packages name the current history key, the latest first.
-fn usable<'a>(mls: &Mls, list: &'a List) -> Vec<&'a Entry> {
+pub(super) fn usable<'a>(mls: &Mls, list: &'a List) -> Vec<&'a Entry> {
     let is_usable = |entry: &&Entry| {
         entry.package.len() <= PACKAGE_MAX
             && mls.examine(&entry.package).is_ok_and(|credential| {

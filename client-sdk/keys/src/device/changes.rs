@@ -52,6 +52,16 @@ impl Device {
         if replace {
             self.stored.unfinished = Some(recovery_key.mark(user));
         }
+        // The earlier attempt has made these keys. Trees would not take a third identity key, which
+        // theirs has not signed.
+        if let Ok(own) = self.own()
+            && own.secrets.recovery == recovery_key.for_devices(user, &own.list.identity, 1)
+        {
+            return Ok(Created {
+                write: self.write(own.clone(), about)?,
+                recovery_key: recovery_key.text(),
+            });
+        }
         let mut list = List {
             user,
             identity: identity.verifying_key(),

@@ -61,6 +61,7 @@ fn a_device_that_missed_the_intrusion_finds_hidden_and_false_leaves() {
                 .readers()
                 .contains(&intruder.device.leaf())
         );
+        assert_eq!(laptop.conversation.known_readers(), [ANN, BOB]);
         world.assert_reaches(&mut laptop, &mut bob);
     }
 }

@@ -351,3 +351,31 @@ fn no_recovery_key_serves_twice_but_an_unfinished_change_can_be_repeated() {
         }
     }
 }
+
+#[test]
+fn repeating_new_keys_keeps_the_conversations() {
+    let (mut world, [mut ann, mut bob]) = World::with([ANN, BOB]);
+    let key = ann.device.draw_recovery_key();
+    for _ in 0..2 {
+        let created = (ann.device).create_keys(&world.rows(ANN), &ann.about, true, &key);
+        world.write(&mut ann, created.unwrap().write);
+    }
+    bob.device
+        .see_devices(ANN, &world.rows(ANN).signed)
+        .unwrap();
+    world.assert_reaches(&mut bob, &mut ann);
+}
+
+#[test]
+fn a_user_without_a_current_key_package_keeps_the_leaves() {
+    let (mut world, [mut ann]) = World::with([ANN]);
+    let mut phone = world.join(BOB);
+    let mut browser = world.link(&mut phone, 2);
+    let rekey = world.rekey(&mut ann, &[BOB], false);
+    let key = browser.device.draw_recovery_key();
+    let created = browser.device.new_recovery_key(&browser.about, &key);
+    world.write(&mut browser, created.unwrap().write);
+    world.end(&mut browser, 2);
+    world.accept(rekey);
+    world.assert_reaches(&mut ann, &mut phone);
+}

@@ -15,6 +15,7 @@ use crate::core::outbox::{Attempt, Item, LocalId, State};
 use crate::entry::Entry;
 use crate::event::TentativeEntry;
 use crate::keys::{KeyNews, turned_off};
+use crate::unreadable::SignedWith;
 
 #[derive(Debug, Default)]
 pub(super) struct Encrypting {
@@ -129,7 +130,8 @@ impl Engine {
         self.note_kind(item.group, item.send.kind());
     }
 
-    /// A tentative entry with its plain body. One that does not open at once shows with its commit.
+    /// A tentative entry with its plain body. One that does not open at once, or needs a mark, shows
+    /// with its commit.
     pub(super) fn open_tentative(
         &self,
         group: GroupId,
@@ -138,7 +140,10 @@ impl Engine {
         let header = prost::Message::decode(sealed.header.clone()).ok()?;
         let mut entry = Entry::received(group, header, sealed, [0; 32], false);
         self.keys.as_ref()?.open_at_once(&mut entry);
-        entry.unreadable().is_none().then_some(TentativeEntry {
+        let needs_mark = entry
+            .signed_with()
+            .is_some_and(|keys| keys != SignedWith::Current);
+        (entry.unreadable().is_none() && !needs_mark).then_some(TentativeEntry {
             header: entry.header,
             body: entry.body,
         })

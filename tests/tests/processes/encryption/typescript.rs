@@ -23,11 +23,15 @@ pub async fn both_sdks_share_a_group(node: &Node) {
     let [rust] = Phone::several(node, ["rust"]).await;
     let other = Phone::new(node, "typescript").await.user();
     let group = rust.group_with(&[]).await;
+    let status = node.at.get("/v1/status").expect("a status");
     let script = "/tests/processes/encryption/typescript.mjs";
     let program = Command::new("node")
         .args(["--experimental-websocket", "--no-warnings"])
         .arg(format!("{}{script}", env!("CARGO_MANIFEST_DIR")))
-        .arg(format!("ws://{}/v1/ws", node.at.local_http.expect("on")))
+        .arg(format!(
+            "ws://{}/v1/ws",
+            status["local_http"].as_str().expect("on")
+        ))
         .arg(group.id().to_string())
         .arg(folder.path().join("keys"))
         .env("TOKEN", node.at.token("typescript"))
