@@ -21,6 +21,25 @@ export class BrowserStore extends Store {
     this.name = name;
   }
 
+  /**
+   * Closes the store, and deletes all but the keys of encrypted conversations: for a session that has ended while this
+   * device may have the user's last keys. The next client with a store of this name is the same device.
+   */
+  async closeKeepingKeys(): Promise<void> {
+    this.close();
+    const request = indexedDB.open(this.name);
+    request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
+    const db = await result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
+    if (db === undefined) return;
+    const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
+    db.close(); // after the transaction
+    transaction.objectStore("outbox").clear();
+    transaction.objectStore("entries").clear();
+    const state = transaction.objectStore("state");
+    for (const key of await result(state.getAllKeys())) if (!belongsToKeys(String(key))) state.delete(key);
+    await done(transaction);
+  }
+
   /** @internal */
   override get channel(): string {
     return `folkmoot ${this.name}`;
@@ -29,6 +48,9 @@ export class BrowserStore extends Store {
 
 const VERSION = 1;
 const INSTANCE = "instance";
+/** The checked page of a conversation is a secret too, but has texts. */
+const belongsToKeys = (key: string): boolean =>
+  key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner"].includes(key);
 /** By the name of the error. Safari sends no event `close` before it reports a broken connection. */
 const FAULTS: Readonly<Record<string, ReturnType<Driver["faultOf"]>>> = {
   QuotaExceededError: "full",
