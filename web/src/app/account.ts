@@ -22,6 +22,8 @@ export interface Account {
 }
 
 const ACCOUNT = "folkmoot account";
+/** The subject follows. */
+const KEPT_STORE = "folkmoot kept store of ";
 const CONFIG = "folkmoot app";
 /** What the address named before the user went to sign in. */
 const GOAL = "folkmoot goal";
@@ -140,6 +142,17 @@ export function remember(account: Account | undefined): void {
   write(ACCOUNT, account && storable(account), sessionStorage);
   write(ACCOUNT, account && storable(account));
 }
+
+/** Forgets a user who has signed out in another tab. Somebody else may have signed in there since. */
+export function forgetInTab({ subject }: Account): void {
+  write(ACCOUNT, undefined, sessionStorage);
+  if (remembered()?.subject === subject) write(ACCOUNT, undefined);
+}
+
+/** Notes which store has the keys of a user who is no longer signed in. */
+export const rememberStore = ({ subject, generation }: Account, hasKeys: boolean): void =>
+  write(KEPT_STORE + subject, hasKeys ? generation : undefined);
+export const withKeptStore = (account: Account): Account => ({ ...account, generation: account.generation ?? read(KEPT_STORE + account.subject) });
 
 /** A cookie that scripts cannot read stands for an account of the server, so the browser stores none of its tokens. */
 export const storable = (account: Account): Account => (account.profile === undefined ? account : { ...account, token: undefined });

@@ -103,7 +103,7 @@ export class Chat {
     this.previews = new Previews(keptAs);
     this.keys = new Keys(client, keptAs);
     // The previews of encrypted pictures are kept opened.
-    this.keys.on("change", () => this.keys.encryption?.state === "ended" && void this.previews.forget());
+    this.keys.on("change", () => ["ended", "forgotten"].includes(this.keys.encryption?.state ?? "") && void this.previews.forget());
     this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store);
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
@@ -204,7 +204,7 @@ export class Chat {
     setTimeout(() => this.client.conversations.touch(id), LIST_LAG_MS);
   }
 
-  /** Deletes what the browser keeps under `keptAs`. */
+  /** Deletes what the browser keeps under `keptAs`, except whether it has keys: that goes with the store. */
   async forget(): Promise<void> {
     const uploads = this.uploads.close();
     this.names.forget();
@@ -213,7 +213,6 @@ export class Chat {
     this.places.forget();
     this.departures.forget();
     this.admission.forget();
-    this.keys.forget();
     await Promise.all([uploads, this.previews.forget()]);
   }
 }

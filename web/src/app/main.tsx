@@ -2,7 +2,7 @@
 import { Suspense, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import {
-  chooseAccount, isUnasked, linkIn, namesAccount, readConfig, remember, remembered, rememberedConfig, takeFromAddress,
+  chooseAccount, isUnasked, linkIn, namesAccount, readConfig, remember, remembered, rememberedConfig, takeFromAddress, withKeptStore,
   type Account, type Config, type Ending,
 } from "./account.ts";
 import type { SignedIn } from "./accounts/api.ts";
@@ -29,7 +29,8 @@ const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "S
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 
 /** Signs in, and connects with the rights of this account. */
-function connect(account: Account, config: Config, onEnded: (ending: Ending) => void): Session {
+function connect(signedIn: Account, config: Config, onEnded: (ending: Ending) => void): Session {
+  const account = withKeptStore(signedIn);
   remember(account);
   // Firefox asks the user about it, so it waits until there is something to keep.
   void navigator.storage?.persist?.();
@@ -117,8 +118,8 @@ function Start() {
       return enter(account);
     }
     const isSameUser = session.account.subject === account.subject;
-    // The browser has the other user's cookie already, so there is no way back.
-    if (!isSameUser) await session.leaveKeys().then(() => session.forget());
+    // The browser has the other user's cookie already, so there is no way back, and no sure way to check the recovery key.
+    if (!isSameUser) await session.forget("replaced", true);
     remember({ ...account, generation: isSameUser ? session.account.generation : undefined });
     await consoleLeft;
     location.reload();

@@ -1,6 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { remember, renewed, SessionEnded, SignInNeeded, storeName, type Account, type Config, type Ending } from "./account.ts";
+import { forgetInTab, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
@@ -16,6 +16,12 @@ const MAX_ENTRIES = 200_000;
 /** After these answers, the deletion of the account has certainly not begun. */
 const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
 
+/** What a tab that has forgotten the user tells their other tabs. */
+interface Farewell {
+  readonly ending: Ending;
+  readonly keepsKeys: boolean;
+}
+
 export class Session {
   readonly config: Config;
   readonly store: BrowserStore;
@@ -25,18 +31,21 @@ export class Session {
   /** What became of the user's last request to delete the account; undefined if it was refused. */
   #deletion: Promise<Ending | undefined> | undefined;
   readonly #onEnded: (ending: Ending) => void;
+  readonly #tabs: BroadcastChannel;
   /** The user has to sign in again, because the token has ended. */
   signInNeeded = false;
   /** Lets the user end the keys of this device, and resolves with whether they still want to leave. The page sets it. */
   leaveKeys: () => Promise<boolean> = async () => true;
 
-  /** Calls `onEnded` when the server has ended the session of an account. The device then forgets the user. */
+  /** Calls `onEnded` when the server or another tab has ended the session. The device then forgets the user. */
   constructor(account: Account, config: Config, onEnded: (ending: Ending) => void) {
     this.#onEnded = onEnded;
     this.#account = account;
     this.config = config;
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
+    this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
+    this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) => this.#end(data.ending, data);
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -92,11 +101,12 @@ export class Session {
     return this.#account.token ?? "";
   }
 
-  #end(ending: Ending): void {
+  #end(ending: Ending, told?: Farewell): void {
     if (this.#isSignedOut) return;
     const { until } = this.chat.admission.get("own") ?? {};
     // Somebody may have ended the session because the device is lost.
-    void this.forget().then(() => ending === "replaced" && location.reload());
+    const forgotten = told === undefined ? this.forget(ending, ending !== "deleted") : this.#follow(told);
+    void forgotten.then(() => ending === "replaced" && location.reload());
     const why = ending === "disabled" && until !== undefined ? "expired" : ending;
     if (this.#deletion === undefined) return this.#onEnded(why);
     // A deletion can close the connection before it answers.
@@ -108,6 +118,7 @@ export class Session {
     const answer = call("sign-in/delete-account", { password });
     this.#deletion = answer.then(() => "deleted", ({ name }: Error) => (DELETION_REFUSED.includes(name) ? undefined : "maybe deleted"));
     await answer;
+    if (this.#isSignedOut) await this.#deleteStore(); // the end of the session was first, and has kept the keys
     this.#end("deleted");
     void endSession(); // the console has a cookie of its own
   }
@@ -120,22 +131,49 @@ export class Session {
     location.replace(next ?? location.pathname);
   }
 
-  /** Forgets the user on this device, with everything that the browser has stored for them. */
-  async forget(): Promise<void> {
+  /**
+   * Forgets the user in all tabs, with everything that the browser has stored for them. With `sparesKeys`, their keys stay
+   * for their next sign-in: no device can know that another one still has them, or that the user has the recovery key.
+   */
+  async forget(ending: Ending = "signed out", sparesKeys = false): Promise<void> {
+    const keepsKeys = sparesKeys && this.chat.keys.isHeld;
     this.#isSignedOut = true;
     remember(undefined);
-    await endNotifications(this.chat.client);
+    rememberStore(this.#account, keepsKeys);
+    await endNotifications(this.chat.client); // first: another tab may have the connection
+    this.#tabs.postMessage({ ending, keepsKeys } satisfies Farewell);
+    await Promise.all([this.#close(), keepsKeys ? this.store.closeKeepingKeys().catch(reportError) : this.#deleteStore()]);
+  }
+
+  /** Deletes what this tab has written since another one forgot the user. Never keys: a frozen tab hears of it late. */
+  async #follow({ keepsKeys }: Farewell): Promise<void> {
+    this.#isSignedOut = true;
+    forgetInTab(this.#account);
+    if (!keepsKeys) this.chat.keys.forget();
+    await Promise.all([this.#close(), this.store.closeKeepingKeys().catch(reportError)]);
+  }
+
+  #close(): Promise<void> {
+    this.#tabs.onmessage = null;
     forgetClosedBars();
     const forgotten = this.chat.forget();
     this.chat.client.close();
+    return forgotten;
+  }
+
+  #deleteStore(): Promise<void> {
+    this.chat.keys.forget();
     this.store.close();
-    await Promise.all([forgotten, deleteDatabase(this.store.name)]);
+    return deleteDatabase(this.store.name);
   }
 
   /** The server was set up anew, so what the store has belongs to nobody. */
   async startAfresh(): Promise<void> {
     const account = this.#account;
-    await this.forget();
+    this.#isSignedOut = true;
+    // Each tab learns it from the server, and keeps its user.
+    await endNotifications(this.chat.client);
+    await Promise.all([this.#close(), this.#deleteStore()]);
     remember({ ...account, generation: (account.generation ?? 0) + 1 });
   }
 }

@@ -50,7 +50,7 @@ const en = {
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
     forgotten:
-      "This browser forgot its keys: that happens when it deletes the data of this site, when a session ends, and when you make new keys on another device.",
+      "This browser forgot its keys: that happens when it deletes the data of this site, and when you make new keys on another device.",
     ended: "The keys of this device were ended. Your messages are still there.",
   },
   byLink: "Use another device",
@@ -86,7 +86,7 @@ const en = {
 
   hasKeys: "Has your keys",
   withoutSession: "Signed out, but still has your keys",
-  keysHelp: "Ending a device also takes its keys away: it can read no new encrypted message.",
+  keysHelp: "Ending a device also takes its keys away: it can read no new encrypted message. If it is lost, also make new keys.",
   keysOnlyHelp: "These devices have your keys. After “End”, a device can read no new encrypted message.",
   cannotEndKeys: "This device does not have your keys. Ending another one here does not take its keys away.",
   isNew: "New",
@@ -177,7 +177,7 @@ const zh: typeof en = {
   unlockTitle: "获取密钥",
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
-    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据、登录结束或你在其他设备上更换密钥时，会发生这种情况。",
+    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据或你在其他设备上更换密钥时，会发生这种情况。",
     ended: "本设备的密钥已被结束。你的消息仍然存在。",
   },
   byLink: "使用另一台设备",
@@ -210,7 +210,7 @@ const zh: typeof en = {
 
   hasKeys: "持有你的密钥",
   withoutSession: "已退出登录，但仍持有你的密钥",
-  keysHelp: "结束设备也会收回它的密钥：它将无法读取新的加密消息。",
+  keysHelp: "结束设备也会收回它的密钥：它将无法读取新的加密消息。如果设备已丢失，请同时更换密钥。",
   keysOnlyHelp: "这些设备持有你的密钥。被结束的设备无法读取新的加密消息。",
   cannotEndKeys: "本设备没有你的密钥。在这里结束其他设备不会收回它的密钥。",
   isNew: "新",
