@@ -138,7 +138,7 @@ function Start() {
           <ChatProvider value={session.chat}><App key={language} />{hasOldAnswer && <Suspense><StillSignedIn onTold={() => setOldAnswer(false)} /></Suspense>}</ChatProvider>
         </SessionProvider>
       )}
-      {session !== undefined && onLeft !== undefined && <ChatProvider value={session.chat}><Suspense><LeaveKeys onEnd={onLeft} /></Suspense></ChatProvider>}
+      {session !== undefined && onLeft !== undefined && <ChatProvider value={session.chat}><Suspense><LeaveKeys hasSessions={session.account.profile !== undefined} onEnd={onLeft} /></Suspense></ChatProvider>}
       {offered !== undefined && (
         <Confirm
           title={t.switchSure(offered.subject)} help={name === undefined ? t.switchHelp : `${t.switchHelp} ${t.switchSignsOut(name)}`}

@@ -1,5 +1,7 @@
 /** Ends the keys of this device before the user signs out. The last device first makes sure of the recovery key. */
 import { useEffect, useRef, useState } from "react";
+import { deviceRows } from "../accounts/device_rows.ts";
+import { readDevices } from "../accounts/list.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { isolated } from "../names.ts";
@@ -12,11 +14,20 @@ import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
 
 type Step =
   | { readonly kind: "working" }
-  | { readonly kind: "others" | "enter" | "draw"; readonly encryption: Encryption }
+  | { readonly kind: "enter" | "draw"; readonly encryption: Encryption }
+  | { readonly kind: "others"; readonly encryption: Encryption; readonly names: readonly string[] }
   | { readonly kind: "failed"; readonly error: unknown };
 
+/** The names of the other devices that have keys and are still signed in. Only accounts have a list of sessions. */
+async function otherDevices({ devices }: Encryption, hasSessions: boolean): Promise<string[]> {
+  const sessions = hasSessions ? await readDevices().catch(() => []) : [];
+  return deviceRows(sessions, devices).flatMap(({ isThis, session, keys }) =>
+    !isThis && session && keys ? [keys.name] : [],
+  );
+}
+
 /** `onEnd(true)`: the device may now delete the user's data. */
-export function LeaveKeys({ onEnd }: { onEnd: (leaves: boolean) => void }) {
+export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd: (leaves: boolean) => void }) {
   const w = ownWords();
   const { client, keys } = useChat();
   const [step, setStep] = useState<Step>({ kind: "working" });
@@ -35,8 +46,9 @@ export function LeaveKeys({ onEnd }: { onEnd: (leaves: boolean) => void }) {
     setStep({ kind: "working" });
     const encryption = await client.encryption();
     if ((await encryption.refresh()) !== "ready") return onEnd(!isCancelled.current);
-    if (encryption.isRecoveryKeyUnsaved) setStep({ kind: "draw", encryption });
-    else setStep({ kind: encryption.devices.every(({ isThis }) => isThis) ? "enter" : "others", encryption });
+    if (encryption.isRecoveryKeyUnsaved) return setStep({ kind: "draw", encryption });
+    const names = await otherDevices(encryption, hasSessions);
+    setStep(names.length === 0 ? { kind: "enter", encryption } : { kind: "others", encryption, names });
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: it begins once
   useEffect(() => void begin().catch(fail), []);
@@ -61,11 +73,10 @@ export function LeaveKeys({ onEnd }: { onEnd: (leaves: boolean) => void }) {
     }
     const { encryption } = step;
     if (step.kind === "others") {
-      // The list also has browsers that have forgotten their keys. Only the user knows which devices still exist.
-      const others = encryption.devices.filter(({ isThis }) => !isThis);
+      // A session also outlasts a browser that is gone. Only the user knows which devices still exist.
       return (
         <>
-          <p>{w.otherDevices(others.map(({ name }) => isolated(accountWords().deviceName(name))))}</p>
+          <p>{w.otherDevices(step.names.map((name) => isolated(accountWords().deviceName(name))))}</p>
           <button type="button" className="button" onClick={() => end(encryption)}>
             {t.signOut}
           </button>

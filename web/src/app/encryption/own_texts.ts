@@ -107,7 +107,7 @@ const en = {
 
   leaveTitle: "Before you sign out",
   lastDevice:
-    "This is your last device with keys. Afterwards, only your recovery key opens your encrypted messages. Enter it to be sure that you have it.",
+    "This may be your last device with keys. Then only your recovery key opens your encrypted messages. Enter it to be sure that you have it.",
   otherDevices: (names: readonly string[]) =>
     `This device gives up its keys. You can get them back with your recovery key, or from: ${names.join(", ")}.`,
   noOtherDevice: "I no longer have any of these devices",
@@ -229,7 +229,7 @@ const zh: typeof en = {
   seeDevices: "查看设备",
 
   leaveTitle: "退出登录之前",
-  lastDevice: "这是你最后一台持有密钥的设备。之后只有恢复密钥能打开你的加密消息。请输入它，以确认你确实持有。",
+  lastDevice: "这可能是你最后一台持有密钥的设备。那样的话，之后只有恢复密钥能打开你的加密消息。请输入它，以确认你确实持有。",
   otherDevices: (names) => `本设备将放弃它的密钥。你可以用恢复密钥或从这些设备取回：${names.join("、")}。`,
   noOtherDevice: "这些设备我都不再使用",
   lostRecoveryKey: "我没有：生成一个新的",
