@@ -7,13 +7,15 @@ const END_MS = 2_000;
 
 export const registration = (): Promise<ServiceWorkerRegistration | undefined> => navigator.serviceWorker?.getRegistration() ?? Promise.resolve(undefined);
 
-/** Ends the notifications of this browser, so that its next user does not get them. */
+/** Ends the notifications of this browser, so that its next user neither gets them nor finds them in the tray. */
 export async function endNotifications(client: Folkmoot): Promise<void> {
   await forgetRenewal();
   const worker = await registration();
-  if (!(await worker?.pushManager?.getSubscription())) return;
-  const late = new Promise((resolve) => setTimeout(resolve, END_MS));
-  await Promise.race([client.push.remove(worker).catch(() => {}), late]);
+  if (await worker?.pushManager?.getSubscription()) {
+    const late = new Promise((resolve) => setTimeout(resolve, END_MS));
+    await Promise.race([client.push.remove(worker).catch(() => {}), late]);
+  }
+  for (const shown of (await worker?.getNotifications?.().catch(() => [])) ?? []) shown.close();
 }
 
 export const canNotify = "Notification" in globalThis && "serviceWorker" in navigator;

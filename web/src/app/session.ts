@@ -4,6 +4,7 @@ import { forgetInTab, remember, rememberStore, renewed, SessionEnded, SignInNeed
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
+import { forgetEmoji } from "./composer/emoji_store.ts";
 import { deviceName } from "./encryption/device_name.ts";
 import { endNotifications } from "./push_subscription.ts";
 import { BrowserStore, Code, Folkmoot } from "./sdk.ts";
@@ -156,6 +157,7 @@ export class Session {
   #close(): Promise<void> {
     this.#tabs.onmessage = null;
     forgetClosedBars();
+    forgetEmoji();
     const forgotten = this.chat.forget();
     this.chat.client.close();
     return forgotten;

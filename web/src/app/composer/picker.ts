@@ -2,6 +2,7 @@
 import { Database, Picker } from "emoji-picker-element";
 import english from "emoji-picker-element/i18n/en.js";
 import chinese from "emoji-picker-element/i18n/zh_CN.js";
+import { emojiClosers } from "./emoji_store.ts";
 
 // In this form, the bundlers of other applications find the files and copy them.
 const sourceOf = (language: string) => ({
@@ -17,6 +18,10 @@ export function makePicker(language: string, isDark: boolean, picked: (emoji: st
 }
 
 const databases = new Map<string, Database>();
+emojiClosers.add(() => {
+  for (const database of databases.values()) database.close().catch(() => {});
+  databases.clear();
+});
 
 function databaseOf(language: string): Database {
   const database = databases.get(language) ?? new Database(sourceOf(language));
