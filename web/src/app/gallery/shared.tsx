@@ -6,7 +6,7 @@ import { useHost } from "../host.ts";
 import { PreviewPicture } from "../links/card.tsx";
 import { hostOf, linksIn } from "../links/find.ts";
 import { Preview } from "../media/attachments.tsx";
-import { download } from "../media/files.ts";
+import { doubtSign, download, isDoubtful } from "../media/files.ts";
 import { isPicture } from "../media/pictures.ts";
 import type { Viewed } from "../media/viewer.tsx";
 import { useSenderNames } from "../names.ts";
@@ -118,10 +118,11 @@ function Photos({ group, messages, onView }: { group: Group; messages: readonly 
     <div className="shared-photos">
       {messages.flatMap((message) => filesOf(message, "photos").map((file) => (
         <button
-          key={`${message.seq} ${file.object}`} className="picture" data-object={file.object} aria-label={isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`}
+          key={`${message.seq} ${file.object}`} className="picture" data-object={file.object} aria-label={doubtSign(message) + (isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`)}
           onClick={() => (isPicture(file) ? onView({ message, object: file.object }) : show(message.seq))}
         >
           <WhenNear><Preview group={group} file={file} mayCut /></WhenNear>
+          {isDoubtful(message) && <span className="duration is-doubt">{doubtSign(message)}</span>}
           {!isPicture(file) && <span className="duration">{file.duration === undefined ? t.video : length(file.duration)}</span>}
         </button>
       )))}
@@ -155,7 +156,7 @@ function Rows({ group, messages, tab }: { group: Group; messages: readonly Messa
   const fileRows = (message: Message) => filesOf(message, tab).map((file) => row(message, file.object, (about) => (
     <button title={t.download} onClick={() => void download(group, file)}>
       <span className="file-icon"><Icon name="file" /></span>
-      <span className="two-lines"><strong><bdi>{file.name}</bdi></strong><small>{bytes(file.size)} · {about}</small></span>
+      <span className="two-lines"><strong>{doubtSign(message)}<bdi>{file.name}</bdi></strong><small>{bytes(file.size)} · {about}</small></span>
     </button>
   )));
   const linkRows = (message: Message) => linksIn(message.text).map((address) => {
@@ -163,7 +164,7 @@ function Rows({ group, messages, tab }: { group: Group; messages: readonly Messa
     return row(message, address, (about) => (
       <a href={address} target="_blank" rel="noopener noreferrer" title={address}>
         <span className="file-icon">{preview?.picture.length ? <PreviewPicture preview={preview} /> : <Icon name="link" />}</span>
-        <span className="two-lines"><strong><bdi>{preview?.title || address.replace(/^https?:\/\//i, "")}</bdi></strong><small>{hostOf(address)} · {about}</small></span>
+        <span className="two-lines"><strong>{doubtSign(message)}<bdi>{preview?.title || address.replace(/^https?:\/\//i, "")}</bdi></strong><small>{hostOf(address)} · {about}</small></span>
       </a>
     ));
   });

@@ -31,10 +31,15 @@ export const lastInWords = (group: string, { text, unreadable }: LastLine): stri
 
 type Contents = Pick<Message, "text" | "attachments" | "poll" | "packet">;
 
+export const isDoubtful = ({ signer = "current" }: Pick<Message, "signer">): boolean => signer !== "current";
+
+/** Stands before a message with a doubtful signature, where there is no room for the reason. */
+export const doubtSign = (message: Pick<Message, "signer">): string => (isDoubtful(message) ? "⚠ " : "");
+
 /** A message as a line outside of the timeline. One with a doubtful signature begins with a warning sign. */
 export function inWords(message: Contents & Pick<Message, "unreadable" | "signer">): string {
   if (message.unreadable !== undefined) return t.unreadable;
-  return `${(message.signer ?? "current") === "current" ? "" : "⚠ "}${contentsInWords(message)}`;
+  return doubtSign(message) + contentsInWords(message);
 }
 
 /** What a message without text contains, in words. */

@@ -11,16 +11,19 @@ import { reason, t, translated } from "../preferences.ts";
 import { isEncrypted, FORWARDED_OFTEN, FORWARDS, forwardedCopies, type Conversation, type Group, type Message } from "../sdk.ts";
 import { shareEmojiIn } from "../stickers/share.ts";
 import { useTitle } from "../title.ts";
+import { isDoubtful } from "./files.ts";
 
 /** Rows of the list. The search finds the others. */
 const SHOWN_MOST = 50;
 
 const en = {
   warning: "You have chosen a conversation that is not encrypted. The server can read the copy there, with its files.",
+  doubtful: "It is not certain who wrote a message that you have chosen. The copy names the sender, without this warning.",
   unencrypted: "Forward without encryption",
 };
 const zh: typeof en = {
   warning: "你选择了未加密的会话。服务器能读取那里的副本及其文件。",
+  doubtful: "无法确定你选择的某条消息是谁写的。副本会显示发送者，但不带此警告。",
   unencrypted: "不加密转发",
 };
 
@@ -75,6 +78,7 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
         </ul>
         {found.length === 0 && <p className="quiet">{t.nothingFound}</p>}
         {chosen.length >= most && <p className="quiet">{t.forwardMost(most)}</p>}
+        {messages.some(isDoubtful) && <p className="notice">{translated("forward", en, zh).doubtful}</p>}
         {leavesEncryption && <p className="notice" role="alert">{translated("forward", en, zh).warning}</p>}
         {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
         <div className="dialog-buttons"><button className="button" disabled={chosen.length === 0 || isBusy}>{leavesEncryption ? translated("forward", en, zh).unencrypted : t.forward}</button></div>

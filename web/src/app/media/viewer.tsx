@@ -2,6 +2,7 @@
 import { useEffect, useLayoutEffect, useRef, useState, type CSSProperties } from "react";
 import { createPortal } from "react-dom";
 import { useChat } from "../chat.ts";
+import { Doubt } from "../encryption/lazy_lines.tsx";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useSenderNames } from "../names.ts";
@@ -75,6 +76,7 @@ export function Viewer({ group, viewed, among, onView }: { group: Group; viewed:
             <IconButton icon="download" label={t.download} onClick={() => void download(group, shown.file)} />
             <IconButton icon="close" label={t.close} onClick={close} />
           </header>
+          <Doubt signer={shown.message.signer} />
           <div className={`viewer-place${zoom.scale > 1 ? " is-zoomed" : ""}${glides ? " is-gliding" : ""}`} {...placeProps}>
             {fitted !== undefined && <Original key={shown.object} group={group} file={shown.file} style={{ ...fitted, transform }} />}
           </div>

@@ -2,7 +2,7 @@
 import type { ReactNode } from "react";
 import { plain } from "../markup.ts";
 import { contains, findIn, isInsideWord } from "../matching.ts";
-import { inWords } from "../media/files.ts";
+import { doubtSign, inWords } from "../media/files.ts";
 import type { SearchHit } from "../sdk.ts";
 
 /** Characters before the first word, and after it. */
@@ -32,13 +32,13 @@ function startBefore(line: string, first: number): number {
 
 export function Excerpt({ hit }: { hit: SearchHit }) {
   const isIn = (text: string): boolean => hit.words.some((word) => contains(text, word));
-  const whole = inWords(hit);
+  const whole = inWords({ ...hit, signer: "current" }); // the sign must not be cut off
   // `plain` reads only the beginning of a long text.
   const line = [plain(whole), whole, ...hit.attachments.map(({ name }) => name)].find(isIn) ?? plain(whole);
   const places = hit.words.map((word) => placeOf(line, word)).filter((place) => place !== undefined).sort((a, b) => a[0] - b[0]);
   const first = places[0]?.[0] ?? 0;
   const from = startBefore(line, first);
-  const parts: ReactNode[] = [from > 0 && "…"];
+  const parts: ReactNode[] = [doubtSign(hit), from > 0 && "…"];
   let at = from;
   for (const [start, end] of places) {
     if (start < at || start > first + AFTER) continue;
