@@ -3,6 +3,7 @@ import { Suspense, useEffect, useMemo, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { Composer, type ComposerHandle } from "../composer/composer.tsx";
 import { useAbout } from "../composer/about.ts";
+import { hasUnopened } from "../encryption/unopened.ts";
 import { useWhyClosed } from "../group/closed.ts";
 import { useSettings } from "../group/live.ts";
 import { useMessage } from "../group/messages.ts";
@@ -121,7 +122,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   // Replies that this device does not have must stay unread.
   const seen = (isPlaced || mayBeUnread) && !missed.isMoving && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
-  useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
+  useSeen(list.box, seen, isUnread && !hasUnopened(replies, unread?.read ?? root), async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 
   const latest = useRef(replies);
   latest.current = replies;

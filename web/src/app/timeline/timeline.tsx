@@ -2,6 +2,7 @@
 import { Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
+import { hasUnopened } from "../encryption/unopened.ts";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -163,9 +164,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
   const seen = Math.max(before ?? 0, isOpen && !missed.isMoving ? onScreen : 0);
   const isLooking = useLooking(client);
-  useReadLive(box, group.id, isLooking && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
-  // What this device cannot open yet stays unread for the user's other devices.
-  const isLocked = isEncrypted(group.id) && messages.findLast(({ kind, recalled }) => kind === "message" && !recalled)?.unreadable?.next === "unlock";
+  const isLocked = isEncrypted(group.id) && hasUnopened(messages, read ?? 0);
+  useReadLive(box, group.id, isLooking && !isLocked && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
   useSeen(box, seen, isLooking && !isLocked && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);
 
