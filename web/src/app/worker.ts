@@ -1,4 +1,5 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
+import { isEncrypted } from "../../../client-sdk/web/src/ids.ts";
 import { renewed } from "./account.ts";
 import type { Sealed } from "./encryption/push.ts";
 import { plain } from "./markup_parser.ts";
@@ -98,19 +99,25 @@ worker.addEventListener("fetch", (event) => {
   else if (name.startsWith("part-")) event.respondWith(caches.match(url).then((kept) => kept ?? fetch(event.request)));
 });
 
-/** Never rejects: the push has words for a message without its text. */
-async function encryptedText(group: string, sealed: Sealed): Promise<string | undefined> {
-  try {
-    const renewal = await keptRenewal();
-    // The worker starts for each visit, and rarely needs the SDK.
-    return renewal && (await (await import("./encryption/push.ts")).openPushed(renewal.account, group, sealed));
-  } catch {
-    return undefined;
-  }
+const WITHOUT_TEXT = {
+  en: { message: "Encrypted message", recalled: "Message deleted" },
+  zh: { message: "加密消息", recalled: "消息已删除" },
+};
+
+/** Never rejects, and never returns words of the node: they would look like a text that the sender has signed. */
+async function encryptedText({ group, encrypted, recalled }: Push): Promise<string> {
+  const renewal = await keptRenewal().catch(() => undefined);
+  const words = WITHOUT_TEXT[(renewal?.language ?? navigator.language).startsWith("zh") ? "zh" : "en"];
+  if (recalled) return words.recalled;
+  if (renewal === undefined || group === null || encrypted === undefined) return words.message;
+  // The worker starts for each visit, and rarely needs the SDK.
+  const opened = import("./encryption/push.ts").then(({ openPushed }) => openPushed(renewal.account, group, encrypted, CACHE));
+  return (await opened.catch(() => undefined)) || words.message;
 }
 
-async function notify({ title, body, group, thread, seq, messages, recalled = false, encrypted }: Push): Promise<void> {
-  const text = (encrypted && group !== null && (await encryptedText(group, encrypted))) || body;
+async function notify(push: Push): Promise<void> {
+  const { title, body, group, thread, seq, messages, recalled = false, encrypted } = push;
+  const text = encrypted !== undefined || (group !== null && isEncrypted(group)) ? await encryptedText(push) : body;
   // Only the text of a message has markup.
   const line = seq === undefined ? text : plain(text) || text;
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.

@@ -13,18 +13,23 @@ export interface Sealed {
   readonly body: string;
 }
 
-/** The file of this worker's version: the server may have a newer one. */
-const startKeys: EncryptionModule["startKeys"] = async () => {
-  const file = (await caches.match(KEYS_WASM)) ?? (await fetch(KEYS_WASM));
+/** The file of this worker's version: the server may have a newer one, and another cache an older one. */
+async function startKeys(cacheName: string): ReturnType<EncryptionModule["startKeys"]> {
+  const file = (await caches.match(KEYS_WASM, { cacheName })) ?? (await fetch(KEYS_WASM));
   const keys = await loadKeys(await file.arrayBuffer());
   return { call: async (name, input) => keys[name as keyof typeof keys](input as never), close: () => {} };
-};
+}
 
 /**
  * Returns the text, or undefined if the keys on the device do not open it, or its signer is doubtful. Browsers stop a
  * worker at any moment, so this one changes no key and asks no node: a key that no page has fetched yet is missing.
  */
-export async function openPushed(account: Account, group: string, sealed: Sealed): Promise<string | undefined> {
+export async function openPushed(
+  account: Account,
+  group: string,
+  sealed: Sealed,
+  cacheName: string,
+): Promise<string | undefined> {
   const store = new BrowserStore({ name: storeName(account) });
   const keys: KeyStorage = { get: (name) => store.secret(name), set: () => {}, names: () => [] };
   const client = Folkmoot.connect({
@@ -32,7 +37,7 @@ export async function openPushed(account: Account, group: string, sealed: Sealed
     token: () => Promise.reject(new Error("this client does not connect")),
     visit: true,
     keys,
-    encryption: async () => ({ startKeys }),
+    encryption: async () => ({ startKeys: () => startKeys(cacheName) }),
   });
   try {
     const message = await Promise.race([
