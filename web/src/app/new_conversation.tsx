@@ -4,7 +4,7 @@ import { useChat } from "./chat.ts";
 import { useEncryptedChoice } from "./encryption/choice.tsx";
 import { ENCRYPTED_MEMBERS_MOST } from "./encryption/limits.ts";
 import { ownWords } from "./encryption/own_texts.ts";
-import { isWithoutKeys, openChosenDirect } from "./friends/direct.ts";
+import { isWithoutKeys, openChosenDirect, openDirect } from "./friends/direct.ts";
 import { hasScreenKeyboard } from "./hooks.ts";
 import { isComposing } from "./keys.ts";
 import { isolated, useMe, useName } from "./names.ts";
@@ -83,7 +83,8 @@ function Form({ action, isReady, work, dialog, children }: {
 }
 
 function Direct({ onDone }: { onDone: (group: string) => void }) {
-  const { client, subject } = useChat();
+  const chat = useChat();
+  const { client, subject } = chat;
   const [name, setName] = useState("");
   const wanted = name.trim();
   const fitting = useKnownPeople(name);
@@ -92,6 +93,8 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
   const [withoutKeys, setWithoutKeys] = useState<FoundUser>();
   const openWith = async (person: FoundUser): Promise<void> => {
     setWithoutKeys(undefined);
+    // A switch that is off by itself is no wish for a normal chat.
+    if (!choice.isOn && !choice.isChosen) return onDone(await openDirect(chat, person.user));
     if (!(await choice.prepare())) return;
     await openChosenDirect(client, person.user, choice.isOn).then(onDone, (error: unknown) => (isWithoutKeys(error) ? setWithoutKeys(person) : Promise.reject(error)));
   };

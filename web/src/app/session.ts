@@ -56,8 +56,8 @@ export class Session {
       store: this.store,
       maxEntries: MAX_ENTRIES,
       client: "folkmoot-app/0.1.0",
-      // Other pages have no WebCrypto.
-      ...(isSecureContext && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),
+      // Other pages have no WebCrypto. Strict modes of browsers turn WebAssembly off.
+      ...(isSecureContext && "WebAssembly" in globalThis && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),
     });
     this.chat = new Chat(client, { subject: profile?.name ?? subject, keptAs: this.store.name });
     client.on("error", ({ code }) => {

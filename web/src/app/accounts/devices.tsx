@@ -1,5 +1,5 @@
 /** The user's devices: those that are signed in to an account, and those that have the keys. */
-import { useConversation } from "../chat.ts";
+import { useChat, useConversation } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
 import { keyProblem, ownWords } from "../encryption/own_texts.ts";
 import { Dialog } from "../parts/popover.tsx";
@@ -8,7 +8,7 @@ import { go } from "../route.ts";
 import type { KeyDevice } from "../sdk.ts";
 import { useSession } from "../session.ts";
 import { useTitle } from "../title.ts";
-import { call } from "./api.ts";
+import { call, Refusal } from "./api.ts";
 import { type DeviceRow, deviceRows } from "./device_rows.ts";
 import { ago, Item, readDevices, useList } from "./list.tsx";
 import { words } from "./texts.ts";
@@ -19,15 +19,21 @@ const UNFINISHED_SHOWN = 5;
 export function Devices({ onClose }: { onClose: () => void }) {
   const [w, k] = [words(), ownWords()];
   const hasSessions = useSession().account.profile !== undefined;
+  const { client, keys: ownKeys } = useChat();
   const encryption = useEncryption();
   const isReady = encryption?.state === "ready";
   const { items, state, isBusy, change } = useList(async () => (hasSessions ? readDevices() : []), keyProblem);
   const rows = deviceRows(items, isReady ? encryption.devices : []);
   const endKeys = async (which: (device: KeyDevice) => boolean): Promise<void> => {
-    if (!isReady || (await encryption.refresh()) !== "ready") return;
-    for (const { id } of encryption.devices.filter((device) => !device.isThis && which(device))) {
+    if (ownKeys.isMissing) return;
+    const notEnded = ({ message }: Error): never => {
+      throw new Refusal("keys_not_ended", message);
+    };
+    const loaded = await client.encryption().catch(notEnded);
+    if ((await loaded.refresh().catch(notEnded)) !== "ready") return;
+    for (const { id } of loaded.devices.filter((device) => !device.isThis && which(device))) {
       // The SDK goes on with these, and the dialog lists them.
-      await encryption.endDevice(id).catch((error: Error) => error.name === "unfinished" || Promise.reject(error));
+      await loaded.endDevice(id).catch((error: Error) => error.name === "unfinished" || Promise.reject(error));
     }
   };
   // The session first: if the keys then fail, their row stays.
@@ -48,12 +54,16 @@ export function Devices({ onClose }: { onClose: () => void }) {
     const held = keys && (use === undefined && items.length > 0 ? k.withoutSession : k.hasKeys);
     return [keys?.isNew && k.isNew, use, held].filter(Boolean).join(" · ");
   };
-  const lacksKeys = encryption !== undefined && !["ready", "none", "loading"].includes(encryption.state);
+  const keyState = encryption?.state ?? "loading";
+  const lacksKeys = ownKeys.isMissing
+    ? client.conversations.withheld > 0
+    : !["ready", "none", "loading"].includes(keyState);
   const unfinished = isReady ? encryption.unfinished : [];
   return (
     <Dialog title={w.devices} onClose={onClose}>
       <p className="quiet">{hasSessions ? `${w.devicesHelp} ${isReady ? k.keysHelp : ""}` : k.keysOnlyHelp}</p>
       {lacksKeys && <p className="notice">{k.cannotEndKeys}</p>}
+      {!ownKeys.isMissing && keyState === "loading" && <p className="notice">{k.keysNotLoaded}</p>}
       <ul className="account-list">
         {rows.map((row) => (
           <Item key={row.key} icon="device" title={w.deviceName(row.name)} below={below(row)}>

@@ -5,12 +5,14 @@ import { Switch } from "../parts/switch.tsx";
 import { t } from "../preferences.ts";
 import { useEncryption } from "./hooks.ts";
 import { ownWords } from "./own_texts.ts";
-import { words } from "./texts.ts";
+import { explainLoading, words } from "./texts.ts";
 
 const KeysDialog = lazyPart(() => import("./dialog.tsx"), "KeysDialog");
 
 export interface Choice {
   readonly isOn: boolean;
+  /** The user has used the switch. */
+  readonly isChosen: boolean;
   /** Stands in the form. */
   readonly field: ReactNode;
   /** Stands outside of it: the dialog has forms of its own. */
@@ -35,6 +37,7 @@ export function useEncryptedChoice(kind: "direct" | "group"): Choice {
   const help = kind === "group" ? `${words().summary} ${ownWords().groupHelp}` : words().summary;
   return {
     isOn,
+    isChosen: chosen !== undefined,
     field: (isOn || mode === "offer" || mode === "direct") && (
       <Switch name="encrypted" label={t.encrypted} help={help} isOn={isOn} onChange={setChosen} />
     ),
@@ -45,7 +48,7 @@ export function useEncryptedChoice(kind: "direct" | "group"): Choice {
     ),
     async prepare() {
       if (!isOn) return true;
-      if (encryption?.state === "loading") await encryption.refresh();
+      if (encryption?.state === "loading") await encryption.refresh().catch(explainLoading);
       if (!isPrepared()) await new Promise<void>((resolve) => setOnClosed(() => resolve));
       return isPrepared();
     },

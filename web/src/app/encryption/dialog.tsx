@@ -12,7 +12,7 @@ import type { Encryption } from "../sdk.ts";
 import { useSession } from "../session.ts";
 import { PasteLink } from "./add_device.tsx";
 import { useEncryption } from "./hooks.ts";
-import { keyProblem, ownWords } from "./own_texts.ts";
+import { keyProblem, ownWords, whyMissing } from "./own_texts.ts";
 import { Effects, Progress, Way } from "./parts.tsx";
 import { DrawRecoveryKey, SaveRecoveryKey } from "./recovery_key.tsx";
 import { words } from "./texts.ts";
@@ -39,7 +39,7 @@ export function KeysDialog({ onClose }: Props) {
     tell(w.unlocked);
   }, [isUnlocked, onClose, w]);
   if (encryption === undefined || state === "loading") {
-    const note = keys.isMissing ? w.needsTls : client.state === "waiting" && t.needsConnection;
+    const note = keys.isMissing ? whyMissing() : client.state === "waiting" && t.needsConnection;
     return (
       <Dialog title={w.title} onClose={onClose}>
         {note ? <p>{note}</p> : <Progress error={encryption?.problem} />}

@@ -7,7 +7,7 @@ const RETRY_MS = 5_000;
 export class Keys extends Emitter<{ change: undefined; status: undefined }> {
   /** Undefined until it has loaded. */
   encryption: Encryption | undefined;
-  /** The client has no encryption, as on a page without TLS. */
+  /** The client has no encryption, as on a page without TLS or WebAssembly. */
   isMissing = false;
   /** By the id of the group. */
   readonly statuses = new Map<string, ConversationKeys>();

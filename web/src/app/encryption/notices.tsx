@@ -13,7 +13,7 @@ import { type Encryption, isEncrypted } from "../sdk.ts";
 import { LIST } from "../trail.ts";
 import { linkInAddress } from "./device_link.ts";
 import { useEncryption } from "./hooks.ts";
-import { ownWords } from "./own_texts.ts";
+import { ownWords, whyMissing } from "./own_texts.ts";
 import { words } from "./texts.ts";
 
 const ApproveLink = lazyPart(() => import("./add_device.tsx"), "ApproveLink");
@@ -100,7 +100,7 @@ export function KeyNotices() {
   return (
     <>
       {lack}
-      {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${w.needsTls}`} />}
+      {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${whyMissing()}`} />}
       {encryption?.isRecoveryKeyUnsaved && <Notice text={w.unsaved} actions={[[w.saveOne, openKeys]]} />}
       {isReady &&
         encryption.devices

@@ -11,6 +11,7 @@ const en = {
   setUpNext: "You get a recovery key. Have a safe place ready for it, such as a password manager.",
   isOff: "This server allows no new encrypted conversations.",
   needsTls: "Encrypted conversations need an address that begins with https.",
+  needsWasm: "Encrypted conversations need WebAssembly, which is off in this browser.",
   withheld: (count: number) =>
     `${count === 1 ? "1 encrypted conversation is" : `${count} encrypted conversations are`} only on your other devices.`,
 
@@ -89,6 +90,7 @@ const en = {
   keysHelp: "Ending a device also takes its keys away: it can read no new encrypted message. If it is lost, also make new keys.",
   keysOnlyHelp: "These devices have your keys. After “End”, a device can read no new encrypted message.",
   cannotEndKeys: "This device does not have your keys. Ending another one here does not take its keys away.",
+  keysNotLoaded: "Your keys have not loaded yet. Until they have, this list lacks the devices that only have keys.",
   isNew: "New",
   unfinished: (count: number) =>
     `${count === 1 ? "1 conversation still needs" : `${count} conversations still need`} new keys. Keep the app open: until then, an ended device may read there.`,
@@ -130,6 +132,7 @@ const en = {
     too_many_devices: "Ten devices have your keys already. End one first.",
     has_keys: "You have set up keys on another device already.",
     unknown_format: "Your keys are damaged, or from a newer app. Reload the page, or make new keys.",
+    keys_not_ended: "The keys were not taken away, because yours cannot be loaded. End the device again later.",
     unfinished: "Some conversations have no new key yet. The app keeps trying.",
   } as Readonly<Record<string, string>>,
 };
@@ -142,6 +145,7 @@ const zh: typeof en = {
   setUpNext: "你会得到一个恢复密钥。请准备一个安全的存放处，例如密码管理器。",
   isOff: "此服务器不允许新建加密会话。",
   needsTls: "加密会话需要以 https 开头的地址。",
+  needsWasm: "加密会话需要 WebAssembly，但此浏览器已将其关闭。",
   withheld: (count) => `有 ${count} 个加密会话只在你的其他设备上。`,
 
   saveTitle: "保存你的恢复密钥",
@@ -213,6 +217,7 @@ const zh: typeof en = {
   keysHelp: "结束设备也会收回它的密钥：它将无法读取新的加密消息。如果设备已丢失，请同时更换密钥。",
   keysOnlyHelp: "这些设备持有你的密钥。被结束的设备无法读取新的加密消息。",
   cannotEndKeys: "本设备没有你的密钥。在这里结束其他设备不会收回它的密钥。",
+  keysNotLoaded: "你的密钥尚未加载。在此之前，此列表不包含只持有密钥的设备。",
   isNew: "新",
   unfinished: (count) => `还有 ${count} 个会话需要新密钥。请保持应用打开：在此之前，被结束的设备可能仍能读取。`,
 
@@ -249,12 +254,16 @@ const zh: typeof en = {
     too_many_devices: "已有十台设备持有你的密钥，请先结束一台。",
     has_keys: "你已在另一台设备上设置了密钥。",
     unknown_format: "你的密钥已损坏，或来自更新的应用。请重新加载页面，或生成新密钥。",
+    keys_not_ended: "无法加载你的密钥，因此没有收回该设备的密钥。请稍后再次结束它。",
     unfinished: "部分会话还没有新密钥，应用会继续尝试。",
   },
 };
 
 /** The texts in the language of the user. */
 export const ownWords = (): typeof en => translated("keys", en, zh);
+
+/** Why this page has no encryption. */
+export const whyMissing = (): string => (isSecureContext ? ownWords().needsWasm : ownWords().needsTls);
 
 /** An error of the keys, or any other, in the user's words. */
 export const keyProblem = (error: unknown): string => ownWords().errors[(error as Error).name] ?? problemOf(error);

@@ -44,6 +44,9 @@ const en = {
     ended: "The keys of this device were ended. Until it has them again, it cannot read here, and your messages wait.",
   },
   notEncrypted: "This chat is not encrypted, because one of you has no keys.",
+  notEncryptedHere: "This chat is not encrypted: this page needs https and WebAssembly for that.",
+  cannotLoad:
+    "The encryption cannot be loaded. Try again, or turn “Encrypted” off under “New conversation” for a normal chat.",
   setUp: "Set up keys",
   unlock: "Get your keys",
   waiting: "A member has to let you in. You read from then on, and your messages wait until then.",
@@ -119,6 +122,8 @@ const zh: typeof en = {
     ended: "本设备的密钥已被结束。重新获得之前无法读取这里的消息，你的消息会等待发送。",
   },
   notEncrypted: "此聊天未加密，因为你们中有一方没有密钥。",
+  notEncryptedHere: "此聊天未加密：加密需要 https 和 WebAssembly。",
+  cannotLoad: "无法加载加密功能。请重试，或在新建会话时关闭“加密”以使用普通聊天。",
   setUp: "设置密钥",
   unlock: "获取密钥",
   waiting: "需要一位成员允许你读取。你能读取此后的消息，在此之前你的消息会等待发送。",
@@ -154,3 +159,8 @@ const zh: typeof en = {
 
 /** The texts in the language of the user. */
 export const words = (): typeof en => translated("encryption", en, zh);
+
+/** For `catch`: if the encryption cannot run, the error says so, and how to get a normal chat. */
+export function explainLoading(error: Error): never {
+  throw error.name === "not_loaded" ? new Error(words().cannotLoad) : error;
+}

@@ -1,9 +1,15 @@
 /** Opens direct chats. Two people can have a normal one and an encrypted one. */
 import type { Chat } from "../chat.ts";
-import { words } from "../encryption/texts.ts";
+import { explainLoading, words } from "../encryption/texts.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Code, type Folkmoot, FolkmootError, isEncrypted } from "../sdk.ts";
+
+/** `EncryptionMode.DIRECT` of the schema. */
+const MODE_DIRECT = 2;
+/** Longest wait for the list of conversations. */
+const LIST_MS = 10_000;
+const LIST_PAUSE_MS = 100;
 
 export const isWithoutKeys = (error: unknown): boolean =>
   error instanceof FolkmootError && error.name === "without_keys";
@@ -23,14 +29,34 @@ export async function openChosenDirect(client: Folkmoot, user: string, encrypted
  * encrypted if the server or the place prefers that; if somebody lacks keys then, it tells the user.
  */
 export async function openDirect({ client, keys }: Chat, user: string, prefersEncrypted = false): Promise<string> {
+  if (keys.isMissing) return openWithoutEncryption(client, user);
+  // What has not loaded yet must not count as "no".
+  const encryption = await client.encryption().catch(explainLoading);
+  await listLoaded(client);
   const known = client.conversations.list.filter(({ peer }) => peer === user);
-  const encrypted = known.find(({ group }) => isEncrypted(group));
-  if (encrypted !== undefined) return encrypted.group;
-  const { encryption } = keys;
-  const isWanted = encryption?.mode === "direct" || (prefersEncrypted && encryption?.mode === "offer");
-  if (encryption === undefined || !isWanted || known.length > 0) return openChosenDirect(client, user, false);
-  const isPossible = (await encryption.refresh()) === "ready" && (await encryption.hasKeys(user));
+  const existing = known.find(({ group }) => isEncrypted(group));
+  if (existing !== undefined) return existing.group;
+  const { mode } = encryption;
+  if (mode === undefined) throw new Error(t.needsConnection);
+  const isWanted = mode === "direct" || (prefersEncrypted && mode === "offer");
+  if (!isWanted || known.length > 0) return openChosenDirect(client, user, false);
+  const isPossible = (await encryption.refresh().catch(explainLoading)) === "ready" && (await encryption.hasKeys(user));
   const group = await openChosenDirect(client, user, isPossible);
   if (!isPossible) tell(words().notEncrypted);
   return group;
+}
+
+async function openWithoutEncryption(client: Folkmoot, user: string): Promise<string> {
+  const isExpected = client.welcome?.encryption === MODE_DIRECT || client.conversations.withheld > 0;
+  const group = await openChosenDirect(client, user, false);
+  if (isExpected) tell(words().notEncryptedHere);
+  return group;
+}
+
+/** A new device has no stored list. */
+async function listLoaded({ conversations }: Folkmoot): Promise<void> {
+  for (let waited = 0; !conversations.loaded; waited += LIST_PAUSE_MS) {
+    if (waited >= LIST_MS) throw new Error(t.needsConnection);
+    await new Promise((resolve) => setTimeout(resolve, LIST_PAUSE_MS));
+  }
 }
