@@ -100,8 +100,8 @@ worker.addEventListener("fetch", (event) => {
 });
 
 const WITHOUT_TEXT = {
-  en: { message: "Encrypted message", recalled: "Message deleted" },
-  zh: { message: "加密消息", recalled: "消息已删除" },
+  en: { message: "Encrypted message", recalled: "This message was deleted." },
+  zh: { message: "加密消息", recalled: "此消息已删除。" },
 };
 
 /** Never rejects, and never returns words of the node: they would look like a text that the sender has signed. */

@@ -87,7 +87,8 @@ const en = {
 
   hasKeys: "Has your keys",
   withoutSession: "Signed out, but still has your keys",
-  keysHelp: "Ending a device also takes its keys away: it can read no new encrypted message. If it is lost, also make new keys.",
+  keysHelp:
+    "Ending a device also takes its keys away: it can read no new encrypted message. If it was stolen, also make new keys.",
   keysOnlyHelp: "These devices have your keys. After “End”, a device can read no new encrypted message.",
   cannotEndKeys: "This device does not have your keys. Ending another one here does not take its keys away.",
   keysNotLoaded: "Your keys have not loaded yet. Until they have, this list lacks the devices that only have keys.",
@@ -214,7 +215,7 @@ const zh: typeof en = {
 
   hasKeys: "持有你的密钥",
   withoutSession: "已退出登录，但仍持有你的密钥",
-  keysHelp: "结束设备也会收回它的密钥：它将无法读取新的加密消息。如果设备已丢失，请同时更换密钥。",
+  keysHelp: "结束设备也会收回它的密钥：它将无法读取新的加密消息。如果设备被盗，请同时更换密钥。",
   keysOnlyHelp: "这些设备持有你的密钥。被结束的设备无法读取新的加密消息。",
   cannotEndKeys: "本设备没有你的密钥。在这里结束其他设备不会收回它的密钥。",
   keysNotLoaded: "你的密钥尚未加载。在此之前，此列表不包含只持有密钥的设备。",
@@ -234,7 +235,8 @@ const zh: typeof en = {
   seeDevices: "查看设备",
 
   leaveTitle: "退出登录之前",
-  lastDevice: "这可能是你最后一台持有密钥的设备。那样的话，之后只有恢复密钥能打开你的加密消息。请输入它，以确认你确实持有。",
+  lastDevice:
+    "这可能是你最后一台持有密钥的设备。那样的话，之后只有恢复密钥能打开你的加密消息。请输入它，以确认你确实持有。",
   otherDevices: (names) => `本设备将放弃它的密钥。你可以用恢复密钥或从这些设备取回：${names.join("、")}。`,
   noOtherDevice: "这些设备我都不再使用",
   lostRecoveryKey: "我没有：生成一个新的",

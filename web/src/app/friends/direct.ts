@@ -1,12 +1,13 @@
 /** Opens direct chats. Two people can have a normal one and an encrypted one. */
+import type { EncryptionMode } from "../../../../client-sdk/web/src/gen/folkmoot/v1/keys_pb.ts";
 import type { Chat } from "../chat.ts";
 import { explainLoading, words } from "../encryption/texts.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Code, type Folkmoot, FolkmootError, isEncrypted } from "../sdk.ts";
 
-/** `EncryptionMode.DIRECT` of the schema. */
-const MODE_DIRECT = 2;
+/** The value would bring the schema of the keys with it. */
+const MODE_DIRECT: EncryptionMode.DIRECT = 3;
 /** Longest wait for the list of conversations. */
 const LIST_MS = 10_000;
 const LIST_PAUSE_MS = 100;
