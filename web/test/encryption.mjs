@@ -5,7 +5,7 @@ import test from "node:test";
 import { groupIdBytes } from "../../client-sdk/web/dist/folkmoot.js";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
-import { person } from "./encryption_page.mjs";
+import { person, servePage } from "./encryption_page.mjs";
 import { step, User } from "./user.mjs";
 
 const PASSWORD = "analytical engine";
@@ -16,6 +16,8 @@ const [DESK, PHONE] = [
   [375, 740],
 ];
 const REKEY = 20;
+/** Everything that any page has sent, and the bodies of its uploads. */
+const [sent, uploads] = [[], []];
 
 /** Opens another page in the same program: a tab, or with `isDevice` one that shares no data with the others. */
 async function openPage(t, first, url, view, isDevice) {
@@ -30,18 +32,54 @@ async function openPage(t, first, url, view, isDevice) {
   t.after(() => user.browser.socket.close());
   for (const domain of ["Page", "Runtime", "Log"]) await user.browser.call(`${domain}.enable`);
   await user.browser.view(...view, false);
+  await record(user);
   await user.browser.go(url);
   return user;
 }
 
-/** Adds everything that the page sends to `sent`. */
-async function record({ browser }, sent) {
+async function record({ browser }) {
   await browser.call("Network.enable");
   browser.on("Network.webSocketFrameSent", ({ response }) => sent.push(atob(response.payloadData)));
-  browser.on("Network.requestWillBeSent", ({ request: { url, headers, postData } }) => {
+  browser.on("Network.requestWillBeSent", ({ requestId, request: { url, headers, postData, hasPostData } }) => {
+    if (hasPostData && Object.keys(headers).some((name) => /^upload-/i.test(name))) {
+      const body = browser.call("Network.getRequestPostData", { requestId });
+      uploads.push(body.then(({ postData, base64Encoded }) => (base64Encoded ? atob(postData) : postData), String));
+    }
     const names = (headers["upload-metadata"] ?? "").split(",").map((pair) => atob(pair.split(" ")[1] ?? ""));
     sent.push([url, postData, ...names].join());
   });
+}
+
+/** The names of what the browser keeps: of a store, those of its values and of its other tables that have rows. */
+const kept = (user) =>
+  user.browser.value(`(async () => {
+    const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const databases = (await indexedDB.databases()).map(({ name }) => name);
+    const rows = [];
+    for (const name of databases.filter((name) => name.startsWith("folkmoot of"))) {
+      const db = await result(indexedDB.open(name));
+      for (const table of db.objectStoreNames) {
+        const keys = await result(db.transaction(table).objectStore(table).getAllKeys());
+        rows.push(...keys.map((key) => (table === "state" ? key : table)));
+      }
+      db.close();
+    }
+    const shown = await (await navigator.serviceWorker.ready).getNotifications();
+    const others = [...Object.entries(localStorage).map(String), ...(await caches.keys()), ...shown.map(({ body }) => body)];
+    return { databases, rows, others };
+  })()`);
+
+async function keepsOnlyKeys(user) {
+  const isOfKeys = (name) => /^(secret (?!.*page$)|(device|owner|instance|key)$)/.test(name);
+  await until(async () => !(await kept(user)).rows.some((name) => /^(entries|conversations)$/.test(name)));
+  const { rows, others } = await kept(user);
+  assert.deepEqual(
+    rows.filter((name) => !isOfKeys(name)),
+    [],
+  );
+  assert.ok(rows.includes("secret device"));
+  assert.doesNotMatch(others.join("\n"), new RegExp(`${SECRET}|drafts`));
+  await until(async () => !/previews/.test((await kept(user)).others.join()));
 }
 
 async function look(user, name) {
@@ -83,6 +121,12 @@ async function openSettings(user, row) {
   await user.press(row, "dialog");
 }
 
+async function beginSignOut(user) {
+  await openSettings(user, "Sign out");
+  await user.click("dialog .is-danger");
+  await user.reads("This may be your last device with keys", "dialog");
+}
+
 async function closeDialogs(user) {
   await user.sees(
     `[...document.querySelectorAll(".dialog-head .icon-button")].at(-1)?.click() ?? !document.querySelector("dialog")`,
@@ -107,8 +151,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   const { node, url } = server;
   await until(async () => (await node.connect("first")).welcome.encryption);
   const desk = Object.assign(await User.start(t, Browser, "about:blank", ...DESK), { view: DESK });
-  const sent = [];
-  await record(desk, sent);
+  await record(desk);
   await desk.browser.go(await node.prints(/the owner's link: (\S+)/));
   await submit(desk, { name: "Ann", password: PASSWORD, team: "Practice" }, ".account-page");
   await desk.reads("Practice", ".conversation-head");
@@ -127,7 +170,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.click("dialog [name=encrypted]");
     await desk.choose("dialog .known-person", name);
   };
-  let [recoveryKey, chat, group, phone] = [];
+  let [recoveryKey, newKey, chat, group, phone] = [];
 
   await step("the first encrypted chat sets up keys; who has none gets a normal chat", async () => {
     await newChat("Dora");
@@ -176,6 +219,35 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.lacks(".send-later, [aria-label=Notes]");
     await look(desk, "chat");
     assert.equal(chat.entries.filter(({ header }) => header.kind === REKEY).length, 1, "no tab had to enter again");
+    assert.ok(uploads.length >= 2);
+    for (const body of await Promise.all(uploads)) {
+      assert.ok(body.length > 200, body);
+      assert.doesNotMatch(body, /IHDR|JFIF|WEBP/);
+    }
+  });
+
+  await step("two tabs add members at once, and an open page writes its keys again", async () => {
+    const page = await servePage(node, "Fay");
+    t.after(() => page.close());
+    const { browser } = await openPage(t, desk, `${page.origin}/tabs`, DESK, false);
+    await browser.until("[0, 1].every((tab) => frames[tab]?.encryption?.state === 'none')", "both tabs");
+    await browser.value("frames[0].encryption.setUp()");
+    await browser.until("frames[1].encryption.state === 'ready'", "the keys in the other tab");
+    const { id } = await browser.value(
+      "frames[1].client.createGroup({ name: 'a', nick: 'Fay', encrypted: true }).then(({ id }) => ({ id }))",
+    );
+    const [first, second] = [0, 1].map((tab) => `frames[${tab}].client.group("${id}")`);
+    await browser.value(`${first}.send("one").done`);
+    await browser.value(
+      `Promise.all([${first}.moderation.add("${bob.user}", "Bob"), ${second}.moderation.add("${cem.user}", "Cem")])`,
+    );
+    await cem.client.group(id).send("two").done;
+    await browser.until(`[0, 1].every((tab) => frames[tab].texts("${id}") === "one,two")`, "the texts in both tabs");
+    const rekeys = `${first}.entries.filter(({ header, sender }) => header.kind === ${REKEY} && sender === ${first}.me)`;
+    assert.equal(await browser.value(`${rekeys}.length`), 3, "no tab had to enter again");
+    await browser.call("Storage.clearDataForOrigin", { origin: page.origin, storageTypes: "indexeddb" });
+    await until(() => browser.value("frames[0].client.store.secret('device').then(Boolean, () => false)"));
+    await browser.go("about:blank");
   });
 
   await step("reminders, searches and forwarding keep the text here, or ask", async () => {
@@ -219,7 +291,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
       "navigator.serviceWorker.ready.then((worker) => worker.getNotifications()).then(([one]) => one?.body)";
     for (const [bytes, text] of [
       [body, `pushed ${SECRET}`],
-      [body.map((byte, at) => (at === 40 ? byte ^ 1 : byte)), "New message"],
+      [body.map((byte, at) => (at === 40 ? byte ^ 1 : byte)), "Encrypted message"],
     ]) {
       const encrypted = { header: Buffer.from(header).toString("base64"), body: Buffer.from(bytes).toString("base64") };
       const data = JSON.stringify({ title: "Bob", body: "New message", group: chat.id, messages: 1, encrypted });
@@ -338,18 +410,27 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.choose("dialog .key-way", "New keys after a theft");
     await look(desk, "theft");
     await desk.press("Make new keys", "dialog");
-    const newKey = await saveRecoveryKey(desk);
+    newKey = await saveRecoveryKey(desk);
     await desk.reads("You have new keys, and your new recovery key works");
     await closeDialogs(desk);
-    await openSettings(desk, "Sign out");
-    await desk.click("dialog .is-danger");
-    await desk.reads("This is your last device with keys", "dialog");
+    const tab = await openPage(t, desk, `${url}#/${chat.id}`, DESK, false);
+    await tab.write(`unsent :smil`);
+    await tab.sees(
+      "indexedDB.databases().then((all) => (window.all = all)) && window.all?.some(({ name }) => /emoji/.test(name))",
+      "the emoji",
+    );
+    await tab.write(`draft ${SECRET}`);
+    await beginSignOut(desk);
     await submit(desk, { key: recoveryKey });
     await desk.reads("This recovery key does not open your keys", ".problem");
     await look(desk, "sign-out");
     const loaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
     await submit(desk, { key: newKey });
     await loaded;
+    await tab.sees(`document.querySelector(".account-page")`, "the sign-out in the other tab");
+    await until(async () => (await tab.browser.value("indexedDB.databases()")).length === 0);
+    assert.doesNotMatch((await kept(tab)).others.join("\n"), new RegExp(`${SECRET}|folkmoot of|Encrypted message`));
+    await tab.browser.go("about:blank");
 
     await submit(desk, { name: "Ann", password: PASSWORD }, ".account-page");
     await desk.press("Get your keys", ".sidebar");
@@ -358,9 +439,55 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads(`draft ${SECRET}`, ".entry");
     await open(desk, chat.id);
     await desk.reads("better answer", ".timeline");
-    assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => text.includes(key))));
   });
 
+  const passwordLink = async (user) => {
+    const id = await user.browser.value(`JSON.parse(localStorage["folkmoot account"]).subject`);
+    return (await node.post(`/v1/people/${id}/password-link`, {})).link;
+  };
+  const follow = async (user, link) => {
+    await user.browser.go("about:blank");
+    await user.browser.go(link);
+  };
+
+  await step("a password link ends all sessions, and no keys; a device without a session is no other one", async () => {
+    await submit(phone, { name: "Ann", password: PASSWORD }, ".account-page");
+    await phone.press("Get your keys");
+    await phone.choose("dialog .key-way", "Enter the recovery key");
+    await submit(phone, { key: newKey });
+    await desk.reads("A new device has your keys", ".sidebar");
+    await phone.reads("This device has your keys now");
+    const link = await passwordLink(desk);
+    for (const user of [desk, phone]) {
+      await user.reads("You were signed out on this device", ".account-page");
+      await keepsOnlyKeys(user);
+    }
+    await follow(desk, link);
+    await submit(desk, { password: `${PASSWORD} 2` }, ".account-page");
+    await desk.choose(".entry", "Bob");
+    await desk.reads("better answer", ".timeline");
+    await desk.say(`again ${SECRET}`);
+    await receives(chat, "again");
+    await beginSignOut(desk);
+    await closeDialogs(desk);
+  });
+
+  await step("the sign-in of another user leaves the keys", async () => {
+    await follow(phone, invitation);
+    await submit(phone, { name: "Eve", password: PASSWORD }, ".account-page");
+    await phone.reads("Practice", ".conversation-head");
+    const ann = (await kept(desk)).databases.find((name) => name.startsWith("folkmoot of"));
+    await follow(desk, await passwordLink(phone));
+    const loaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
+    await submit(desk, { password: `${PASSWORD} 3` }, ".account-page");
+    await loaded;
+    await desk.reads("Practice", ".sidebar");
+    const { databases, rows } = await kept(desk);
+    assert.ok(databases.includes(ann) && rows.includes(`secret group.${chat.id}.state`));
+  });
+
+  const bare = (text) => text.replace(/[ +-]|%20/g, "").toUpperCase();
+  assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => bare(text).includes(bare(key)))));
   assert.ok(sent.some((text) => text.includes("plain toucan")));
   assert.deepEqual(
     sent.filter((text) => text.includes(SECRET)),
