@@ -117,7 +117,7 @@ async function encryptedText({ group, encrypted, recalled }: Push): Promise<stri
 
 async function notify(push: Push): Promise<void> {
   const { title, body, group, thread, seq, messages, recalled = false, encrypted } = push;
-  const text = encrypted !== undefined || (group !== null && isEncrypted(group)) ? await encryptedText(push) : body;
+  const text = encrypted !== undefined || isEncrypted(group ?? "") ? await encryptedText(push) : body;
   // Only the text of a message has markup.
   const line = seq === undefined ? text : plain(text) || text;
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
