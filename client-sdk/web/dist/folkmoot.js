@@ -18447,6 +18447,24 @@ var BrowserStore = class extends Store {
     super(indexedDbDriver(name, () => this.tab), options, options.key);
     this.name = name;
   }
+  /**
+   * Closes the store, and deletes all but the keys of encrypted conversations: for a session that has ended while this
+   * device may have the user's last keys. The next client with a store of this name is the same device.
+   */
+  async closeKeepingKeys() {
+    this.close();
+    const request = indexedDB.open(this.name);
+    request.onupgradeneeded = () => request.transaction?.abort();
+    const db = await result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
+    if (db === void 0) return;
+    const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
+    db.close();
+    transaction.objectStore("outbox").clear();
+    transaction.objectStore("entries").clear();
+    const state = transaction.objectStore("state");
+    for (const key of await result(state.getAllKeys())) if (!belongsToKeys(String(key))) state.delete(key);
+    await done(transaction);
+  }
   /** @internal */
   get channel() {
     return `folkmoot ${this.name}`;
@@ -18454,6 +18472,7 @@ var BrowserStore = class extends Store {
 };
 var VERSION = 1;
 var INSTANCE = "instance";
+var belongsToKeys = (key) => key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner"].includes(key);
 var FAULTS = {
   QuotaExceededError: "full",
   InvalidStateError: "broken",

@@ -8,4 +8,9 @@ export interface StoreOptions extends StoreLimits {
 export declare class BrowserStore extends Store {
     readonly name: string;
     constructor(options?: StoreOptions);
+    /**
+     * Closes the store, and deletes all but the keys of encrypted conversations: for a session that has ended while this
+     * device may have the user's last keys. The next client with a store of this name is the same device.
+     */
+    closeKeepingKeys(): Promise<void>;
 }

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SGQQKACQ.js";import"./part-PT6UNDWR.js";import"./part-ZKKJDUER.js";import"./part-DEEGJ55R.js";import"./part-HQGMWIBV.js";import"./part-MEI6GVQU.js";import"./part-Z6ZN6HMR.js";import"./part-3YR3ZHUP.js";import"./part-5XY6MRGC.js";import"./part-QB6NK56R.js";import"./part-LSMZJR3N.js";export{r as Members,o as roleName};

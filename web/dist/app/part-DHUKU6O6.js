@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-W3LSPOWF.js";import"./part-63PXKHSU.js";import"./part-3MSYEVN2.js";import"./part-AAYKD32U.js";import"./part-RNXGZIRW.js";import"./part-LSMZJR3N.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-FFK62VVT.js";import"./part-D7AK7SWD.js";import"./part-KE6UFCCZ.js";import"./part-QB6NK56R.js";import"./part-LSMZJR3N.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-M7HBQA6S.js";import"./part-KNU6MYE5.js";import"./part-Y3V6ODUG.js";import"./part-PZ564CII.js";import"./part-LSMZJR3N.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
