@@ -394,6 +394,11 @@ impl Keys for Keyring {
         self.state().shown.get(group, seq)
     }
 
+    fn has_key_of(&self, entry: &Entry) -> bool {
+        let device = self.vault.device();
+        device.is_ok_and(|device| self.decrypt(&device, entry).is_ok())
+    }
+
     fn proof(&self, entry: &Entry) -> Option<Bytes> {
         let device = self.vault.device().ok()?;
         let proof = self.decrypt(&device, entry).ok()?.proof;

@@ -75,6 +75,9 @@ pub(crate) trait Keys: ResponseKeys {
     /// The versions of that message. Empty if the application has got different messages.
     fn shown(&self, group: GroupId, seq: u64) -> Option<Vec<Version>>;
 
+    /// Whether the key that this device has now opens an entry, which is not opened yet.
+    fn has_key_of(&self, entry: &Entry) -> bool;
+
     /// What proves to others who wrote an entry, which is not opened yet.
     fn proof(&self, entry: &Entry) -> Option<Bytes>;
 

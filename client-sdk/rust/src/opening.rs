@@ -151,7 +151,7 @@ impl Group {
         work: impl FnOnce(&Entry) -> T,
     ) -> Result<T> {
         let missing = || Fault::from(Code::TargetNotFound);
-        let mut unopened = self
+        let unopened = self
             .target_unopened(seq)
             .await?
             .entries
@@ -163,13 +163,10 @@ impl Group {
             .pop()
             .ok_or_else(missing)?;
         let result = work(&opened);
-        // A forged copy may have replaced the key since.
-        keys.open_at_once(&mut unopened);
-        match (
-            opened.unreadable().or(unopened.unreadable()),
-            opened.signed_with(),
-        ) {
+        match (opened.unreadable(), opened.signed_with()) {
             (Some(reason), _) => Err(reason.into()),
+            // A forged copy may have replaced the key since.
+            (None, Some(_)) if !keys.has_key_of(&unopened) => Err(Unreadable::KeyPending.into()),
             (None, Some(_)) => Ok(result),
             (None, None) => Err(missing().into()),
         }

@@ -127,6 +127,8 @@ fn what_a_cut_off_region_wrote_appears_once_for_those_who_stay() {
         for member in [&bob, &cem] {
             group.add(member.user(), "").await.expect("added");
         }
+        // Bob cannot write on if Cem enters the tree just before the home goes.
+        cem.keys.status(group.id()).await.expect("in the tree");
         let there = bob.group(group.id());
         let before = there.send("before").await.expect("sent").seq;
         let mut view = there.view().await.expect("a view");
