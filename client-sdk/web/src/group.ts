@@ -634,6 +634,7 @@ export class Group extends Emitter<GroupEvents> {
   /** Reads what the log does not contain, after the server has activated the group. */
   async #readState(session: Session, answer: Activated): Promise<void> {
     this.#setLost(undefined);
+    if (this.#sync.waitsForKeys) this.#changed(); // no entry tells the list of this group
     this.presence.attach(session);
     this.#askResponses();
     this.#responses.attach(session);

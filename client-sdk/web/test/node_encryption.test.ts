@@ -147,6 +147,16 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     assert.deepEqual(conversations.list, []);
   });
 
+  test("who joins and has to wait gets the group in the list, with or without keys", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), device(node, "joins without keys")]);
+    const link = await (await groupOf(ann)).invites.link();
+    for (const { client } of [bob, cem]) {
+      await eventually(() => client.conversations.loaded, "the empty list");
+      await client.joinBy(link);
+      await eventually(() => client.conversations.list[0]?.waits === true, "the group in the list");
+    }
+  });
+
   test("two admins add two people at once, and somebody with a link waits to be let in", async () => {
     const [[ann, bob], [cem, dan], eve] = await Promise.all([two(), two(), person(node)]);
     const group = await groupOf(ann, bob);
