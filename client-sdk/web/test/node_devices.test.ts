@@ -215,7 +215,7 @@ describe("devices", { concurrency: 4 }, () => {
     await shows(phone, kept.id, "[before_keys]", "anybody?");
   });
 
-  test("new keys on a ready device keep the history, and a device with the replaced ones stays locked", async () => {
+  test("new keys on a ready device keep the history, and a device with the replaced ones is ended", async () => {
     const { ann, bob, id } = await pair();
     const stolen = await device(node, ann.name);
     await stolen.keys.recover(ann.recoveryKey);
@@ -224,7 +224,9 @@ describe("devices", { concurrency: 4 }, () => {
     await ann.keys.finishRekeys();
     await say(bob, id, "three");
     await shows(ann, id, "one", "two", "three");
-    assert.notEqual(await stolen.keys.refresh(), "ready");
+    assert.equal(await stolen.keys.refresh(), "ended");
+    await stolen.keys.requestLink();
+    assert.equal(await stolen.keys.refresh(), "ended");
     stolen.wire.onAnswer = (body) => body.case === "ownKeys" && body.value.devices?.signed.fill(7, 1);
     assert.notEqual(await stolen.keys.refresh(), "ready");
   });

@@ -22,6 +22,8 @@ interface Notes {
   readonly device: string;
   readonly newDevices: readonly string[];
   readonly isRecoveryKeyUnsaved: boolean;
+  /** The stored keys have been the user's. If they are locked now, the user has replaced them. */
+  readonly wasReady: boolean;
 }
 
 export interface WriteInput {
@@ -232,6 +234,7 @@ export class Device {
     const { core, host, vault } = this.#context;
     const { user } = needSession(this.#context).welcome;
     await vault.deleteConversations();
+    await this.note(() => ({ wasReady: false }));
     host.readLists(); // earlier sessions got nothing of encrypted conversations
     return core.call("newDevice", { user, device: host.device() });
   }
@@ -330,7 +333,8 @@ export class Device {
       const added = result.value.newDevices.map(String);
       const isListed = (id: string): boolean =>
         answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
-      await this.note(({ newDevices = [] }) => ({
+      await this.note(({ newDevices = [], wasReady = false }) => ({
+        wasReady: wasReady || result.value.standing === "ready",
         newDevices: [...new Set([...newDevices.filter(isListed), ...added])],
       }));
       return result;
@@ -339,7 +343,8 @@ export class Device {
     this.#status = await core.call("status", { own });
     const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
     const hadKeys = this.#markKeys(standing);
-    this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
+    const whyLocked = this.notes.wasReady ? "ended" : hadKeys ? "forgotten" : "locked";
+    this.#show(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
     if (standing === "ended") {
       await vault.deleteConversations();
       await vault.set(`${OWN}.damaged`, undefined);

@@ -26,7 +26,7 @@ export interface KeyStorage {
  * - `none`: the user has no keys. Call `setUp`.
  * - `locked`: the user has keys, and this device does not. Call `requestLink`, `recover` or `newKeys`.
  * - `forgotten`: the same, and this device has lost them, as when a browser deletes its data.
- * - `ended`: the same, because the user has ended this device.
+ * - `ended`: the same, because the user has ended this device, or has made new keys on another one.
  * - `ready`: this device reads and writes.
  */
 export type EncryptionState = "loading" | "none" | "locked" | "forgotten" | "ended" | "ready";

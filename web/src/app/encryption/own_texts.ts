@@ -50,8 +50,7 @@ const en = {
   unlockTitle: "Get your keys",
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
-    forgotten:
-      "This browser forgot its keys: that happens when it deletes the data of this site, and when you make new keys on another device.",
+    forgotten: "This browser forgot its keys: that happens when it deletes the data of this site.",
     ended: "The keys of this device were ended. Your messages are still there.",
   },
   byLink: "Use another device",
@@ -99,7 +98,7 @@ const en = {
   notice: {
     none: "Set up keys, so that you can have encrypted conversations.",
     locked: "This device cannot read your encrypted conversations yet.",
-    forgotten: "This browser forgot its keys, or they were replaced.",
+    forgotten: "This browser forgot its keys.",
     ended: "The keys of this device were ended.",
   },
   unsaved: "You have not saved a recovery key. Without one, your encrypted messages are lost with this device.",
@@ -182,7 +181,7 @@ const zh: typeof en = {
   unlockTitle: "获取密钥",
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
-    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据或你在其他设备上更换密钥时，会发生这种情况。",
+    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据时，会发生这种情况。",
     ended: "本设备的密钥已被结束。你的消息仍然存在。",
   },
   byLink: "使用另一台设备",
@@ -225,7 +224,7 @@ const zh: typeof en = {
   notice: {
     none: "设置密钥后即可使用加密会话。",
     locked: "本设备还不能读取你的加密会话。",
-    forgotten: "此浏览器丢失了密钥，或密钥已被更换。",
+    forgotten: "此浏览器丢失了密钥。",
     ended: "本设备的密钥已被结束。",
   },
   unsaved: "你还没有保存恢复密钥。没有它，本设备丢失时加密消息也会丢失。",

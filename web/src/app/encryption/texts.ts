@@ -39,8 +39,7 @@ const en = {
     missing: "This page cannot open encrypted conversations.",
     none: "You need keys to read and write here.",
     locked: "This device does not have your keys yet. Until it does, it cannot read here, and your messages wait.",
-    forgotten:
-      "This browser forgot its keys, or they were replaced. Until it has them again, it cannot read here, and your messages wait.",
+    forgotten: "This browser forgot its keys. Until it has them again, it cannot read here, and your messages wait.",
     ended: "The keys of this device were ended. Until it has them again, it cannot read here, and your messages wait.",
   },
   notEncrypted: "This chat is not encrypted, because one of you has no keys.",
@@ -118,7 +117,7 @@ const zh: typeof en = {
     missing: "此页面无法打开加密会话。",
     none: "需要密钥才能在这里读写消息。",
     locked: "本设备还没有你的密钥。在此之前无法读取这里的消息，你的消息会等待发送。",
-    forgotten: "此浏览器丢失了密钥，或密钥已被更换。重新获得之前无法读取这里的消息，你的消息会等待发送。",
+    forgotten: "此浏览器丢失了密钥。重新获得之前无法读取这里的消息，你的消息会等待发送。",
     ended: "本设备的密钥已被结束。重新获得之前无法读取这里的消息，你的消息会等待发送。",
   },
   notEncrypted: "此聊天未加密，因为你们中有一方没有密钥。",
