@@ -326,7 +326,9 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
 
   await step("messages wait while a compared safety number has changed", async () => {
     const keys = await cem.client.encryption();
-    await group.send("with old keys").done;
+    const picture = await (await fetch(`${url}icon-192.png`)).blob();
+    const file = await group.media.upload(picture, { name: "old.png", type: "image/png" }).done;
+    await group.post({ text: "with old keys", attach: [{ ...file, width: 192, height: 192 }] }).done;
     await desk.press("Safety number: Cem", ".panel");
     const { digits } = await keys.safetyNumber(group.view.messages.findLast(({ nick }) => nick === "Ann").sender);
     assert.equal(await textOf(desk, ".key-text"), digits);
@@ -350,6 +352,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   });
 
   await step("a new device says why it cannot read, and gets the keys by its link", async () => {
+    await chat.send("still unread").done;
     phone = await openPage(t, desk, url, PHONE, true);
     await submit(phone, { name: "Ann", password: PASSWORD }, ".account-page");
     await phone.reads("This device cannot read your encrypted conversations yet", ".sidebar");
@@ -367,6 +370,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads("Add Chrome on Linux?", "dialog");
     assert.doesNotMatch(await desk.browser.value("location.href"), /device=/);
     await look(desk, "approve");
+    await desk.reads("Bob", ".entry:has(.badge)");
     await desk.press("Add this device", "dialog");
     await phone.reads("better answer", ".timeline");
     await phone.holds(`draft ${SECRET}`);
@@ -391,6 +395,22 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await open(desk, group.id);
     await desk.reads("You use a new device", ".timeline");
     await look(desk, "new-device");
+  });
+
+  await step("a message with former keys keeps its mark outside of the timeline", async () => {
+    await phone.menu(".message", "with old keys");
+    await phone.press("Forward", ".popover");
+    await phone.reads("It is not certain who wrote", "dialog");
+    await closeDialogs(phone);
+    await open(phone, `${group.id}/search`);
+    await phone.write("old keys", ".panel .field");
+    await phone.reads("⚠ with old keys", ".panel");
+    await open(phone, `${group.id}/shared`);
+    await phone.click(".shared-photos .picture:has(.is-doubt)");
+    await phone.reads("Signed with keys that the sender has replaced", ".viewer");
+    await phone.press("Close", ".viewer");
+    await phone.lacks(".viewer");
+    await open(phone, group.id);
   });
 
   await step("ending the other devices also ends their keys", async () => {

@@ -44,3 +44,30 @@ test("no session that the node names hides a device with keys", async () => {
     ["0a 2", "ff 4", "0c undefined", "undefined 1", "undefined 3"],
   );
 });
+
+test("the key `encryption` hides the switch, offers it, or turns it on for chats", async () => {
+  const { switchState } = await appModule("encryption/switch_state.ts");
+  const shown = (...given) => {
+    const { isOn, isShown } = switchState(...given);
+    return `${isShown ? "shown" : "hidden"} ${isOn ? "on" : "off"}`;
+  };
+  for (const [mode, direct, group] of [
+    [undefined, "hidden off", "hidden off"],
+    ["off", "hidden off", "hidden off"],
+    ["offer", "shown off", "shown off"],
+    ["direct", "shown on", "shown off"],
+  ]) {
+    assert.deepEqual([shown(mode, "direct"), shown(mode, "group")], [direct, group], mode);
+  }
+  assert.equal(shown("direct", "direct", false), "shown off");
+  assert.equal(shown("off", "group", true), "shown on", "the user's choice never changes unseen");
+});
+
+test("a read mark stops before a message that may still open, and passes one that never will", async () => {
+  const { hasUnopened } = await appModule("encryption/unopened.ts");
+  const message = (seq, next, recalled = false) => ({ seq, kind: "message", recalled, unreadable: next && { next } });
+  assert.ok(hasUnopened([message(1, "wait"), message(2)], 0));
+  assert.ok(hasUnopened([message(1, "wait"), { seq: 2, kind: "event" }], 2), "it stands for later edits and replies");
+  assert.ok(!hasUnopened([message(1, "wait"), message(2)], 1));
+  assert.ok(!hasUnopened([message(1, "ask_sender"), message(2, "wait", true)], 0));
+});

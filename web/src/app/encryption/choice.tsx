@@ -5,6 +5,7 @@ import { Switch } from "../parts/switch.tsx";
 import { t } from "../preferences.ts";
 import { useEncryption } from "./hooks.ts";
 import { ownWords } from "./own_texts.ts";
+import { switchState } from "./switch_state.ts";
 import { explainLoading, words } from "./texts.ts";
 
 const KeysDialog = lazyPart(() => import("./dialog.tsx"), "KeysDialog");
@@ -28,7 +29,7 @@ export function useEncryptedChoice(kind: "direct" | "group"): Choice {
   if (encryption?.mode !== undefined && encryption.mode !== mode) setMode(encryption.mode);
   const [chosen, setChosen] = useState<boolean>();
   const [onClosed, setOnClosed] = useState<() => void>();
-  const isOn = chosen ?? (mode === "direct" && kind === "direct");
+  const { isOn, isShown } = switchState(mode, kind, chosen);
   const isPrepared = (): boolean => encryption?.state === "ready" && !encryption.isRecoveryKeyUnsaved;
   const close = (): void => {
     setOnClosed(undefined);
@@ -38,9 +39,7 @@ export function useEncryptedChoice(kind: "direct" | "group"): Choice {
   return {
     isOn,
     isChosen: chosen !== undefined,
-    field: (isOn || mode === "offer" || mode === "direct") && (
-      <Switch name="encrypted" label={t.encrypted} help={help} isOn={isOn} onChange={setChosen} />
-    ),
+    field: isShown && <Switch name="encrypted" label={t.encrypted} help={help} isOn={isOn} onChange={setChosen} />,
     dialog: onClosed !== undefined && (
       <Suspense>
         <KeysDialog onClose={close} />
