@@ -215,6 +215,24 @@ describe("devices", { concurrency: 4 }, () => {
     await shows(phone, kept.id, "[before_keys]", "anybody?");
   });
 
+  test("a device knows beforehand that the recovery key would end another one", async () => {
+    const phone = await device(node, (await person(node)).name);
+    const isFullWith = async (others: number, ...own: bigint[]): Promise<boolean> => {
+      const ids = [...Array.from({ length: others }, (_, at) => BigInt(at + 1)), ...own];
+      phone.wire.onAnswer = (body) => {
+        const listed = body.case === "ownKeys" ? body.value.devices : undefined;
+        const [first] = listed?.devices ?? [];
+        if (listed && first) listed.devices = ids.map((device) => ({ ...first, device }));
+      };
+      await phone.keys.refresh();
+      return phone.keys.isFull;
+    };
+    assert.deepEqual(
+      [await isFullWith(9), await isFullWith(10), await isFullWith(9, phone.client.device)],
+      [false, true, false],
+    );
+  });
+
   test("new keys on a ready device keep the history, and a device with the replaced ones is ended", async () => {
     const { ann, bob, id } = await pair();
     const stolen = await device(node, ann.name);

@@ -65,6 +65,9 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   get devices(): readonly KeyDevice[] {
     return this.#device.devices;
   }
+  get isFull(): boolean {
+    return this.#device.isFull;
+  }
   get isRecoveryKeyUnsaved(): boolean {
     return this.state === "ready" && this.#device.notes.isRecoveryKeyUnsaved === true;
   }

@@ -14,6 +14,8 @@ const OWN = "device";
 const NOTES = "device.notes";
 /** Writes of the user's devices in one call. Other devices may be first. */
 const WRITE_TRIES = 8;
+/** Of one user. The keys and the servers have the same limit. */
+const DEVICES_MOST = 10;
 const USERS_AT_ONCE = 200;
 
 /** Numbers of 64 bits are decimal texts. */
@@ -83,6 +85,12 @@ export class Device {
       session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || undefined,
       renewedAt: renewedMs,
     }));
+  }
+
+  /** By the node's list: a device without keys cannot open the signed one. */
+  get isFull(): boolean {
+    const listed = this.#answer?.devices?.devices ?? [];
+    return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
   }
 
   get about(): About {

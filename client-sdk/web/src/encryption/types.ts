@@ -103,6 +103,8 @@ export interface Encryption {
   /** Whether new conversations can be encrypted. `direct`: preselect it for direct chats. Undefined while disconnected. */
   readonly mode: "off" | "offer" | "direct" | undefined;
   readonly devices: readonly KeyDevice[];
+  /** Ten other devices have the user's keys, so `recover` ends one of them. Tell the user first. */
+  readonly isFull: boolean;
   /** `setUp` has run here, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
   readonly isRecoveryKeyUnsaved: boolean;
   /** Ids of the conversations that still need a new key after a change of the devices. */

@@ -51,8 +51,11 @@ const en = {
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
     forgotten: "This browser forgot its keys: that happens when it deletes the data of this site.",
-    ended: "The keys of this device were ended. Your messages are still there.",
+    ended:
+      "The keys of this device were ended. That happens when you end it or make new keys on another device, and when an eleventh device takes its place. Your messages are still there.",
   },
+  endsAnother:
+    "Ten devices have your keys already. If you continue, one of them loses its keys: one that was not used for a long time, or else the one that was added last. To choose yourself, first end one on a device that has your keys.",
   byLink: "Use another device",
   byLinkHelp: "Scan a code with a device that has your keys.",
   byRecoveryKey: "Enter the recovery key",
@@ -182,8 +185,11 @@ const zh: typeof en = {
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
     forgotten: "此浏览器丢失了密钥：浏览器删除网站数据时，会发生这种情况。",
-    ended: "本设备的密钥已被结束。你的消息仍然存在。",
+    ended:
+      "本设备的密钥已被结束。在其他设备上结束本设备或生成新密钥，或第十一台设备取代本设备时，会发生这种情况。你的消息仍然存在。",
   },
+  endsAnother:
+    "已有十台设备持有你的密钥。如果继续，其中一台将失去密钥：长期未使用的那台，否则是最后添加的那台。如需自己选择，请先在持有密钥的设备上结束一台。",
   byLink: "使用另一台设备",
   byLinkHelp: "用持有你密钥的设备扫描二维码。",
   byRecoveryKey: "输入恢复密钥",

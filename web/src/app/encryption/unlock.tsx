@@ -35,6 +35,7 @@ export function Unlock({ encryption, why, onClose }: Props) {
         </>
       )}
       {way === "link" && <OwnLink encryption={encryption} />}
+      {way === "key" && encryption.isFull && <p className="notice">{w.endsAnother}</p>}
       {way === "key" && <EnterRecoveryKey action={w.continue} use={(typed) => encryption.recover(typed)} />}
       {way === "loss" && (
         <Effects effects={Object.values(w.lossEffects)} action={w.giveUp} onAccept={() => setWay("new")} />
