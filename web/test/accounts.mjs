@@ -214,11 +214,20 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
   });
 
   await step("a password link ends the open page, and leads back in", async () => {
+    await bob.choose(".entry", "Engine room");
+    await bob.write("too late");
+    server.cut = true;
+    await bob.say("too late");
+    await bob.sees(`document.querySelector(".ticks.is-waiting")`, "the waiting message");
     const { link } = await node.post(`/v1/people/${bobId}/password-link`, {});
+    server.cut = false;
+    await bob.browser.value(`void dispatchEvent(new Event("online"))`);
     await bob.reads("You were signed out on this device", PAGE);
+    await bob.reads("You had messages that were not sent yet", PAGE);
     await forgetsMessages(bob);
     await open(bob, link);
     await bob.reads("You sign in as “bob”", PAGE);
+    await bob.reads("You had messages that were not sent yet", PAGE);
     await inspect(bob, "password-link");
     await submit(bob, { password: PASSWORDS.linked });
     await bob.choose(".entry", "Engine room");
@@ -228,6 +237,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
   await step("the open page of a disabled person ends", async () => {
     await node.post(`/v1/people/${bobId}/disable`, { disabled: true });
     await bob.reads("Your account is disabled", `${PAGE} .notice`);
+    await bob.lacks(".notice + .notice"); // nothing was unsent this time
     await forgetsMessages(bob);
     await inspect(bob, "disabled");
     await submit(bob, { name: "Bob", password: PASSWORDS.linked });

@@ -24,6 +24,8 @@ export interface Account {
 const ACCOUNT = "folkmoot account";
 /** The subject follows. */
 const KEPT_STORE = "folkmoot kept store of ";
+/** Set from the end of a session that has deleted unsent messages until the next sign-in. */
+export const LOST_UNSENT = "folkmoot lost unsent";
 const CONFIG = "folkmoot app";
 /** What the address named before the user went to sign in. */
 const GOAL = "folkmoot goal";

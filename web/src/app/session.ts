@@ -1,6 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { forgetInTab, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, type Account, type Config, type Ending } from "./account.ts";
+import { forgetInTab, LOST_UNSENT, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
@@ -43,6 +43,7 @@ export class Session {
     this.#onEnded = onEnded;
     this.#account = account;
     this.config = config;
+    write(LOST_UNSENT, undefined);
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
@@ -104,7 +105,10 @@ export class Session {
 
   #end(ending: Ending, told?: Farewell): void {
     if (this.#isSignedOut) return;
-    const { until } = this.chat.admission.get("own") ?? {};
+    const { admission, client, uploads } = this.chat;
+    const { until } = admission.get("own") ?? {};
+    const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
+    if (hasUnsent && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
     const forgotten = told === undefined ? this.forget(ending, ending !== "deleted") : this.#follow(told);
     void forgotten.then(() => ending === "replaced" && location.reload());

@@ -1,6 +1,8 @@
 /** The frame of the pages that people see before they are signed in. */
 import { useEffect, type ReactNode } from "react";
+import { LOST_UNSENT, read } from "../account.ts";
 import { setPreferences, t } from "../preferences.ts";
+import { words } from "./texts.ts";
 
 export function Page({ title, above, picture, children }: { title: string; above?: string; picture?: ReactNode; children: ReactNode }) {
   useEffect(() => void (document.title = title), [title]);
@@ -13,6 +15,7 @@ export function Page({ title, above, picture, children }: { title: string; above
           {above !== undefined && <p className="quiet">{above}</p>}
           <h1 dir="auto">{title}</h1>
         </header>
+        {read<boolean>(LOST_UNSENT) && <p className="notice" role="status">{words().lostUnsent}</p>}
         {children}
       </div>
       <button className="link-button" lang={other} onClick={() => void setPreferences({ language: other })}>{label}</button>
