@@ -340,7 +340,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await keys.finishRekeys();
     await desk.reads("The safety number of Cem has changed", ".key-bar");
     await desk.say(`later ${SECRET}`);
-    await desk.reads("The keys of this conversation are not ready", ".message.is-pending");
+    await desk.reads("are not ready. This is not sent until that changes.", ".message.is-pending");
     await look(desk, "unconfirmed");
     await desk.press("Check", ".key-bar");
     await desk.reads("This is not the number that you compared", "dialog");

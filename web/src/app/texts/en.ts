@@ -147,6 +147,7 @@ export const en = {
   encryptedMessage: "Encrypted message",
   unreadable: "This device cannot read this message",
   waitsToRead: "Waiting to be let in",
+  waitsUntilThen: "This is not sent until that changes.",
   goesOutLater: "This goes out by itself.",
   retry: "Send again",
   discard: "Discard",

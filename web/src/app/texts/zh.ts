@@ -142,6 +142,7 @@ export const zh: Texts = {
   encryptedMessage: "加密消息",
   unreadable: "本设备无法读取这条消息",
   waitsToRead: "等待成员允许读取",
+  waitsUntilThen: "问题解决之前，这条消息不会发出。",
   goesOutLater: "稍后会自动发送。",
   retry: "重新发送",
   discard: "放弃",

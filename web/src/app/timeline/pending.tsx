@@ -145,7 +145,9 @@ function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
 function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
   if (state !== "sending" || delayedBy === undefined) return undefined;
   if (delayedBy.message.includes("short of disk space")) return t.shortOfDisk;
-  const why = delayedBy.code === LocalCode.Encryption ? reason(delayedBy) : knownRefusal(delayedBy.message, t);
+  // Somebody may have to act first, as the bar above the composer says.
+  if (delayedBy.code === LocalCode.Encryption) return `${reason(delayedBy)} ${t.waitsUntilThen}`;
+  const why = knownRefusal(delayedBy.message, t);
   return why && `${why} ${t.goesOutLater}`;
 }
 
