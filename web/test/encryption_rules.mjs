@@ -71,3 +71,8 @@ test("a read mark stops before a message that may still open, and passes one tha
   assert.ok(!hasUnopened([message(1, "wait"), message(2)], 1));
   assert.ok(!hasUnopened([message(1, "ask_sender"), message(2, "wait", true)], 0));
 });
+
+test("one notice names all new devices, and counts those of the same name", async () => {
+  const { withCounts } = await appModule("encryption/name_counts.ts");
+  assert.deepEqual(withCounts(["Chrome", "Safari", "Chrome", "Chrome"]), ["Chrome (3)", "Safari"]);
+});

@@ -13,6 +13,7 @@ import { type Encryption, isEncrypted } from "../sdk.ts";
 import { LIST } from "../trail.ts";
 import { linkInAddress } from "./device_link.ts";
 import { useEncryption } from "./hooks.ts";
+import { withCounts } from "./name_counts.ts";
 import { ownWords, whyMissing } from "./own_texts.ts";
 import { words } from "./texts.ts";
 
@@ -84,6 +85,15 @@ function useLackOfKeys(encryption: Encryption | undefined): ReactNode {
   return <Notice text={text} actions={[open, [t.notNow, close]]} />;
 }
 
+function NewDevices({ encryption, seeDevices }: { encryption: Encryption; seeDevices: [string, () => void] }) {
+  const w = ownWords();
+  const added = encryption.devices.filter(({ isNew, isThis }) => isNew && !isThis);
+  if (added.length === 0) return null;
+  const names = withCounts(added.map(({ name }) => isolated(accountWords().deviceName(name))));
+  const confirm = () => attempt(() => encryption.markDevicesSeen(added.map(({ id }) => id)));
+  return <Notice text={w.newDevices(added.length, names)} actions={[[w.itWasMe, confirm], seeDevices]} />;
+}
+
 export function KeyNotices() {
   const w = ownWords();
   const { client } = useChat();
@@ -99,20 +109,13 @@ export function KeyNotices() {
   const seeDevices: [string, () => void] = [w.seeDevices, () => setShowsDevices(true)];
   return (
     <>
-      {lack}
-      {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${whyMissing()}`} />}
-      {encryption?.isRecoveryKeyUnsaved && <Notice text={w.unsaved} actions={[[w.saveOne, openKeys]]} />}
-      {isReady &&
-        encryption.devices
-          .filter(({ isNew, isThis }) => isNew && !isThis)
-          .map(({ id, name }) => (
-            <Notice
-              key={id}
-              text={w.newDevice(isolated(accountWords().deviceName(name)))}
-              actions={[[w.itWasMe, () => attempt(() => encryption.markDevicesSeen([id]))], seeDevices]}
-            />
-          ))}
-      {isSlow && <Notice text={w.unfinished(unfinished)} actions={[seeDevices]} />}
+      <div className="key-notices">
+        {lack}
+        {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${whyMissing()}`} />}
+        {encryption?.isRecoveryKeyUnsaved && <Notice text={w.unsaved} actions={[[w.saveOne, openKeys]]} />}
+        {isReady && <NewDevices encryption={encryption} seeDevices={seeDevices} />}
+        {isSlow && <Notice text={w.unfinished(unfinished)} actions={[seeDevices]} />}
+      </div>
       <Suspense>
         {link !== undefined && <ApproveLink key={link} link={link} onClose={endLink} />}
         {showsDevices && <Devices onClose={() => setShowsDevices(false)} />}

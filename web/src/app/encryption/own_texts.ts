@@ -106,7 +106,8 @@ const en = {
   },
   unsaved: "You have not saved a recovery key. Without one, your encrypted messages are lost with this device.",
   saveOne: "Save one",
-  newDevice: (name: string) => `A new device has your keys: ${name}.`,
+  newDevices: (count: number, names: readonly string[]) =>
+    `${count === 1 ? "A new device has" : `${count} new devices have`} your keys: ${names.join(", ")}.`,
   itWasMe: "That was me",
   seeDevices: "See devices",
 
@@ -235,7 +236,7 @@ const zh: typeof en = {
   },
   unsaved: "你还没有保存恢复密钥。没有它，本设备丢失时加密消息也会丢失。",
   saveOne: "去保存",
-  newDevice: (name) => `一台新设备持有你的密钥：${name}。`,
+  newDevices: (count, names) => `${count === 1 ? "一" : `${count} `}台新设备持有你的密钥：${names.join("、")}。`,
   itWasMe: "是我本人",
   seeDevices: "查看设备",
 

@@ -1,0 +1,7 @@
+/** Each name once, in the order of its first use, with its number if it is repeated. */
+export function withCounts(names: readonly string[]): string[] {
+  return [...new Set(names)].map((name) => {
+    const count = names.filter((one) => one === name).length;
+    return count === 1 ? name : `${name} (${count})`;
+  });
+}
