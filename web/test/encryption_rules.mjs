@@ -76,3 +76,10 @@ test("one notice names all new devices, and counts those of the same name", asyn
   const { withCounts } = await appModule("encryption/name_counts.ts");
   assert.deepEqual(withCounts(["Chrome", "Safari", "Chrome", "Chrome"]), ["Chrome (3)", "Safari"]);
 });
+
+test("nobody is told to ask the sender of their own message", async () => {
+  const { helpsToAskAgain } = await appModule("encryption/advice.ts");
+  const lost = { reason: "before_keys", next: "ask_sender" };
+  assert.deepEqual([helpsToAskAgain(lost, false), helpsToAskAgain(lost, true)], [true, false]);
+  assert.ok(!helpsToAskAgain({ reason: "key_pending", next: "wait" }, false));
+});

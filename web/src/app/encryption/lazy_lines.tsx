@@ -15,11 +15,11 @@ export const KeyLine = (props: ComponentProps<typeof LoadedKeyLine>) => (
   </Suspense>
 );
 
-export function UnreadableLine({ unreadable }: { unreadable: Unreadable }) {
+export function UnreadableLine(props: { unreadable: Unreadable; isOwn: boolean }) {
   const withoutReason = <p className="is-recalled">{t.unreadable}</p>;
   return (
     <Suspense fallback={withoutReason}>
-      <LoadedUnreadableLine unreadable={unreadable} fallback={withoutReason} />
+      <LoadedUnreadableLine {...props} fallback={withoutReason} />
     </Suspense>
   );
 }

@@ -2,6 +2,7 @@
 import { isolated, useMe, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import type { Group, KeyChange, Signer, Unreadable } from "../sdk.ts";
+import { helpsToAskAgain } from "./advice.ts";
 import { words } from "./texts.ts";
 
 export function KeyLine({ group, change: { kind, user } }: { group: Group; change: KeyChange }) {
@@ -16,8 +17,9 @@ export function KeyLine({ group, change: { kind, user } }: { group: Group; chang
   );
 }
 
-export function UnreadableLine({ unreadable }: { unreadable: Unreadable }) {
-  return <p className="is-recalled is-unreadable">{words().unreadable[unreadable.reason]}</p>;
+export function UnreadableLine({ unreadable, isOwn }: { unreadable: Unreadable; isOwn: boolean }) {
+  const advice = helpsToAskAgain(unreadable, isOwn) ? words().askAgain : "";
+  return <p className="is-recalled is-unreadable">{words().unreadable[unreadable.reason] + advice}</p>;
 }
 
 /** Stands above a message that may not be what it seems. */

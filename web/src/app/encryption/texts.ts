@@ -11,12 +11,13 @@ const en = {
   unreadable: {
     no_keys: "This device has no keys for this message. It appears when the device has them.",
     key_pending: "The key of this message is on its way. It appears by itself.",
-    before_keys: "This message was written for keys that you do not have. Ask the sender to send it again.",
-    bad_key: "Your key for this message is faulty. Ask the sender to send it again.",
-    damaged: "This message is damaged. Ask the sender to send it again.",
+    before_keys: "This message was written for keys that you do not have.",
+    bad_key: "Your key for this message is faulty.",
+    damaged: "This message is damaged.",
     forged:
       "Nothing proves who wrote this message, so it stays hidden. Ask the sender, and tell the server’s operator.",
   },
+  askAgain: " Ask the sender to send it again.",
   signer: {
     former: "Signed with keys that the sender has replaced",
     unconfirmed: "Signed with keys that you have not confirmed",
@@ -90,11 +91,12 @@ const zh: typeof en = {
   unreadable: {
     no_keys: "本设备没有这条消息的密钥。获得密钥后即可显示。",
     key_pending: "正在获取这条消息的密钥，稍后会自动显示。",
-    before_keys: "这条消息使用了你没有的密钥。请让发送者重新发送。",
-    bad_key: "你的这条消息的密钥有误。请让发送者重新发送。",
-    damaged: "这条消息已损坏。请让发送者重新发送。",
+    before_keys: "这条消息使用了你没有的密钥。",
+    bad_key: "你的这条消息的密钥有误。",
+    damaged: "这条消息已损坏。",
     forged: "无法证明这条消息是谁写的，因此不予显示。请询问发送者，并告知服务器运营者。",
   },
+  askAgain: "请让发送者重新发送。",
   signer: {
     former: "签名所用的密钥已被发送者更换",
     unconfirmed: "签名所用的密钥未经你确认",

@@ -107,7 +107,7 @@ function ShownMessage(props: MessageProps) {
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <Suspense fallback={<CardOutline height={PACKET_PX} />}><PacketCard group={group} packet={packet} message={message} /></Suspense>}
-        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? <UnreadableLine unreadable={unreadable} /> : (
+        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? <UnreadableLine unreadable={unreadable} isOwn={isOwn} /> : (
           <MessageBody group={group.id} message={message} sender={sender} text={text} contentKind={message.contentKind} data={message.data}>
             {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
               <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
