@@ -215,7 +215,25 @@ describe("devices", { concurrency: 4 }, () => {
     await shows(phone, kept.id, "[before_keys]", "anybody?");
   });
 
-  test("new keys on a ready device keep the history, and a device with the replaced ones stays locked", async () => {
+  test("a device knows beforehand that the recovery key would end another one", async () => {
+    const phone = await device(node, (await person(node)).name);
+    const isFullWith = async (others: number, ...own: bigint[]): Promise<boolean> => {
+      const ids = [...Array.from({ length: others }, (_, at) => BigInt(at + 1)), ...own];
+      phone.wire.onAnswer = (body) => {
+        const listed = body.case === "ownKeys" ? body.value.devices : undefined;
+        const [first] = listed?.devices ?? [];
+        if (listed && first) listed.devices = ids.map((device) => ({ ...first, device }));
+      };
+      await phone.keys.refresh();
+      return phone.keys.isFull;
+    };
+    assert.deepEqual(
+      [await isFullWith(9), await isFullWith(10), await isFullWith(9, phone.client.device)],
+      [false, true, false],
+    );
+  });
+
+  test("new keys on a ready device keep the history, and a device with the replaced ones is ended", async () => {
     const { ann, bob, id } = await pair();
     const stolen = await device(node, ann.name);
     await stolen.keys.recover(ann.recoveryKey);
@@ -224,7 +242,9 @@ describe("devices", { concurrency: 4 }, () => {
     await ann.keys.finishRekeys();
     await say(bob, id, "three");
     await shows(ann, id, "one", "two", "three");
-    assert.notEqual(await stolen.keys.refresh(), "ready");
+    assert.equal(await stolen.keys.refresh(), "ended");
+    await stolen.keys.requestLink();
+    assert.equal(await stolen.keys.refresh(), "ended");
     stolen.wire.onAnswer = (body) => body.case === "ownKeys" && body.value.devices?.signed.fill(7, 1);
     assert.notEqual(await stolen.keys.refresh(), "ready");
   });

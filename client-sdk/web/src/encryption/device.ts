@@ -14,6 +14,8 @@ const OWN = "device";
 const NOTES = "device.notes";
 /** Writes of the user's devices in one call. Other devices may be first. */
 const WRITE_TRIES = 8;
+/** Of one user. The keys and the servers have the same limit. */
+const DEVICES_MOST = 10;
 const USERS_AT_ONCE = 200;
 
 /** Numbers of 64 bits are decimal texts. */
@@ -22,6 +24,8 @@ interface Notes {
   readonly device: string;
   readonly newDevices: readonly string[];
   readonly isRecoveryKeyUnsaved: boolean;
+  /** The stored keys have been the user's. If they are locked now, the user has replaced them. */
+  readonly wasReady: boolean;
 }
 
 export interface WriteInput {
@@ -81,6 +85,12 @@ export class Device {
       session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || undefined,
       renewedAt: renewedMs,
     }));
+  }
+
+  /** By the node's list: a device without keys cannot open the signed one. */
+  get isFull(): boolean {
+    const listed = this.#answer?.devices?.devices ?? [];
+    return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
   }
 
   get about(): About {
@@ -232,6 +242,7 @@ export class Device {
     const { core, host, vault } = this.#context;
     const { user } = needSession(this.#context).welcome;
     await vault.deleteConversations();
+    await this.note(() => ({ wasReady: false }));
     host.readLists(); // earlier sessions got nothing of encrypted conversations
     return core.call("newDevice", { user, device: host.device() });
   }
@@ -330,7 +341,8 @@ export class Device {
       const added = result.value.newDevices.map(String);
       const isListed = (id: string): boolean =>
         answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
-      await this.note(({ newDevices = [] }) => ({
+      await this.note(({ newDevices = [], wasReady = false }) => ({
+        wasReady: wasReady || result.value.standing === "ready",
         newDevices: [...new Set([...newDevices.filter(isListed), ...added])],
       }));
       return result;
@@ -339,7 +351,8 @@ export class Device {
     this.#status = await core.call("status", { own });
     const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
     const hadKeys = this.#markKeys(standing);
-    this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
+    const whyLocked = this.notes.wasReady ? "ended" : hadKeys ? "forgotten" : "locked";
+    this.#show(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
     if (standing === "ended") {
       await vault.deleteConversations();
       await vault.set(`${OWN}.damaged`, undefined);

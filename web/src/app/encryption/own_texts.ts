@@ -50,10 +50,12 @@ const en = {
   unlockTitle: "Get your keys",
   why: {
     locked: "Your encrypted conversations need your keys, and this device does not have them yet.",
-    forgotten:
-      "This browser forgot its keys: that happens when it deletes the data of this site, and when you make new keys on another device.",
-    ended: "The keys of this device were ended. Your messages are still there.",
+    forgotten: "This browser forgot its keys: that happens when it deletes the data of this site.",
+    ended:
+      "The keys of this device were ended. That happens when you end it or make new keys on another device, and when an eleventh device takes its place. Your messages are still there.",
   },
+  endsAnother:
+    "Ten devices have your keys already. If you continue, one of them loses its keys: one that was not used for a long time, or else the one that was added last. To choose yourself, first end one on a device that has your keys.",
   byLink: "Use another device",
   byLinkHelp: "Scan a code with a device that has your keys.",
   byRecoveryKey: "Enter the recovery key",
@@ -99,12 +101,13 @@ const en = {
   notice: {
     none: "Set up keys, so that you can have encrypted conversations.",
     locked: "This device cannot read your encrypted conversations yet.",
-    forgotten: "This browser forgot its keys, or they were replaced.",
+    forgotten: "This browser forgot its keys.",
     ended: "The keys of this device were ended.",
   },
   unsaved: "You have not saved a recovery key. Without one, your encrypted messages are lost with this device.",
   saveOne: "Save one",
-  newDevice: (name: string) => `A new device has your keys: ${name}.`,
+  newDevices: (count: number, names: readonly string[]) =>
+    `${count === 1 ? "A new device has" : `${count} new devices have`} your keys: ${names.join(", ")}.`,
   itWasMe: "That was me",
   seeDevices: "See devices",
 
@@ -182,9 +185,12 @@ const zh: typeof en = {
   unlockTitle: "获取密钥",
   why: {
     locked: "加密会话需要你的密钥，本设备还没有。",
-    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据或你在其他设备上更换密钥时，会发生这种情况。",
-    ended: "本设备的密钥已被结束。你的消息仍然存在。",
+    forgotten: "此浏览器丢失了密钥：浏览器删除网站数据时，会发生这种情况。",
+    ended:
+      "本设备的密钥已被结束。在其他设备上结束本设备或生成新密钥，或第十一台设备取代本设备时，会发生这种情况。你的消息仍然存在。",
   },
+  endsAnother:
+    "已有十台设备持有你的密钥。如果继续，其中一台将失去密钥：长期未使用的那台，否则是最后添加的那台。如需自己选择，请先在持有密钥的设备上结束一台。",
   byLink: "使用另一台设备",
   byLinkHelp: "用持有你密钥的设备扫描二维码。",
   byRecoveryKey: "输入恢复密钥",
@@ -225,12 +231,12 @@ const zh: typeof en = {
   notice: {
     none: "设置密钥后即可使用加密会话。",
     locked: "本设备还不能读取你的加密会话。",
-    forgotten: "此浏览器丢失了密钥，或密钥已被更换。",
+    forgotten: "此浏览器丢失了密钥。",
     ended: "本设备的密钥已被结束。",
   },
   unsaved: "你还没有保存恢复密钥。没有它，本设备丢失时加密消息也会丢失。",
   saveOne: "去保存",
-  newDevice: (name) => `一台新设备持有你的密钥：${name}。`,
+  newDevices: (count, names) => `${count === 1 ? "一" : `${count} `}台新设备持有你的密钥：${names.join("、")}。`,
   itWasMe: "是我本人",
   seeDevices: "查看设备",
 
