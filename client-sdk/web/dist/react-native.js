@@ -7225,7 +7225,7 @@ var init_timers = __esm({
 });
 
 // src/encryption/device.ts
-var OWN, NOTES, WRITE_TRIES, USERS_AT_ONCE, noKeys, rowsOf, Device;
+var OWN, NOTES, WRITE_TRIES, DEVICES_MOST, USERS_AT_ONCE, noKeys, rowsOf, Device;
 var init_device = __esm({
   "src/encryption/device.ts"() {
     "use strict";
@@ -7239,6 +7239,7 @@ var init_device = __esm({
     OWN = "device";
     NOTES = "device.notes";
     WRITE_TRIES = 8;
+    DEVICES_MOST = 10;
     USERS_AT_ONCE = 200;
     noKeys = () => encryptionError("no_keys", "this device has no keys: set them up, link it, or enter the recovery key", true);
     rowsOf = ({ devices, ownKeys }) => ({ signed: devices?.signed ?? new Uint8Array(), ownKeys });
@@ -7283,6 +7284,11 @@ var init_device = __esm({
           session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || void 0,
           renewedAt: renewedMs
         }));
+      }
+      /** By the node's list: a device without keys cannot open the signed one. */
+      get isFull() {
+        const listed = this.#answer?.devices?.devices ?? [];
+        return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
       }
       get about() {
         const { deviceName, client } = this.#context.host.options;
@@ -7414,6 +7420,7 @@ var init_device = __esm({
         const { core, host, vault } = this.#context;
         const { user } = needSession(this.#context).welcome;
         await vault.deleteConversations();
+        await this.note(() => ({ wasReady: false }));
         host.readLists();
         return core.call("newDevice", { user, device: host.device() });
       }
@@ -7499,7 +7506,8 @@ var init_device = __esm({
           });
           const added = result2.value.newDevices.map(String);
           const isListed = (id) => answer.devices?.devices.some(({ device }) => `${device}` === id) ?? true;
-          await this.note(({ newDevices = [] }) => ({
+          await this.note(({ newDevices = [], wasReady = false }) => ({
+            wasReady: wasReady || result2.value.standing === "ready",
             newDevices: [.../* @__PURE__ */ new Set([...newDevices.filter(isListed), ...added])]
           }));
           return result2;
@@ -7508,7 +7516,8 @@ var init_device = __esm({
         this.#status = await core.call("status", { own });
         const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
         const hadKeys = this.#markKeys(standing);
-        this.#show(standing === "noKeys" ? "none" : standing === "locked" && hadKeys ? "forgotten" : standing);
+        const whyLocked = this.notes.wasReady ? "ended" : hadKeys ? "forgotten" : "locked";
+        this.#show(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
         if (standing === "ended") {
           await vault.deleteConversations();
           await vault.set(`${OWN}.damaged`, void 0);
@@ -8632,6 +8641,9 @@ var init_api = __esm({
       }
       get devices() {
         return this.#device.devices;
+      }
+      get isFull() {
+        return this.#device.isFull;
       }
       get isRecoveryKeyUnsaved() {
         return this.state === "ready" && this.#device.notes.isRecoveryKeyUnsaved === true;
@@ -15468,6 +15480,7 @@ var Group = class extends Emitter {
   /** Reads what the log does not contain, after the server has activated the group. */
   async #readState(session, answer) {
     this.#setLost(void 0);
+    if (this.#sync.waitsForKeys) this.#changed();
     this.presence.attach(session);
     this.#askResponses();
     this.#responses.attach(session);

@@ -22,7 +22,7 @@ export interface KeyStorage {
  * - `none`: the user has no keys. Call `setUp`.
  * - `locked`: the user has keys, and this device does not. Call `requestLink`, `recover` or `newKeys`.
  * - `forgotten`: the same, and this device has lost them, as when a browser deletes its data.
- * - `ended`: the same, because the user has ended this device.
+ * - `ended`: the same, because the user has ended this device, or has made new keys on another one.
  * - `ready`: this device reads and writes.
  */
 export type EncryptionState = "loading" | "none" | "locked" | "forgotten" | "ended" | "ready";
@@ -92,6 +92,8 @@ export interface Encryption {
     /** Whether new conversations can be encrypted. `direct`: preselect it for direct chats. Undefined while disconnected. */
     readonly mode: "off" | "offer" | "direct" | undefined;
     readonly devices: readonly KeyDevice[];
+    /** Ten other devices have the user's keys, so `recover` ends one of them. Tell the user first. */
+    readonly isFull: boolean;
     /** `setUp` has run here, and `markRecoveryKeySaved` did not follow. Offer `newRecoveryKey`. */
     readonly isRecoveryKeyUnsaved: boolean;
     /** Ids of the conversations that still need a new key after a change of the devices. */

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-KJF6ZYWP.js";import"./part-TJE7YU24.js";import"./part-5ZAME5EQ.js";import"./part-DX6VYUL2.js";import"./part-Z2E3CB6L.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

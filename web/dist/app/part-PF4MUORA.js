@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-YOLMJW6P.js";import"./part-23EGXWG7.js";import"./part-6P3DWA5E.js";import"./part-O76YPGCJ.js";import"./part-4BYV43NT.js";import"./part-5APLUQAK.js";import"./part-YBY3HWEA.js";import"./part-Y77P4TTM.js";import"./part-QLG2C55I.js";import"./part-DX6VYUL2.js";import"./part-Z2E3CB6L.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-J32ZHFYC.js";import"./part-ZIAQX3IO.js";import"./part-UHBQ7QNL.js";import"./part-SRD6OBRQ.js";import"./part-Z2E3CB6L.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KOABGIBN.js";import"./part-TK3BXD6S.js";import"./part-3MSYEVN2.js";import"./part-57MF5TMC.js";import"./part-VPV6E2S4.js";import"./part-Z2E3CB6L.js";export{r as ApproveLink,o as PasteLink};
