@@ -127,19 +127,28 @@ fn what_a_cut_off_region_wrote_appears_once_for_those_who_stay() {
         for member in [&bob, &cem] {
             group.add(member.user(), "").await.expect("added");
         }
-        // Bob cannot write on if Cem enters the tree just before the home goes.
-        cem.keys.status(group.id()).await.expect("in the tree");
         let there = bob.group(group.id());
-        let before = there.send("before").await.expect("sent").seq;
         let mut view = there.view().await.expect("a view");
+        let before = there.send("before").await.expect("sent").seq;
         cem.sees(group.id(), &["before"]).await;
+        // Bob can write on only if his region has copied the group, and he has checked the keys since.
+        phone::shows(&mut view, &["before"]).await;
+        bob.keys.status(group.id()).await.expect("checked");
         let stolen = cem.storage.copy().await;
 
         cluster.nodes[1].kill();
         let (mut events, mut receipts) = (bob.client.events(), Vec::new());
         for text in ["one", "two"] {
             receipts.push(there.submit(text).await.expect("queued"));
-            while !matches!(events.next().await.expect("open"), Event::Accepted { .. }) {}
+            let accepted = async {
+                while !matches!(events.next().await.expect("open"), Event::Accepted { .. }) {}
+            };
+            let accepted = tokio::time::timeout(crate::tentative::PATIENCE, accepted).await;
+            assert!(
+                accepted.is_ok(),
+                "{text} waits: {:#?}",
+                bob.keys.key_events()
+            );
         }
         let region = Pid::from_raw(cluster.nodes[2].at.pid.cast_signed()).expect("not 0");
         kill_process(region, Signal::STOP).expect("it runs");
