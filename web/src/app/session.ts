@@ -169,6 +169,7 @@ export class Session {
 
   #deleteStore(): Promise<void> {
     this.chat.keys.forget();
+    write(`folkmoot keys ${this.chat.me}`, undefined); // the SDK's note of whether this device has had keys
     this.store.close();
     return deleteDatabase(this.store.name);
   }

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-PEP7A5HM.js";import"./part-76UTAO7B.js";import"./part-WFJUODZU.js";import"./part-J2YDN7F7.js";import"./part-DELD2KH4.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

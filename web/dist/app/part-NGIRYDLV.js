@@ -1,1 +1,0 @@
-import{e as r}from"./part-J2YDN7F7.js";var n=new WeakMap,e;function m(){return e??=import("./part-6C757LT3.js").then(({startAutomerge:o})=>o()),e.catch(()=>e=void 0),e}function u(o){let t=n.get(o)??new r(o,m);return n.set(o,t),t}export{u as a};

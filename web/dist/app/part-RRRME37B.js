@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-IEN3RSUN.js";import"./part-T4M5JNFL.js";import"./part-BSTTXYBD.js";import"./part-FUGPECQF.js";import"./part-FMZ3GFAX.js";import"./part-IQWU5H3Y.js";import"./part-YARWLEU4.js";import"./part-HEWCVCH6.js";import"./part-5XQT2VLI.js";import"./part-J2YDN7F7.js";import"./part-DELD2KH4.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-YU4BHWAX.js";import"./part-B64AD2NH.js";import"./part-3MSYEVN2.js";import"./part-7C3R2Y3G.js";import"./part-POHJDTCR.js";import"./part-DELD2KH4.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-M2SPQAJP.js";import"./part-6O2Q7EKE.js";import"./part-YOV7NS6G.js";import"./part-BXYEURL7.js";import"./part-DELD2KH4.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
