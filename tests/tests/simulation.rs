@@ -86,6 +86,17 @@ fn a_session_misses_no_group_that_a_new_replica_has_listed() {
     assert_eq!(run(&Plan::of(87)).unwrap().findings, []);
 }
 
+/// A snapshot had brought a change of a user's list. The edge compared the session's version with that
+/// of a voter that was behind, and kept the session.
+#[test]
+fn a_session_misses_no_group_that_a_snapshot_has_listed() {
+    let cut = Cut {
+        faults: Some(vec![0, 2, 3, 4, 5, 7, 8, 9, 10, 11, 12]),
+        steps: Some(20),
+    };
+    assert_eq!(run(&Plan::cut_down(2113, &cut)).unwrap().findings, []);
+}
+
 /// The first region was away for long, and the second one got two of its three votes. Then the
 /// second region was cut off, and rightly went on serving the groups of the first.
 #[test]

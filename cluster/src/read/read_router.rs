@@ -54,13 +54,16 @@ impl ReadRouter {
         let here = self.local_head(shard, group)?;
         let held = is_whole(here.as_ref());
         // A replica without a vote may be ahead of a voter, and has published its rows already. A
-        // session that reads older ones would never hear of the difference.
+        // session that reads older ones, or compares an older head, would never hear of the difference.
         let replica = self.local_replicas.kept(shard.id).and(here.as_ref());
-        let enough = |reply: &node_reply::Reply| match (reply, replica) {
-            (node_reply::Reply::Rows(page), Some(here)) => {
-                page.head.as_ref().map_or(0, |head| head.version) >= here.version
-            }
-            _ => true,
+        let enough = |reply: &node_reply::Reply| {
+            let there = match reply {
+                node_reply::Reply::Rows(page) => &page.head,
+                node_reply::Reply::Head(answer) => &answer.head,
+                _ => return true,
+            };
+            let version = there.as_ref().map_or(0, |head| head.version);
+            replica.is_none_or(|here| version >= here.version)
         };
         let reply = self.ask_until(shard, request, enough).await;
         match reply.and_then(|reply| self.check_moved(shard, group, reply)) {
