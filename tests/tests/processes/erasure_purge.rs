@@ -177,6 +177,8 @@ fn an_erased_person_leaves_all_files_and_no_restore_brings_them_back() {
         by_name.expect("a page")["entries"][0]["action"],
         "person.token"
     );
+    // The purge right after the restart may have left a gap, which ends with the next state.
+    eu.json(&["backup", "now"]);
     let after = moment();
     eu.json(&["backup", "now"]);
     // The new home verifies the blank entries too.
