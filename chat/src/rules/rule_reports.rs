@@ -29,7 +29,11 @@ pub(crate) fn store(
         Some(outcome::Result::Rejected(_)) => return Ok(()),
         _ if !report.about.is_empty() => due_ms += PROFILE_DELAY_MS,
         // Replicas may differ in whether a recall has erased an earlier entry yet.
-        Some(outcome::Result::Committed(earlier)) if earlier.duplicate => task.seq = earlier.seq,
+        Some(outcome::Result::Committed(earlier)) if earlier.duplicate => {
+            task.seq = earlier.seq;
+            // Only the task that has begun the wait for the files may end it.
+            report.files.clear();
+        }
         Some(outcome::Result::Committed(committed)) => {
             let (id, seq) = (task.group.clone(), committed.seq);
             (task.seq, task.entry) = (seq, group.entry(seq)?);

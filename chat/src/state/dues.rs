@@ -37,6 +37,8 @@ pub fn task_id(task: &StoredDue) -> Vec<u8> {
             &task.group[..],
             &task.seq.to_be_bytes()[..],
             &hash.as_bytes()[..8],
+            // The task of a repeated message must not replace the one with the text.
+            &[u8::from(task.entry.is_some())],
         ]
         .concat();
     }

@@ -66,6 +66,29 @@ fn the_report_is_stored_with_its_message_and_outlasts_a_recall() {
 }
 
 #[test]
+fn a_repeated_message_leaves_text_and_files_to_its_first_task() {
+    for files in [vec![], vec![photo().to_bytes()]] {
+        let mut home = new_home();
+        let command = folkmoot_wire::proto::Command {
+            group: group(1).to_bytes(),
+            op: Some(Op::Reported(Box::new(Reported {
+                report: Some(RuleReport {
+                    files: files.clone(),
+                    ..RuleReport::default()
+                }),
+                append: Some(home.fresh(user(1), Kind::Message)),
+                for_application: None,
+            }))),
+        };
+        home.run(vec![command.clone(), command]);
+        let summary = |task: StoredDue| (task.entry.is_some(), task.report.unwrap().files);
+        let mut found: Vec<_> = tasks(&home).into_iter().map(summary).collect();
+        found.sort();
+        assert_eq!(found, [(false, vec![]), (true, files)]);
+    }
+}
+
+#[test]
 fn a_refused_message_is_not_reported() {
     let mut home = new_home();
     let message = home.fresh(user(2), Kind::Message);
