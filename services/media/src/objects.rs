@@ -40,6 +40,8 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
+    /// The records of withdrawn files, as long as the store does not take them.
+    unwritten_withdrawals: Cache<ObjectId, Arc<StoredObject>>,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects. An owner has few folders.
@@ -54,6 +56,7 @@ impl Records {
                 .max_capacity(RECORDS)
                 .time_to_live(STALE)
                 .build(),
+            unwritten_withdrawals: Cache::new(RECORDS),
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
         }
@@ -125,8 +128,10 @@ impl Records {
         // A record that was cut off may still decode.
         let record = record.filter(|record| record.attachment.is_some());
         let damaged = || Fault::new(Code::Internal, format!("the record of {file} is damaged"));
-        let record = record.ok_or_else(damaged)?;
-        let record = Arc::new(record);
+        let record = match self.unwritten_withdrawals.get(file).await {
+            Some(unwritten) => unwritten,
+            None => Arc::new(record.ok_or_else(damaged)?),
+        };
         self.remember(*file, Arc::clone(&record)).await;
         Ok(record)
     }
@@ -151,11 +156,26 @@ impl Records {
         // With S3, another node may have changed it.
         let before = self.read_from_store(file).await?;
         let mut record = (*before).clone();
-        match change(&mut record) {
-            true if record == *before => Ok(()),
-            true => self.write(file, record).await,
-            false => self.delete_with_note(file).await,
+        if !change(&mut record) {
+            return self.delete_with_note(file).await;
         }
+        if record == *before && !self.unwritten_withdrawals.contains_key(file) {
+            return Ok(());
+        }
+        let written = self.write(file, record.clone()).await;
+        if written.is_err() && record.withdrawn_ms > 0 {
+            self.withdraw_in_memory(file, record).await;
+        } else {
+            self.unwritten_withdrawals.invalidate(file).await;
+        }
+        written
+    }
+
+    /// A full store must not keep a removed file readable. The next change writes the record.
+    pub(crate) async fn withdraw_in_memory(&self, file: &ObjectId, record: StoredObject) {
+        let (withdrawals, record) = (&self.unwritten_withdrawals, Arc::new(record));
+        withdrawals.insert(*file, Arc::clone(&record)).await;
+        self.remember(*file, record).await;
     }
 
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
@@ -179,6 +199,7 @@ impl Records {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;
         }
+        self.unwritten_withdrawals.invalidate(file).await;
         self.note_change(file);
         Ok(())
     }

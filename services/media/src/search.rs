@@ -5,7 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::restored;
-use folkmoot_wire::proto::{GetMessages, Kind, MetaState, NodeRecord, SealedEntry, StoredObject};
+use folkmoot_wire::proto::{
+    GetMessages, Head, Kind, MetaState, NodeRecord, SealedEntry, StoredObject,
+};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
@@ -137,13 +139,33 @@ impl Media {
             true => record.made_ms < before_ms,
             false => record.seqs.iter().any(|seq| recalled.contains(seq)),
         });
+        // A withdrawn file comes back after a restored backup, but not because this copy of the log
+        // lacks the recall or the cut.
+        let comes_back = |record: &StoredObject| {
+            record.withdrawn_ms > 0 && record.seqs.iter().any(|seq| !recalled.contains(seq))
+        };
+        if files.iter().any(|(_, record)| comes_back(record))
+            && !self.is_current(group, &head).await
+        {
+            files.retain(|(_, record)| !comes_back(record));
+        }
         let (unnamed, named): (Files, Files) =
             (files.into_iter()).partition(|(_, record)| record.seqs.is_empty());
         // One by one, so that each search of the log begins at the upload of its file.
+        // A failure must not keep the other files readable.
+        let mut result = Ok(());
         for file in named {
-            self.release(group, vec![file], &recalled).await?;
+            result = result.and(self.release(group, vec![file], &recalled).await);
         }
-        self.release(group, unnamed, &BTreeSet::new()).await
+        result.and(self.release(group, unnamed, &BTreeSet::new()).await)
+    }
+
+    /// Whether the home confirms that it has no later entry and no later cut.
+    async fn is_current(&self, group: GroupId, head: &Head) -> bool {
+        matches!(
+            self.cluster_port.confirmed_head(group).await,
+            Ok(Some(home)) if home.seq <= head.seq && home.floor_seq() <= head.floor_seq()
+        )
     }
 
     /// Those of the entries whose text is gone.
@@ -185,6 +207,7 @@ impl Media {
         };
         let wanted = files.iter().map(|(file, _)| *file).collect();
         let mut found = self.naming_entries(group, after, &wanted).await?;
+        let mut result = Ok(());
         for file in wanted {
             let seqs = found.seqs.remove(&file).unwrap_or_default();
             let is_named = |record: &mut StoredObject| {
@@ -203,9 +226,9 @@ impl Media {
             match self.withdraw_unless(group, file, is_named).await {
                 // Another search has deleted it.
                 Err(fault) if fault.code == Code::NotFound => {}
-                changed => changed?,
+                changed => result = result.and(changed),
             }
         }
-        Ok(())
+        result
     }
 }

@@ -130,6 +130,25 @@ async fn only_a_file_that_is_known_to_be_unused_leaves_a_note_for_the_backup() {
 }
 
 #[tokio::test]
+async fn a_withdrawal_that_was_not_stored_holds_until_it_is() {
+    let folder = tempfile::tempdir().unwrap();
+    let open = || Records::new(Objects::in_folder(folder.path()).unwrap());
+    let (records, file) = (open(), ObjectId::new(NodeId(1), [1; 16]));
+    let record = |withdrawn_ms| StoredObject {
+        attachment: Some(Attachment::default()),
+        withdrawn_ms,
+        ..StoredObject::default()
+    };
+    records.write(&file, record(0)).await.unwrap();
+    records.withdraw_in_memory(&file, record(7)).await;
+    records.forget(&file).await;
+    assert_eq!(records.read(&file).await.unwrap().withdrawn_ms, 7);
+    assert_eq!(open().read(&file).await.unwrap().withdrawn_ms, 0);
+    records.change(&file, |_| true).await.unwrap();
+    assert_eq!(open().read(&file).await.unwrap().withdrawn_ms, 7);
+}
+
+#[tokio::test]
 async fn an_encrypted_file_that_begins_like_a_picture_stays_as_it_is() {
     let folder = tempfile::tempdir().unwrap();
     let uploads = Uploads::open(folder.path()).unwrap();

@@ -8,12 +8,12 @@ use folkmoot_ports::cases::awaited_files;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, SILENT_REGION_MS};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 
 use crate::Media;
 
-/// How long a file waits for the regions. After no answer, the next files do not ask for twice as long.
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
+/// After a region has not answered, the next files do not ask for this long.
+const PAUSE: Duration = Duration::from_secs(10);
 
 impl Media {
     /// Changes the record of a file with `is_named`, and ends the file if that returns false. The
@@ -39,7 +39,13 @@ impl Media {
         if withdrawn_ms == 0 {
             return stored;
         }
-        match self.is_awaited(group, file).await {
+        let is_overdue = now_ms >= withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS;
+        let answer = match is_overdue {
+            // Without a pause: one of the regions that answer may need it.
+            true => awaited_files::is_awaited(&*self.cluster_port, group, file).await,
+            false => self.is_awaited(group, file).await,
+        };
+        match answer {
             Ok(true) if now_ms < withdrawn_ms + CASE_KEEP_MS => {
                 let note = |record: &mut StoredObject| {
                     record.awaited_ms = now_ms;
@@ -47,7 +53,7 @@ impl Media {
                 };
                 stored.and(self.records.change(&file, note).await)
             }
-            Err(_) if now_ms < withdrawn_ms.max(awaited_ms) + SILENT_REGION_MS => stored,
+            Err(_) if !is_overdue => stored,
             _ => self.records.change(&file, is_named).await,
         }
     }
@@ -68,11 +74,10 @@ impl Media {
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
         };
-        if unanswered_at().is_some_and(|at| at.elapsed() < 2 * ANSWER_WAIT) {
+        if unanswered_at().is_some_and(|at| at.elapsed() < PAUSE) {
             return Err(silent());
         }
-        let answer = awaited_files::is_awaited(&*self.cluster_port, group, file);
-        if let Ok(Ok(is_awaited)) = timeout(ANSWER_WAIT, answer).await {
+        if let Ok(is_awaited) = awaited_files::is_awaited(&*self.cluster_port, group, file).await {
             return Ok(is_awaited);
         }
         *unanswered_at() = Some(Instant::now());

@@ -1,6 +1,7 @@
 //! Copies reported files into their cases. Until then, rows keep their owners from deleting them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
@@ -10,8 +11,9 @@ use folkmoot_wire::limits::reports::{CASE_KEEP_MS, EVIDENCE_FILES, EVIDENCE_WAIT
 use folkmoot_wire::proto::{CaseId, Evidence, SettleFiles, command, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, version};
-use futures_util::future::{join_all, try_join_all};
+use futures_util::future::join_all;
 use prost::Message;
+use tokio::time::timeout;
 
 use super::records;
 use crate::evidence::{add_copy, name_copies};
@@ -19,11 +21,13 @@ use crate::{ClusterPort, MediaService};
 
 /// Cases whose files are copied at the same time.
 const CASES_AT_ONCE: usize = 8;
+/// How long a file waits for the answer of a log.
+const ANSWER_WAIT: Duration = Duration::from_secs(5);
 
 /// Whether a report still needs this file of a group.
 ///
 /// # Errors
-/// When the home of the group or a region does not answer.
+/// When the home of the group or a region does not answer, and no other one needs the file.
 pub async fn is_awaited(
     port: &dyn ClusterPort,
     group: GroupId,
@@ -40,9 +44,19 @@ pub async fn is_awaited(
                 && (port.row_at_home(log, RowKey::AwaitedFile(file)).await?).is_some(),
         )
     };
+    let ask = |log| async move {
+        let answer = timeout(ANSWER_WAIT, has_row(log)).await;
+        answer.unwrap_or_else(|_| Err(Code::Deadline.into()))
+    };
     // The group comes first: its row ends only after that of the record has begun.
-    Ok(has_row(group).await?
-        || (try_join_all(records(port).into_iter().map(has_row)).await?).contains(&true))
+    let mut answers = vec![ask(group).await];
+    if answers != [Ok(true)] {
+        answers.extend(join_all(records(port).into_iter().map(ask)).await);
+    }
+    match answers.contains(&Ok(true)) {
+        true => Ok(true),
+        false => answers.into_iter().try_fold(false, |_, answer| answer),
+    }
 }
 
 /// Copies files into the case about `group` and `seq`, as far as their stores answer.
