@@ -4,6 +4,7 @@ use crate::codec::{Id, Key, encode, pack, records, unpack};
 use crate::credential::History;
 use crate::crypto::{Secret, Signature, labelled, verify};
 use crate::error::{Error, Result};
+use crate::mls::Member;
 
 pub(crate) const DEVICES: usize = 10;
 /// Ended devices that a list remembers. Beyond it, the earliest is forgotten.
@@ -36,6 +37,9 @@ records! {
         /// The marks of the present and the earlier recovery keys. They are here so that a device
         /// without keys knows them too.
         pub recovery_marks: Vec<u64>,
+        /// The device that has ended itself last, until another one writes the list. It may have the
+        /// only key package with this history key.
+        pub signed_out: Option<Entry>,
     }
 
     #[derive(Default)]
@@ -108,10 +112,12 @@ impl List {
 
     /// Whether a leaf of this user must be replaced because an ended device or recovery key would
     /// read on. `in_tree`: the history key that gets the user's copies.
-    pub fn outdates(&self, device_key: &Key, in_tree: Option<&History>) -> bool {
+    pub fn outdates(&self, leaf: &Member, in_tree: Option<&History>) -> bool {
+        let is_old = |history: &History| history.number < self.history.number;
         // A device that has ended itself keeps its leaf until the user has a new history key.
-        in_tree.is_some_and(|history| history.number < self.history.number)
-            || (self.ended.contains(device_key) && !self.needs_history_key())
+        in_tree.is_some_and(is_old)
+            || (self.ended.contains(&leaf.device_key)
+                && (!self.needs_history_key() || is_old(&leaf.credential.history)))
     }
 
     pub fn spend_history_key(&mut self) {

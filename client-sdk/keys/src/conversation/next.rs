@@ -1,7 +1,7 @@
 //! What a device must do before it may write: get into the current tree, and then see to it that
 //! only the right devices are there.
 
-use super::rekey::{LEAVES, Plan, RENEWED, describe, usable};
+use super::rekey::{LEAVES, Plan, RENEWED, describe};
 use super::{Conversation, Pending, has_user, leaves, owners, users};
 use crate::codec::{Id, Key, add_missing};
 use crate::copies::history_keys;
@@ -401,7 +401,7 @@ impl Turn<'_> {
             // A restored cluster may have lost the list.
             contacts.entry(user).identity.get_or_insert(identity);
         }
-        let (contacts, mls) = (self.device.contacts(), self.device.mls(&self.own));
+        let contacts = self.device.contacts();
         let history = history_keys(&admitted);
         admitted.retain(|member| {
             let owner @ (user, _) = member.credential.owner();
@@ -409,11 +409,7 @@ impl Turn<'_> {
             let is_trusted = contacts.trust(owner);
             // A user who could change the keys in this tree need not wait.
             let is_renewed = list.is_some_and(|list| match is_trusted {
-                // Without a key package, the user would lose the conversation.
-                true => {
-                    list.outdates(&member.device_key, history.get(&user))
-                        && !usable(&mls, list).is_empty()
-                }
+                true => list.outdates(member, history.get(&user)),
                 false => list.succeeds(owner),
             });
             if is_renewed && self.renewed.len() < RENEWED {

@@ -62,7 +62,7 @@ impl Plan {
                 self.no_room.push(list.user);
             } else if self.packages.len() >= fitting {
                 self.left_over.push(list.user);
-            } else if let Some((first, others)) = usable(mls, list).split_first() {
+            } else if let Some((first, others)) = usable(mls, list, view).split_first() {
                 self.packages.push(first.package.clone());
                 further.extend(
                     others
@@ -80,8 +80,9 @@ impl Plan {
     }
 }
 
-/// The devices whose key packages name the current history key, the latest first.
-pub(super) fn usable<'a>(mls: &Mls, list: &'a List) -> Vec<&'a Entry> {
+/// The devices whose key packages name the current history key, the latest first. Without any, a
+/// device that has signed out keeps the place of a user who has leaves, and brings that key.
+fn usable<'a>(mls: &Mls, list: &'a List, view: &View) -> Vec<&'a Entry> {
     let is_usable = |entry: &&Entry| {
         entry.package.len() <= PACKAGE_MAX
             && mls.examine(&entry.package).is_ok_and(|credential| {
@@ -91,6 +92,10 @@ pub(super) fn usable<'a>(mls: &Mls, list: &'a List) -> Vec<&'a Entry> {
             })
     };
     let mut entries: Vec<_> = list.devices.iter().filter(is_usable).collect();
+    let has_leaves = view.leaves.iter().any(|leaf| leaf.user == list.user);
+    if entries.is_empty() && has_leaves && view.stays(list.user) {
+        entries.extend(list.signed_out.iter().filter(is_usable));
+    }
     entries.sort_unstable_by_key(|entry| (Reverse(entry.renewed_ms), entry.device));
     entries
 }

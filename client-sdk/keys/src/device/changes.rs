@@ -3,7 +3,7 @@
 use super::{About, Device};
 use crate::codec::{add_missing, records};
 use crate::error::{Error, Result};
-use crate::list::List;
+use crate::list::{Entry, List};
 use crate::own::{Own, Rows, Secrets, Write};
 use crate::recovery::RecoveryKey;
 
@@ -182,10 +182,13 @@ impl Device {
     /// `NoKeys`, `UnknownDevice`.
     pub fn end_device(&self, device: u64, about: &About) -> Result<Write> {
         let mut own = self.own()?.clone();
-        own.list.entry(device).ok_or(Error::UnknownDevice)?;
+        let entry = own.list.entry(device).ok_or(Error::UnknownDevice)?.clone();
         own.list.end(device);
         if device == self.leaf().device {
             own.list.shorten(device, about.now_ms);
+            // Nobody has the secrets of this package: it only carries the history key into a tree.
+            let package = self.mls(&own).package(self.suite.0.secret())?;
+            own.list.signed_out = Some(Entry { package, ..entry });
             return own.write(&self.suite);
         }
         self.write(own, about)

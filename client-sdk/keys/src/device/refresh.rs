@@ -136,6 +136,7 @@ impl Device {
     pub(super) fn maintained(&self, mut own: Own, about: &About) -> Result<Own> {
         let device = self.leaf().device;
         own.list.shorten(device, about.now_ms);
+        own.list.signed_out = None;
         own.replace_spent_history_key(&self.suite.0)?;
         own.set_label(Label::new(device, &about.name, about.session));
         let mls = self.mls(&own);

@@ -367,15 +367,71 @@ fn repeating_new_keys_keeps_the_conversations() {
 }
 
 #[test]
-fn a_user_without_a_current_key_package_keeps_the_leaves() {
+fn an_ended_device_is_shut_out_although_the_one_that_ended_it_has_signed_out() {
+    for (has_phone, restarts) in [(false, false), (true, false), (false, true), (true, true)] {
+        let (mut world, [mut ann]) = World::with([ANN]);
+        let mut browser = world.join(BOB);
+        let lost = world.link(&mut browser, 2);
+        let phone = has_phone.then(|| world.link(&mut browser, 3));
+        let key = browser.device.draw_recovery_key();
+        let created = browser.device.new_recovery_key(&browser.about, &key);
+        world.write(&mut browser, created.unwrap().write);
+
+        let rekey = world.rekey(&mut ann, &[BOB], false);
+        world.end(&mut browser, 2);
+        let own = browser.device.leaf().device;
+        world.end(&mut browser, own);
+        world.accept(rekey);
+        if restarts {
+            let restart = world.rekey(&mut ann, &[], true);
+            world.accept(restart);
+        }
+        world.assert_shut_out(&mut ann, &lost);
+
+        let meanwhile = world.say(&mut ann);
+        let mut next = phone.unwrap_or_else(|| world.recover(BOB, 4, &key).unwrap());
+        world.refresh(&mut next);
+        assert_eq!(world.read(&mut next, &meanwhile), Ok(Signer::Current));
+        world.assert_reaches(&mut next, &mut ann);
+        assert!(!world.leaves.contains(&browser.device.leaf()));
+    }
+}
+
+#[test]
+fn an_ended_device_is_shut_out_although_a_sign_out_breaks_off_the_rekeys() {
     let (mut world, [mut ann]) = World::with([ANN]);
-    let mut phone = world.join(BOB);
-    let mut browser = world.link(&mut phone, 2);
-    let rekey = world.rekey(&mut ann, &[BOB], false);
-    let key = browser.device.draw_recovery_key();
-    let created = browser.device.new_recovery_key(&browser.about, &key);
-    world.write(&mut browser, created.unwrap().write);
+    let mut browser = world.join(BOB);
+    let lost = world.link(&mut browser, 2);
+    let addition = world.rekey(&mut ann, &[BOB], false);
     world.end(&mut browser, 2);
-    world.accept(rekey);
-    world.assert_reaches(&mut ann, &mut phone);
+    world.accept(addition);
+    let entering = world.rekey(&mut browser, &[], false);
+    world.accept(entering);
+    assert!(world.leaves.contains(&lost.device.leaf()));
+    let own = browser.device.leaf().device;
+    world.end(&mut browser, own);
+    world.assert_shut_out(&mut ann, &lost);
+}
+
+#[test]
+fn an_old_device_that_turns_up_after_new_keys_brings_the_earlier_messages() {
+    let (mut world, [mut ann, mut laptop]) = World::with([ANN, BOB]);
+    let earlier = world.say(&mut ann);
+    let mut phone = App::new(BOB, 2);
+    world.new_keys(&mut phone);
+    assert_eq!(world.refresh(&mut laptop), Standing::Locked);
+    assert_eq!(world.read(&mut phone, &earlier), Err(Error::WrongKey));
+    world.link_again(&mut phone, &mut laptop);
+    world.refresh(&mut phone);
+    assert_eq!(world.read(&mut phone, &earlier), Ok(Signer::Current));
+}
+
+#[test]
+fn nobody_is_let_in_with_a_device_that_has_signed_out() {
+    let (mut world, [mut ann]) = World::with([ANN]);
+    let mut browser = world.join(BOB);
+    let own = browser.device.leaf().device;
+    world.end(&mut browser, own);
+    let next = world.step(&mut ann, &[BOB], false).unwrap();
+    assert_eq!((next.step, next.without_keys), (Step::Ready, vec![BOB]));
 }

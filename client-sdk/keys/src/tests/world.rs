@@ -131,11 +131,15 @@ impl World {
 
     pub fn link(&mut self, old: &mut App, device: u64) -> App {
         let mut new = App::new(old.user(), device);
+        self.link_again(old, &mut new);
+        new
+    }
+
+    pub fn link_again(&mut self, old: &mut App, new: &mut App) {
         let link = new.device.link_request(&new.about).unwrap();
         self.refresh(old);
         self.write(old, old.device.approve_link(&link, &old.about).unwrap());
-        assert_eq!(self.refresh(&mut new), Standing::Ready);
-        new
+        assert_eq!(self.refresh(new), Standing::Ready);
     }
 
     pub fn recover(&mut self, user: Id, device: u64, typed: &str) -> Result<App, Error> {
