@@ -10,7 +10,8 @@ import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/co
 import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { RealNode } from "./support/real_node.ts";
+import { device, person, startNode } from "./support/devices.ts";
+import type { RealNode } from "./support/real_node.ts";
 
 /** Programs that were written for earlier releases: one folder for each release. */
 const RELEASED = resolve("../../tests/released");
@@ -39,7 +40,12 @@ async function install(): Promise<void> {
 }
 
 before(async () => {
-  [node] = await Promise.all([RealNode.start(), install()]);
+  [node] = await Promise.all([startNode(), install()]);
+  // The released programs sign in as Ann, and must not notice her unread encrypted chat.
+  const [ann, peer] = await Promise.all([device(node, "ann"), person(node)]);
+  await ann.keys.setUp();
+  await (await peer.client.openDirect(ann.user, { encrypted: true })).send("unread").done;
+  for (const { client } of [ann, peer]) client.close();
 });
 after(async () => {
   await node.stop();
