@@ -342,6 +342,11 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.say(`later ${SECRET}`);
     await desk.reads("are not ready. This is not sent until that changes.", ".message.is-pending");
     await look(desk, "unconfirmed");
+    await beginSignOut(desk);
+    await submit(desk, { key: recoveryKey });
+    await desk.reads("The keys of some conversations could not be checked", "dialog");
+    await look(desk, "unfinished");
+    await closeDialogs(desk);
     await desk.press("Check", ".key-bar");
     await desk.reads("This is not the number that you compared", "dialog");
     await look(desk, "safety");
@@ -477,6 +482,14 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await submit(phone, { key: newKey });
     await desk.reads("A new device has your keys", ".sidebar");
     await phone.reads("This device has your keys now");
+    // As a frozen tab hears of a sign-out from before this session.
+    const store = (await kept(desk)).databases.find((name) => name.startsWith("folkmoot of"));
+    const reloaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
+    await desk.browser.value(
+      `new BroadcastChannel("sign-out of ${store}").postMessage({ ending: "signed out", at: Date.now() - 60_000 })`,
+    );
+    await reloaded;
+    await desk.reads("better answer", ".timeline");
     const link = await passwordLink(desk);
     for (const user of [desk, phone]) {
       await user.reads("You were signed out on this device", ".account-page");

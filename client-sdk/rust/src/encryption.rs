@@ -252,8 +252,9 @@ impl Encryption {
     }
 
     /// Takes the keys from a device, and returns once it can read no later message in any
-    /// conversation. Call it for this device before the user signs out: it then deletes its keys, and
-    /// the user's next device changes those of the conversations.
+    /// conversation. Call it for this device before the user signs out, after
+    /// [`Self::finish_rekeys`]: it then deletes its keys, and the user's next device changes those of
+    /// the conversations.
     ///
     /// # Errors
     /// `target_not_found` for an unknown device, `forbidden` for the last one while the recovery key is

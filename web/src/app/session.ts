@@ -1,6 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { forgetInTab, LOST_UNSENT, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
+import { forgetInTab, LOST_UNSENT, remember, rememberStore, renewed, SessionEnded, signedInLast, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
@@ -14,13 +14,19 @@ const INTRODUCE_MS = 3_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
 
+/** A tab that hears of a sign-out later than this was frozen. */
+const FROZEN_MS = 3_000;
+
 /** After these answers, the deletion of the account has certainly not begun. */
 const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
+
+/** The SDK's note of whether this device has keys. The id of the user follows. */
+const KEYS_NOTE = "folkmoot keys ";
 
 /** What a tab that has forgotten the user tells their other tabs. */
 interface Farewell {
   readonly ending: Ending;
-  readonly keepsKeys: boolean;
+  readonly at: number;
 }
 
 export class Session {
@@ -47,7 +53,9 @@ export class Session {
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
-    this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) => this.#end(data.ending, data);
+    this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
+      // The store may belong to a newer session of the user by now.
+      Date.now() - data.at > FROZEN_MS && signedInLast()?.subject === subject ? location.reload() : this.#end(data.ending, true);
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -103,14 +111,14 @@ export class Session {
     return this.#account.token ?? "";
   }
 
-  #end(ending: Ending, told?: Farewell): void {
+  #end(ending: Ending, isFromOtherTab = false): void {
     if (this.#isSignedOut) return;
     const { admission, client, uploads } = this.chat;
     const { until } = admission.get("own") ?? {};
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
     if (hasUnsent && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
-    const forgotten = told === undefined ? this.forget(ending, ending !== "deleted") : this.#follow(told);
+    const forgotten = isFromOtherTab ? this.#follow() : this.forget(ending, ending !== "deleted");
     void forgotten.then(() => ending === "replaced" && location.reload());
     const why = ending === "disabled" && until !== undefined ? "expired" : ending;
     if (this.#deletion === undefined) return this.#onEnded(why);
@@ -141,20 +149,19 @@ export class Session {
    * for their next sign-in: no device can know that another one still has them, or that the user has the recovery key.
    */
   async forget(ending: Ending = "signed out", sparesKeys = false): Promise<void> {
-    const keepsKeys = sparesKeys && this.chat.keys.isHeld;
+    const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.chat.me));
     this.#isSignedOut = true;
     remember(undefined);
     rememberStore(this.#account, keepsKeys);
     await endNotifications(this.chat.client); // first: another tab may have the connection
-    this.#tabs.postMessage({ ending, keepsKeys } satisfies Farewell);
+    this.#tabs.postMessage({ ending, at: Date.now() } satisfies Farewell);
     await Promise.all([this.#close(), keepsKeys ? this.store.closeKeepingKeys().catch(reportError) : this.#deleteStore()]);
   }
 
   /** Deletes what this tab has written since another one forgot the user. Never keys: a frozen tab hears of it late. */
-  async #follow({ keepsKeys }: Farewell): Promise<void> {
+  async #follow(): Promise<void> {
     this.#isSignedOut = true;
     forgetInTab(this.#account);
-    if (!keepsKeys) this.chat.keys.forget();
     await Promise.all([this.#close(), this.store.closeKeepingKeys().catch(reportError)]);
   }
 
@@ -169,7 +176,7 @@ export class Session {
 
   #deleteStore(): Promise<void> {
     this.chat.keys.forget();
-    write(`folkmoot keys ${this.chat.me}`, undefined); // the SDK's note of whether this device has had keys
+    write(KEYS_NOTE + this.chat.me, undefined);
     this.store.close();
     return deleteDatabase(this.store.name);
   }
@@ -182,6 +189,15 @@ export class Session {
     await endNotifications(this.chat.client);
     await Promise.all([this.#close(), this.#deleteStore()]);
     remember({ ...account, generation: (account.generation ?? 0) + 1 });
+  }
+}
+
+/** Also those that another tab has got, and those that new keys have replaced: they may be the only ones for earlier messages. */
+function hasStoredKeys(user: string | undefined): boolean {
+  try {
+    return localStorage.getItem(KEYS_NOTE + user) === "ready";
+  } catch {
+    return false;
   }
 }
 

@@ -14,7 +14,7 @@ import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
 
 type Step =
   | { readonly kind: "working" }
-  | { readonly kind: "enter" | "draw"; readonly encryption: Encryption }
+  | { readonly kind: "enter" | "draw" | "unfinished"; readonly encryption: Encryption }
   | { readonly kind: "others"; readonly encryption: Encryption; readonly names: readonly string[] }
   | { readonly kind: "failed"; readonly error: unknown };
 
@@ -37,10 +37,18 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
     onEnd(false);
   };
   const fail = (error: unknown): void => setStep({ kind: "failed", error });
-  const end = async (encryption: Encryption): Promise<void> => {
+  const endAtOnce = async (encryption: Encryption): Promise<void> => {
     if (isCancelled.current) return;
     setStep({ kind: "working" });
     await encryption.endDevice(client.device).then(() => onEnd(true), fail);
+  };
+  /** Only a device of the user can shut out their ended devices and keys. */
+  const end = async (encryption: Encryption): Promise<void> => {
+    setStep({ kind: "working" });
+    await encryption.finishRekeys().then(
+      () => endAtOnce(encryption),
+      (error: Error) => (error.name === "unfinished" ? setStep({ kind: "unfinished", encryption }) : fail(error)),
+    );
   };
   const begin = async (): Promise<void> => {
     setStep({ kind: "working" });
@@ -72,6 +80,21 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
       );
     }
     const { encryption } = step;
+    if (step.kind === "unfinished") {
+      return (
+        <>
+          <p>{w.leavesUnfinished}</p>
+          <div className="dialog-buttons">
+            <button type="button" className="button is-quiet is-bad" onClick={() => endAtOnce(encryption)}>
+              {w.leaveAnyway}
+            </button>
+            <button type="button" className="button" onClick={() => end(encryption)}>
+              {w.tryAgain}
+            </button>
+          </div>
+        </>
+      );
+    }
     if (step.kind === "others") {
       // A session also outlasts a browser that is gone. Only the user knows which devices still exist.
       return (

@@ -118,6 +118,8 @@ const en = {
     `This device gives up its keys. You can get them back with your recovery key, or from: ${names.join(", ")}.`,
   noOtherDevice: "I no longer have any of these devices",
   lostRecoveryKey: "I do not have it: make a new one",
+  leavesUnfinished:
+    "The keys of some conversations could not be checked. If you have ended a device or replaced your keys, the old ones may read there until another of your devices runs.",
   notEnded:
     "The keys of this device could not be ended. If you sign out anyway, you need another device or your recovery key to read your encrypted messages. End this device from there.",
   tryAgain: "Try again",
@@ -246,6 +248,8 @@ const zh: typeof en = {
   otherDevices: (names) => `本设备将放弃它的密钥。你可以用恢复密钥或从这些设备取回：${names.join("、")}。`,
   noOtherDevice: "这些设备我都不再使用",
   lostRecoveryKey: "我没有：生成一个新的",
+  leavesUnfinished:
+    "部分会话的密钥未能检查。如果你结束过设备或更换过密钥，在你的另一台设备运行之前，旧设备或旧密钥可能仍能读取这些会话。",
   notEnded: "无法结束本设备的密钥。如果仍要退出，你需要另一台设备或恢复密钥才能读取加密消息，并请在那里结束本设备。",
   tryAgain: "重试",
   leaveAnyway: "仍然退出",

@@ -131,7 +131,7 @@ export interface Encryption {
      * on by itself. A device that ends itself deletes its keys, and leaves the conversations to the user's other devices.
      */
     endDevice(id: bigint): Promise<void>;
-    /** The wait of `endDevice`: after its error `unfinished`, and after `newKeys` or `newRecoveryKey`. */
+    /** The wait of `endDevice`: after its error `unfinished`, after `newKeys` or `newRecoveryKey`, and before a sign-out. */
     finishRekeys(): Promise<void>;
     /** Whether this user can be in an encrypted conversation. */
     hasKeys(user: string): Promise<boolean>;

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-763TRGUK.js";import"./part-WGBGY653.js";import"./part-G4B62LPN.js";import"./part-YLGMBFB4.js";import"./part-7BHDPV25.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

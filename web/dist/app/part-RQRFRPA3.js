@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RTUTV5Q7.js";import"./part-MPTOLI5U.js";import"./part-3MSYEVN2.js";import"./part-4PGVV4HW.js";import"./part-YPEOIXDF.js";import"./part-7BHDPV25.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-5N3OZD3F.js";import"./part-4C2SMIQ4.js";import"./part-UIUL7PFZ.js";import"./part-SY53MXBN.js";import"./part-C5PWDHQC.js";import"./part-VCB2DL6C.js";import"./part-7SASXLGS.js";import"./part-34FXB5RP.js";import"./part-5UZ5UYCZ.js";import"./part-FAP6WGHB.js";import"./part-7BHDPV25.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-FFTB57A2.js";import"./part-W6CPOVMM.js";import"./part-2347UJSD.js";import"./part-FAP6WGHB.js";import"./part-7BHDPV25.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
