@@ -486,7 +486,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     const store = (await kept(desk)).databases.find((name) => name.startsWith("folkmoot of"));
     const reloaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
     await desk.browser.value(
-      `new BroadcastChannel("sign-out of ${store}").postMessage({ ending: "signed out", at: Date.now() - 60_000 })`,
+      `new BroadcastChannel("sign-out of ${store}").postMessage({ ending: "signed out", at: 1 })`,
     );
     await reloaded;
     await desk.reads("better answer", ".timeline");

@@ -208,7 +208,12 @@ impl Media {
         let wanted = files.iter().map(|(file, _)| *file).collect();
         let mut found = self.naming_entries(group, after, &wanted).await?;
         let mut result = Ok(());
-        for file in wanted {
+        for (file, before) in files {
+            // Another search has withdrawn it meanwhile, and knew of more recalls.
+            let now = self.records.known(&file).await;
+            if before.withdrawn_ms == 0 && now.is_some_and(|now| now.withdrawn_ms > 0) {
+                continue;
+            }
             let seqs = found.seqs.remove(&file).unwrap_or_default();
             let is_named = |record: &mut StoredObject| {
                 record.seqs.extend(&seqs);

@@ -1,6 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { forgetInTab, LOST_UNSENT, remember, rememberStore, renewed, SessionEnded, signedInLast, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
+import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, signedInLast, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
@@ -14,14 +14,11 @@ const INTRODUCE_MS = 3_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
 
-/** A tab that hears of a sign-out later than this was frozen. */
-const FROZEN_MS = 3_000;
-
 /** After these answers, the deletion of the account has certainly not begun. */
 const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
 
-/** The SDK's note of whether this device has keys. The id of the user follows. */
-const KEYS_NOTE = "folkmoot keys ";
+/** When the latest session of this browser has started, until a sign-out. */
+const STARTED = "folkmoot started";
 
 /** What a tab that has forgotten the user tells their other tabs. */
 interface Farewell {
@@ -50,12 +47,13 @@ export class Session {
     this.#account = account;
     this.config = config;
     write(LOST_UNSENT, undefined);
+    write(STARTED, Date.now());
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
-      // The store may belong to a newer session of the user by now.
-      Date.now() - data.at > FROZEN_MS && signedInLast()?.subject === subject ? location.reload() : this.#end(data.ending, true);
+      // A frozen tab hears of it late, when the store may belong to a newer session of the user.
+      (read<number>(STARTED) ?? 0) > data.at && signedInLast()?.subject === subject ? location.reload() : this.#end(data.ending, true);
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -149,9 +147,10 @@ export class Session {
    * for their next sign-in: no device can know that another one still has them, or that the user has the recovery key.
    */
   async forget(ending: Ending = "signed out", sparesKeys = false): Promise<void> {
-    const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.chat.me));
+    const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.#keysNote));
     this.#isSignedOut = true;
     remember(undefined);
+    write(STARTED, undefined);
     rememberStore(this.#account, keepsKeys);
     await endNotifications(this.chat.client); // first: another tab may have the connection
     this.#tabs.postMessage({ ending, at: Date.now() } satisfies Farewell);
@@ -174,9 +173,14 @@ export class Session {
     return forgotten;
   }
 
+  /** Names the SDK's note of whether this device has keys. The subject of an account is the id of its user. */
+  get #keysNote(): string {
+    return `folkmoot keys ${this.chat.me ?? this.#account.subject}`;
+  }
+
   #deleteStore(): Promise<void> {
     this.chat.keys.forget();
-    write(KEYS_NOTE + this.chat.me, undefined);
+    write(this.#keysNote, undefined);
     this.store.close();
     return deleteDatabase(this.store.name);
   }
@@ -193,9 +197,9 @@ export class Session {
 }
 
 /** Also those that another tab has got, and those that new keys have replaced: they may be the only ones for earlier messages. */
-function hasStoredKeys(user: string | undefined): boolean {
+function hasStoredKeys(note: string): boolean {
   try {
-    return localStorage.getItem(KEYS_NOTE + user) === "ready";
+    return localStorage.getItem(note) === "ready";
   } catch {
     return false;
   }

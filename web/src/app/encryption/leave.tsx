@@ -12,6 +12,9 @@ import { ownWords } from "./own_texts.ts";
 import { Progress } from "./parts.tsx";
 import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
 
+/** How long a sign-out waits for the rekeys before it asks the user. */
+const REKEYS_WAIT_MS = 15_000;
+
 type Step =
   | { readonly kind: "working" }
   | { readonly kind: "enter" | "draw" | "unfinished"; readonly encryption: Encryption }
@@ -45,9 +48,10 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
   /** Only a device of the user can shut out their ended devices and keys. */
   const end = async (encryption: Encryption): Promise<void> => {
     setStep({ kind: "working" });
-    await encryption.finishRekeys().then(
+    const tooLate = new Promise((_, reject) => setTimeout(reject, REKEYS_WAIT_MS));
+    await Promise.race([encryption.finishRekeys(), tooLate]).then(
       () => endAtOnce(encryption),
-      (error: Error) => (error.name === "unfinished" ? setStep({ kind: "unfinished", encryption }) : fail(error)),
+      () => setStep({ kind: "unfinished", encryption }),
     );
   };
   const begin = async (): Promise<void> => {

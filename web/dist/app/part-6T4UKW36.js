@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RQAX25HH.js";import"./part-HRDJAOJ3.js";import"./part-3MSYEVN2.js";import"./part-LLNSBB36.js";import"./part-5YJ556T3.js";import"./part-2DC3HAU6.js";export{r as ApproveLink,o as PasteLink};

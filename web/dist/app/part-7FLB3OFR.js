@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-XDLA7PGG.js";import"./part-XCWRTZSR.js";import"./part-BWVV6EAJ.js";import"./part-RRL2S2QT.js";import"./part-M4NEPA5M.js";import"./part-PG5FT2DU.js";import"./part-FCDGC77J.js";import"./part-4NYHYJKL.js";import"./part-JINIORXK.js";import"./part-3WFCR23W.js";import"./part-2DC3HAU6.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-ERMDW4PT.js";import"./part-DDSEZIGN.js";import"./part-YX5QHGYC.js";import"./part-3WFCR23W.js";import"./part-2DC3HAU6.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

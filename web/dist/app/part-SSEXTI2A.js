@@ -1,0 +1,1 @@
+import{a as o}from"./part-SO5HTUR5.js";import"./part-XUJAFHVL.js";export{o as toggleMark};

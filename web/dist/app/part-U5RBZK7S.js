@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-3YOLKERT.js";import"./part-6K25F4PZ.js";import"./part-UX75WO52.js";import"./part-2OHEQYZZ.js";import"./part-2DC3HAU6.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
