@@ -131,6 +131,7 @@ class Counterpart {
       empty,
       unused,
       empty,
+      empty,
     ]);
     const signed = concat([u8.write(1), list, sign("devices", list)]);
     this.world.rows.set(this.user[0], { signed: concat([signed, sha256(signed).subarray(0, 4)]) });
