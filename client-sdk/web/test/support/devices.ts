@@ -85,7 +85,7 @@ export interface Device {
 }
 
 export async function startNode(): Promise<RealNode> {
-  const node = await RealNode.start({ flags: ["--sends-per-second", "100000"] });
+  const node = await RealNode.start({ flags: ["--sends-per-second", "100000", "--added-daily", "1000"] });
   await eventually(async () => {
     const { client, keys } = await device(node, "first");
     const { mode } = keys;
