@@ -209,11 +209,6 @@ impl Media {
         let mut found = self.naming_entries(group, after, &wanted).await?;
         let mut result = Ok(());
         for (file, before) in files {
-            // Another search has withdrawn it meanwhile, and knew of more recalls.
-            let now = self.records.known(&file).await;
-            if before.withdrawn_ms == 0 && now.is_some_and(|now| now.withdrawn_ms > 0) {
-                continue;
-            }
             let seqs = found.seqs.remove(&file).unwrap_or_default();
             let is_named = |record: &mut StoredObject| {
                 record.seqs.extend(&seqs);
@@ -221,7 +216,11 @@ impl Media {
                 record.seqs.dedup();
                 record.searched = record.searched.max(found.searched);
                 // A withdrawn file keeps its entries: a restored backup can bring them back.
-                let is_named = record.seqs.iter().any(|seq| !recalled.contains(seq));
+                // A search that has withdrawn it meanwhile found all its earlier entries recalled.
+                let is_newly_withdrawn = before.withdrawn_ms == 0 && record.withdrawn_ms > 0;
+                let is_named = record.seqs.iter().any(|seq| {
+                    !(recalled.contains(seq) || is_newly_withdrawn && before.seqs.contains(seq))
+                });
                 if is_named {
                     record.seqs.retain(|seq| !recalled.contains(seq));
                 }

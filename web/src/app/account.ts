@@ -135,11 +135,9 @@ export function chooseAccount(
   return isSameUser ? { account: { ...current, ...account } } : { account: current, question: account };
 }
 
-export const signedInLast = (): Account | undefined => read(ACCOUNT);
-
 /** The user of this tab, or else the one who signed in last: several users can have a tab of the same browser. */
 export function remembered(): Account | undefined {
-  const account = read<Account>(ACCOUNT, sessionStorage) ?? signedInLast();
+  const account = read<Account>(ACCOUNT, sessionStorage) ?? read<Account>(ACCOUNT);
   return typeof account?.subject === "string" ? account : undefined;
 }
 export function remember(account: Account | undefined): void {
