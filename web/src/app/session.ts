@@ -1,6 +1,6 @@
 /** The signed-in user of the app: their tokens, their store, and the chat that uses both. */
 import { createContext, useContext } from "react";
-import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, signedInLast, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
+import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { Chat } from "./chat.ts";
@@ -17,8 +17,8 @@ const MAX_ENTRIES = 200_000;
 /** After these answers, the deletion of the account has certainly not begun. */
 const DELETION_REFUSED = ["wrong_password", "sign_in_again", "last_owner", "too_many_requests"];
 
-/** When the latest session of this browser has started, until a sign-out. */
-const STARTED = "folkmoot started";
+/** When the latest session with a store has started, until a sign-out. The name of the store follows. */
+const STARTED = "started ";
 
 /** What a tab that has forgotten the user tells their other tabs. */
 interface Farewell {
@@ -47,13 +47,13 @@ export class Session {
     this.#account = account;
     this.config = config;
     write(LOST_UNSENT, undefined);
-    write(STARTED, Date.now());
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
+    write(STARTED + this.store.name, Date.now());
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
       // A frozen tab hears of it late, when the store may belong to a newer session of the user.
-      (read<number>(STARTED) ?? 0) > data.at && signedInLast()?.subject === subject ? location.reload() : this.#end(data.ending, true);
+      (read<number>(STARTED + this.store.name) ?? 0) > data.at ? location.reload() : this.#end(data.ending, true);
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -150,7 +150,7 @@ export class Session {
     const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.#keysNote));
     this.#isSignedOut = true;
     remember(undefined);
-    write(STARTED, undefined);
+    write(STARTED + this.store.name, undefined);
     rememberStore(this.#account, keepsKeys);
     await endNotifications(this.chat.client); // first: another tab may have the connection
     this.#tabs.postMessage({ ending, at: Date.now() } satisfies Farewell);
@@ -181,6 +181,7 @@ export class Session {
   #deleteStore(): Promise<void> {
     this.chat.keys.forget();
     write(this.#keysNote, undefined);
+    write(STARTED + this.store.name, undefined);
     this.store.close();
     return deleteDatabase(this.store.name);
   }

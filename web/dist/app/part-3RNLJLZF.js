@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-L45RMWCW.js";import"./part-GGETQOK5.js";import"./part-3MSYEVN2.js";import"./part-JYKSKRBE.js";import"./part-SHUULGMB.js";import"./part-XUJAFHVL.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-T6LUEFG4.js";import"./part-IYKVHOG3.js";import"./part-DTNCCEQA.js";import"./part-6KCJPV5L.js";import"./part-XUJAFHVL.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

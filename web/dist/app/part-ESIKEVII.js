@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7IJAGR2E.js";import"./part-B53JUXIO.js";import"./part-C6TV2MBS.js";import"./part-FXYH774F.js";import"./part-X7UDRK3R.js";import"./part-LUVZHQOU.js";import"./part-IGPNCRVE.js";import"./part-2SG3UNB5.js";import"./part-PWOFFLSD.js";import"./part-6KCJPV5L.js";import"./part-XUJAFHVL.js";export{r as Members,o as roleName};

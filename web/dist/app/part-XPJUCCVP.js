@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-CLT3P4JT.js";import"./part-ZA6ZJVKC.js";import"./part-UZRYAKI3.js";import"./part-KQ2QN7IQ.js";import"./part-XUJAFHVL.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
