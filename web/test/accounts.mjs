@@ -58,6 +58,19 @@ async function open(user, address) {
   await user.browser.go(address);
 }
 
+/** Holds the next answer with a token, which sets the old cookie again. Resolves with the function that releases it. */
+function holdRenewal(server) {
+  return new Promise((onHeld) => {
+    let release;
+    server.beforeAnswer = async (path) => {
+      if (path === "/v1/sign-in/token" && release === undefined) await new Promise((resolve) => onHeld((release = resolve)));
+      if (!path.startsWith("/admin/v1/sign-out")) return;
+      release?.(); // a sign-in has overtaken it, and the page reloads after this answer
+      await new Promise((resolve) => setTimeout(resolve, 300));
+    };
+  });
+}
+
 const forgetsMessages = (user) => user.sees(`(window.stores?.length === 0 || void indexedDB.databases().then((all) => (window.stores = all)))`, "the deletion of the store");
 
 test("a team signs in", { timeout: 600_000 }, async (t) => {
@@ -325,11 +338,13 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.equal(await bob.browser.value("location.hash"), "");
     Object.assign(atProvider, { sub: "7", groups: ["CN=Staff,DC=example"] });
     provider.clientId = "another";
+    const renewal = holdRenewal(server);
     // As the sign-in page of a tab does that was open before.
     await leaveBy(bob, () => bob.browser.value(`void fetch("/v1/sign-in/providers/company/start", { method: "POST", headers: { "content-type": "application/json" }, body: '{"page":"app"}' })
       .then((answer) => answer.json()).then(({ url, pending }) => (sessionStorage.setItem("folkmoot provider", JSON.stringify({ pending, page: "app" })), location.assign(url)))`));
     await bob.reads("This signs out “ada lovelace”", "dialog");
     assert.deepEqual([await bob.browser.value("location.hash"), await consoleStatus(bob)], ["", 200]);
+    setTimeout(await renewal, 2_000);
     await leaveBy(bob, () => bob.click("dialog .is-danger"));
     await bob.reads("Engine room", ".sidebar");
     assert.equal(await bob.browser.value(`JSON.parse(localStorage.getItem("folkmoot account")).profile.name`), "");

@@ -17,6 +17,8 @@ export class AppServer {
   #isCut = false;
   /** Names of files of the app that it does not serve. */
   missing = new Set();
+  /** Gets the path of each answer of the node, which waits for its result. */
+  beforeAnswer = () => {};
 
   /** `options` are those of the node. With `accounts`, the node's `url` is that of this server. */
   static async start({ accounts = false, flags = [], ...options } = {}, port = 0) {
@@ -73,7 +75,8 @@ export class AppServer {
 
   #ask(request, response) {
     const { method, url, headers } = request;
-    const passed = ask(`http://${this.node.local}${url}`, { method, headers }, (answer) => {
+    const passed = ask(`http://${this.node.local}${url}`, { method, headers }, async (answer) => {
+      await this.beforeAnswer(url);
       response.writeHead(answer.statusCode, answer.headers);
       answer.pipe(response);
     });

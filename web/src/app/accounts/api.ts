@@ -39,13 +39,18 @@ export interface SignedIn extends Profile {
   readonly signOutUrl?: string | null;
 }
 
+/** The last call that can set the cookie. An answer to the old cookie sets that again, so it must not follow a sign-in's. */
+let lastPost: Promise<unknown> = Promise.resolve();
+
 /** Posts `body` to `/v1/PATH`; without one, reads. Rejects with a `Refusal`. */
 export async function call<T>(path: string, body?: object): Promise<T> {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   let response: Response;
   let answer: { error?: { name?: string; message?: string; retry_after_ms?: number } };
   try {
-    response = await fetch(`/v1/${path}`, { ...post, cache: "no-store", signal: AbortSignal.timeout(DEADLINE_MS) });
+    const signal = AbortSignal.timeout(DEADLINE_MS);
+    const send = () => fetch(`/v1/${path}`, { ...post, cache: "no-store", signal });
+    response = await (post ? (lastPost = lastPost.then(send, send)) : send());
     answer = (await response.json()) as typeof answer; // some proxies answer with a page
   } catch {
     throw new Refusal("no_answer", "the server does not answer");

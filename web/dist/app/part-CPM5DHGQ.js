@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-L55OWPKH.js";import"./part-ETOVGHF5.js";import"./part-QORHJGLT.js";import"./part-664SVHKA.js";import"./part-6L5LYLWP.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-YXKY2M5U.js";import"./part-JQ7LPKSC.js";import"./part-3MSYEVN2.js";import"./part-B3NDVAMI.js";import"./part-5FTC5ZT2.js";import"./part-6L5LYLWP.js";export{r as ApproveLink,o as PasteLink};

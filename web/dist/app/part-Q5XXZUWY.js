@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LH3FJQKZ.js";import"./part-GN6JZHJO.js";import"./part-XSBCBUB2.js";import"./part-WG5O5DLS.js";import"./part-BVY4CEZM.js";import"./part-5E7EEH2A.js";import"./part-BON3VPFG.js";import"./part-A43AT42X.js";import"./part-QHNBERIX.js";import"./part-664SVHKA.js";import"./part-6L5LYLWP.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-QP4KOKKG.js";import"./part-XBCGWRFV.js";import"./part-SMEDX22W.js";import"./part-OMY6RVI3.js";import"./part-6L5LYLWP.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
