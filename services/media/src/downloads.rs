@@ -186,7 +186,7 @@ impl Media {
     }
 
     /// The picture of the user whose self group this is.
-    pub(crate) async fn picture_of_user(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
+    async fn picture_of_user(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
         let row = self.cluster_port.row_at_home(group, RowKey::Person).await?;
         Ok(match row.and_then(|row| row.value) {
             Some(row::Value::Person(person)) => ObjectId::from_slice(&person.picture).ok(),

@@ -47,6 +47,7 @@ impl Media {
                 }
             }
         }
+        self.records.drop_orphaned_withdrawals().await?;
         let cleared = self.parts.clear().await;
         cleared.map_err(|error| failed(error.to_string()))
     }

@@ -13,6 +13,26 @@ use crate::Media;
 
 pub(crate) type Files = Vec<(ObjectId, Arc<StoredObject>)>;
 
+/// The rows that can have the files of these records.
+fn rows_with_files<'a>(
+    group: GroupId,
+    records: impl IntoIterator<Item = &'a StoredObject>,
+) -> Vec<RowKey> {
+    let picture = match group.self_user() {
+        Some(_) => RowKey::Person,
+        // The entry that set the picture may have expired.
+        None => RowKey::Group,
+    };
+    let uploaders =
+        (records.into_iter()).filter_map(|record| UserId::from_slice(&record.user).ok());
+    let uploaders: BTreeSet<UserId> = uploaders.collect();
+    let scheduled = uploaders.into_iter().map(RowKey::Scheduled);
+    [picture, RowKey::Stickers]
+        .into_iter()
+        .chain(scheduled)
+        .collect()
+}
+
 impl Media {
     /// Those of the files that no row of the group has. Call this before a search of the log: a
     /// scheduled message leaves its row when it enters the log.
@@ -26,21 +46,28 @@ impl Media {
         }
         // While the home is unreachable, an old copy of the rows would answer.
         self.cluster_port.confirmed_head(group).await?;
-        let mut kept = self.sticker_files(group).await?;
-        if group.self_user().is_some() {
-            kept.extend(self.picture_of_user(group).await?);
-        } else {
-            // The entry that set the picture may have expired.
-            kept.extend(self.files_in(group, RowKey::Group).await?);
-        }
-        let uploaders = found.iter().map(|(_, record)| &record.user);
-        let uploaders = uploaders.filter_map(|user| UserId::from_slice(user).ok());
-        let uploaders: BTreeSet<UserId> = uploaders.collect();
-        for user in uploaders {
-            kept.extend(self.files_in(group, RowKey::Scheduled(user)).await?);
+        let mut kept = Vec::new();
+        for key in rows_with_files(group, found.iter().map(|(_, record)| &**record)) {
+            kept.extend(self.files_in(group, key).await?);
         }
         found.retain(|(file, _)| !kept.contains(file));
         Ok(found)
+    }
+
+    /// Whether a row of the nearest copy has the file. That copy may be behind the home.
+    pub(crate) async fn is_in_nearest_rows(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &StoredObject,
+    ) -> Result<bool, Fault> {
+        for key in rows_with_files(group, [record]) {
+            let row = self.cluster_port.row(group, key).await?;
+            if row.is_some_and(|row| files_of_row(row).contains(&file)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     pub(crate) async fn sticker_files(&self, group: GroupId) -> Result<Vec<ObjectId>, Fault> {

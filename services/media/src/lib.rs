@@ -11,6 +11,7 @@ mod downloads;
 mod erased;
 mod finish;
 mod kept_by_rows;
+mod log_check;
 mod naming_entries;
 mod objects;
 mod parts;
@@ -33,11 +34,12 @@ use std::time::Duration;
 
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
+use moka::future::Cache;
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
 
 use daily_quota::DailyQuota;
-use objects::Records;
+use objects::{FRESH, RECORDS, Records};
 use parts::Parts;
 use uploads::Uploads;
 
@@ -56,6 +58,8 @@ pub struct MediaOptions {
     /// A folder for unfinished uploads and for the cache. If the objects are in a folder, it must
     /// be the same.
     pub folder: PathBuf,
+    /// Where the node notes that a file is withdrawn, while `objects` takes no change.
+    pub withdrawals: Objects,
     /// Size of the largest file, in bytes.
     pub largest: u64,
     /// Bytes that a user may upload in a day.
@@ -79,6 +83,8 @@ pub struct Media {
     /// Limits the news about files that wait for a slow store or a distant node.
     telling: Arc<Semaphore>,
     log_searches: Semaphore,
+    /// Whether the log has ended a file, so that not each of its readers searches there.
+    log_answers: Cache<ObjectId, bool>,
     /// When a region last failed to say whether a file was reported.
     unanswered_at: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
@@ -106,11 +112,15 @@ impl Media {
             me: Weak::clone(me),
             uploads,
             parts,
-            records: Records::new(options.objects),
+            records: Records::new(options.objects, options.withdrawals),
             cluster_port,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
             pictures: Semaphore::new(1),
+            log_answers: Cache::builder()
+                .max_capacity(RECORDS)
+                .time_to_live(FRESH)
+                .build(),
             unanswered_at: std::sync::Mutex::default(),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),

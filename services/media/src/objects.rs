@@ -4,19 +4,21 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::media::{DELETION_NOTES, RECORD, object_name};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, ObjectId};
+use futures_util::stream::StreamExt;
 use moka::future::Cache;
 use prost::Message;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 /// Records in memory. When full, the least recently used one is dropped.
-const RECORDS: u64 = 10_000;
-/// How long a node uses the record of another node's file. A recalled file then disappears.
-const FRESH: Duration = Duration::from_secs(30);
+pub(crate) const RECORDS: u64 = 10_000;
+/// How long a node uses the record of another node's file.
+pub(crate) const FRESH: Duration = Duration::from_secs(30);
 /// The same while the store does not answer, so that messages can still name files.
 const STALE: Duration = Duration::from_secs(3600);
 
@@ -40,8 +42,8 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
 pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
-    /// The records of withdrawn files, as long as the store does not take them.
-    unwritten_withdrawals: Cache<ObjectId, Arc<StoredObject>>,
+    /// The records of withdrawn files that `objects` has refused, until their next change.
+    withdrawals: Objects,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects. An owner has few folders.
@@ -49,14 +51,14 @@ pub(crate) struct Records {
 }
 
 impl Records {
-    pub(crate) fn new(objects: Objects) -> Self {
+    pub(crate) fn new(objects: Objects, withdrawals: Objects) -> Self {
         Self {
             objects,
             known: Cache::builder()
                 .max_capacity(RECORDS)
                 .time_to_live(STALE)
                 .build(),
-            unwritten_withdrawals: Cache::new(RECORDS),
+            withdrawals,
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
         }
@@ -124,16 +126,27 @@ impl Records {
         if stored == Err(ObjectError::NotFound) {
             self.forget(file).await;
         }
-        let record = StoredObject::decode(stored.map_err(|error| failed(&error))?).ok();
+        let stored = stored.map_err(|error| failed(&error))?;
+        let bytes = self.withdrawal(file).await?.unwrap_or(stored);
+        let record = StoredObject::decode(bytes).ok();
         // A record that was cut off may still decode.
         let record = record.filter(|record| record.attachment.is_some());
         let damaged = || Fault::new(Code::Internal, format!("the record of {file} is damaged"));
-        let record = match self.unwritten_withdrawals.get(file).await {
-            Some(unwritten) => unwritten,
-            None => Arc::new(record.ok_or_else(damaged)?),
-        };
+        let record = Arc::new(record.ok_or_else(damaged)?);
         self.remember(*file, Arc::clone(&record)).await;
         Ok(record)
+    }
+
+    async fn withdrawal(&self, file: &ObjectId) -> Result<Option<Bytes>, Fault> {
+        match self.withdrawals.get(&file.to_string()).await {
+            Err(ObjectError::NotFound) => Ok(None),
+            found => found.map(Some).map_err(|error| failed(&error)),
+        }
+    }
+
+    async fn drop_withdrawal(&self, file: &ObjectId) -> Result<(), Fault> {
+        let deleted = self.withdrawals.delete(&file.to_string()).await;
+        deleted.map_err(|error| failed(&error))
     }
 
     /// Writes the record of a file. The file exists from then on.
@@ -159,23 +172,38 @@ impl Records {
         if !change(&mut record) {
             return self.delete_with_note(file).await;
         }
-        if record == *before && !self.unwritten_withdrawals.contains_key(file) {
+        if record == *before && self.withdrawal(file).await?.is_none() {
             return Ok(());
         }
         let written = self.write(file, record.clone()).await;
-        if written.is_err() && record.withdrawn_ms > 0 {
-            self.withdraw_in_memory(file, record).await;
-        } else {
-            self.unwritten_withdrawals.invalidate(file).await;
+        if written.is_ok() || record.withdrawn_ms == 0 {
+            let dropped = self.drop_withdrawal(file).await;
+            if written.is_err() {
+                self.forget(file).await;
+            }
+            return written.and(dropped);
         }
-        written
+        // A full store must not keep a removed file readable.
+        let bytes = record.encode_to_vec();
+        self.remember(*file, Arc::new(record)).await;
+        let kept = self.withdrawals.put(&file.to_string(), bytes).await;
+        kept.map_err(|error| failed(&error)).and(written)
     }
 
-    /// A full store must not keep a removed file readable. The next change writes the record.
-    pub(crate) async fn withdraw_in_memory(&self, file: &ObjectId, record: StoredObject) {
-        let (withdrawals, record) = (&self.unwritten_withdrawals, Arc::new(record));
-        withdrawals.insert(*file, Arc::clone(&record)).await;
-        self.remember(*file, record).await;
+    /// Deletes the withdrawals of files that another node has deleted. They name the uploader.
+    pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
+        let mut withdrawals = self.withdrawals.list("");
+        while let Some(listed) = withdrawals.next().await {
+            let listed = listed.map_err(|error| failed(&error))?;
+            let Some(file) = Self::file_of(&listed.name) else {
+                continue;
+            };
+            match self.objects.get(&Self::record_name(&file)).await {
+                Err(ObjectError::NotFound) => self.drop_withdrawal(&file).await?,
+                found => drop(found.map_err(|error| failed(&error))?),
+            }
+        }
+        Ok(())
     }
 
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
@@ -199,8 +227,7 @@ impl Records {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;
         }
-        self.unwritten_withdrawals.invalidate(file).await;
         self.note_change(file);
-        Ok(())
+        self.drop_withdrawal(file).await
     }
 }

@@ -58,6 +58,9 @@ impl Media {
         for owner in self.searched_owners(state, now_ms) {
             self.search_owner(owner, before_ms).await;
         }
+        if let Err(fault) = self.records.drop_orphaned_withdrawals().await {
+            tracing::warn!(%fault, "cannot check the records of withdrawn files");
+        }
     }
 
     /// The nodes whose files this node searches now.
@@ -128,12 +131,7 @@ impl Media {
     ) -> Result<(), Fault> {
         let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
         let seqs: Vec<u64> = seqs.collect::<BTreeSet<u64>>().into_iter().collect();
-        let head = self.cluster_port.head(group).await?.unwrap_or_default();
-        let (deleted, seqs) = seqs.split_at(seqs.partition_point(|seq| *seq <= head.floor_seq()));
-        let mut recalled: BTreeSet<u64> = deleted.iter().copied().collect();
-        for seqs in seqs.chunks(MESSAGES) {
-            recalled.extend(self.without_text(group, seqs).await?);
-        }
+        let (head, recalled) = self.ended_entries(group, &seqs).await?;
         files.retain(|(_, record)| match record.seqs.is_empty() {
             _ if record.withdrawn_ms > 0 => true,
             true => record.made_ms < before_ms,
@@ -166,6 +164,21 @@ impl Media {
             self.cluster_port.confirmed_head(group).await,
             Ok(Some(home)) if home.seq <= head.seq && home.floor_seq() <= head.floor_seq()
         )
+    }
+
+    /// The head of the nearest copy, and those of these sorted entries that it has cut or recalled.
+    pub(crate) async fn ended_entries(
+        &self,
+        group: GroupId,
+        seqs: &[u64],
+    ) -> Result<(Head, BTreeSet<u64>), Fault> {
+        let head = self.cluster_port.head(group).await?.unwrap_or_default();
+        let (deleted, seqs) = seqs.split_at(seqs.partition_point(|seq| *seq <= head.floor_seq()));
+        let mut ended: BTreeSet<u64> = deleted.iter().copied().collect();
+        for seqs in seqs.chunks(MESSAGES) {
+            ended.extend(self.without_text(group, seqs).await?);
+        }
+        Ok((head, ended))
     }
 
     /// Those of the entries whose text is gone.

@@ -141,7 +141,8 @@ impl Media {
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.record(file).await?;
-        match record.group == group.to_bytes() && record.withdrawn_ms == 0 {
+        let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
+        match is_listed && !self.has_ended(group, *file, &record).await? {
             true => Ok(record),
             false => Err(missing()),
         }

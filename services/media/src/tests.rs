@@ -1,3 +1,6 @@
+mod cluster;
+mod ending;
+
 use std::collections::BTreeSet;
 
 use folkmoot_object_store::Objects;
@@ -115,7 +118,8 @@ fn a_user_can_upload_again_after_a_while() {
 #[tokio::test]
 async fn only_a_file_that_is_known_to_be_unused_leaves_a_note_for_the_backup() {
     let folder = tempfile::tempdir().unwrap();
-    let records = Records::new(Objects::in_folder(folder.path()).unwrap());
+    let store = |name| Objects::in_folder(&folder.path().join(name)).unwrap();
+    let records = Records::new(store(""), store("withdrawn"));
     let [unused, without_record] = [1, 2].map(|n| ObjectId::new(NodeId(1), [n; 16]));
     let record = StoredObject {
         attachment: Some(Attachment::default()),
@@ -127,25 +131,6 @@ async fn only_a_file_that_is_known_to_be_unused_leaves_a_note_for_the_backup() {
     let notes = folder.path().join(DELETION_NOTES);
     assert!(notes.join(object_name(&unused)).exists());
     assert!(!notes.join(object_name(&without_record)).exists());
-}
-
-#[tokio::test]
-async fn a_withdrawal_that_was_not_stored_holds_until_it_is() {
-    let folder = tempfile::tempdir().unwrap();
-    let open = || Records::new(Objects::in_folder(folder.path()).unwrap());
-    let (records, file) = (open(), ObjectId::new(NodeId(1), [1; 16]));
-    let record = |withdrawn_ms| StoredObject {
-        attachment: Some(Attachment::default()),
-        withdrawn_ms,
-        ..StoredObject::default()
-    };
-    records.write(&file, record(0)).await.unwrap();
-    records.withdraw_in_memory(&file, record(7)).await;
-    records.forget(&file).await;
-    assert_eq!(records.read(&file).await.unwrap().withdrawn_ms, 7);
-    assert_eq!(open().read(&file).await.unwrap().withdrawn_ms, 0);
-    records.change(&file, |_| true).await.unwrap();
-    assert_eq!(open().read(&file).await.unwrap().withdrawn_ms, 7);
 }
 
 #[tokio::test]

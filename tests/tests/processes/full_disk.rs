@@ -3,12 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use folkmoot_client::{Carrier, Code};
+use folkmoot_client::{Carrier, Code, Post, Report, Upload};
+use folkmoot_ports::media::{RECORD, object_name};
+use folkmoot_wire::ObjectId;
 use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{ReportReason, StoredObject};
+use prost::Message;
 use reqwest::{Method, StatusCode};
 
 use super::media::{Web, has};
-use super::node::{Cluster, Node, command, until};
+use super::node::{Cluster, Node, Running, command, until};
 use super::people::{connect, make_group, runtime};
 use super::raw::{Raw, message};
 use super::small_disk::SmallDisk;
@@ -67,6 +71,81 @@ fn a_full_disk_stops_uploads_and_nothing_else() {
         let file = web.upload(&group, &numbers, "numbers", "").await;
         assert_eq!(file["size"], numbers.len());
     });
+}
+
+#[test]
+fn a_recalled_file_that_waits_on_a_full_disk_stays_unreadable_after_a_restart() {
+    let (folder, runtime) = (tempfile::tempdir().expect("a folder"), runtime());
+    let media = folder.path().join("media");
+    // Uploads leave 1 GiB free.
+    let disk = SmallDisk::mount(&media, "1040m");
+    let flags = |place| {
+        let media = (place == 0).then(|| format!("--media={}", media.display()));
+        let all = ["--shards=1".to_owned()];
+        (Running::anywhere(), all.into_iter().chain(media).collect())
+    };
+    let mut cluster = Cluster::start_through(|| disk.command(), &["eu", "us"], flags);
+    let [eu, us] = &mut cluster.nodes[..] else {
+        panic!("two nodes");
+    };
+    let (lounge, _) = make_group(eu, "lounge", "eu");
+    let ann = runtime.block_on(connect(eu, "ann", Carrier::Quic));
+    let group = ann.group(lounge);
+    // Files wait for reports only once the cluster knows them.
+    let bob = runtime.block_on(connect(eu, "bob", Carrier::Quic));
+    runtime
+        .block_on(bob.group(lounge).join("bob"))
+        .expect("joined");
+    until("a report", || {
+        let report = Report::group(lounge, ReportReason::Spam);
+        match runtime.block_on(bob.report(report)) {
+            Err(error) if error.code() == Some(Code::UnknownRequest) => None,
+            answer => Some(answer),
+        }
+    })
+    .expect("reported");
+    let path = folder.path().join("notes.txt");
+    std::fs::write(&path, "to do").expect("a file");
+    let (file, seq) = runtime.block_on(async {
+        let mut upload = Upload::open(&path).await.expect("a file");
+        let file = group.upload(&mut upload).await.expect("uploaded");
+        let post = group.post(Post::text("notes").attach(file.clone())).await;
+        (file.object, post.expect("committed").seq)
+    });
+    let id = ObjectId::from_slice(&file).expect("an id");
+    let name = object_name(&id);
+    let record = || {
+        let bytes = std::fs::read(disk.path.join(format!("{name}{RECORD}"))).expect("a record");
+        StoredObject::decode(&bytes[..]).expect("a whole record")
+    };
+    until("the seq in the record", || record().seqs.pop());
+
+    // The silent region may have a report, so the bytes must stay.
+    us.kill();
+    disk.fill(0);
+    runtime.block_on(group.recall(seq)).expect("recalled");
+    let check_refusal = |node: &Node| {
+        let ann = runtime.block_on(connect(node, "ann", Carrier::Quic));
+        until("a final answer", || {
+            let download = runtime.block_on(ann.group(lounge).download(&file));
+            let refusal = download.map(drop).expect_err("a recalled file");
+            (refusal.code() == Some(Code::NotFound)).then_some(())
+        });
+    };
+    let withdrawal = eu.data.join("withdrawn").join(id.to_string());
+    until("the withdrawal", || withdrawal.exists().then_some(()));
+    check_refusal(eu);
+    eu.kill();
+    eu.again_through(disk.command());
+    check_refusal(eu);
+
+    // As if the node had been down during the recall.
+    eu.kill();
+    std::fs::remove_file(&withdrawal).expect("removed");
+    eu.again_through(disk.command());
+    check_refusal(eu);
+    assert_eq!(record().withdrawn_ms, 0, "the disk has taken no change");
+    assert!(disk.path.join(&name).exists());
 }
 
 #[test]

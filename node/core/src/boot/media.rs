@@ -18,11 +18,15 @@ pub(super) fn parts(
     now_ms: u64,
 ) -> anyhow::Result<(MediaOptions, AddressSecrets)> {
     let secrets = AddressSecrets::open(folder, identity, now_ms)?;
+    let withdrawals = folder.path().join("withdrawn");
+    let withdrawals = Objects::in_folder(&withdrawals)
+        .with_context(|| format!("cannot use {}", withdrawals.display()))?;
     let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
     let options = MediaOptions {
         objects,
         folder,
+        withdrawals,
         largest: megabytes("media_file_mb")?,
         daily: megabytes("media_daily_mb")?,
         cache: megabytes("media_cache_mb")?,

@@ -1,0 +1,225 @@
+//! A cluster with one group and two regions. A test decides how far the nearest copy is behind, and
+//! which log does not answer.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::presence::{Answer, PresenceUpdate};
+use folkmoot_ports::{
+    ClusterPort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers, ReadersWanted,
+};
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_wire::page::LogPage;
+use folkmoot_wire::proto::{
+    Floor, GetMessages, Head, LogSlice, Messages, MetaState, Outcome, RegionRecord, Row,
+    SealedEntry, ShardRecord, Threads, command,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
+use parking_lot::Mutex;
+
+#[derive(Default)]
+pub(super) struct State {
+    pub(super) now_ms: u64,
+    /// The log of the group at its home.
+    pub(super) log: Vec<SealedEntry>,
+    /// The log of the nearest copy, while it is behind.
+    pub(super) old_log: Option<Vec<SealedEntry>>,
+    pub(super) tentative: Vec<SealedEntry>,
+    /// The entries up to this one are cut.
+    pub(super) floor: u64,
+    pub(super) rows: BTreeMap<(GroupId, Bytes), Row>,
+    /// Whether the nearest copy has none of the rows yet.
+    pub(super) lacks_rows: bool,
+    /// Logs whose home does not answer.
+    pub(super) silent: BTreeSet<GroupId>,
+    /// Whether each read of entries fails.
+    pub(super) fails_entries: bool,
+}
+
+impl State {
+    fn nearest_log(&self) -> &[SealedEntry] {
+        self.old_log.as_ref().unwrap_or(&self.log)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Cluster(pub(super) Mutex<State>);
+
+fn head_of(log: &[SealedEntry]) -> Head {
+    Head {
+        seq: log.len() as u64,
+        ..Head::default()
+    }
+}
+
+#[async_trait]
+impl ClusterPort for Cluster {
+    fn node(&self) -> NodeId {
+        NodeId(1)
+    }
+
+    fn wall_ms(&self) -> u64 {
+        self.0.lock().now_ms
+    }
+
+    fn placement(&self) -> Arc<Placement> {
+        let region = |id| RegionRecord {
+            id,
+            ..RegionRecord::default()
+        };
+        Arc::new(Placement::new(Arc::new(MetaState {
+            apply_version: version::APPLY,
+            regions: vec![region(1), region(2)],
+            ..MetaState::default()
+        })))
+    }
+
+    fn home_of(&self, _: &GroupId) -> Option<Shard> {
+        Some(Shard::from(&ShardRecord::default()))
+    }
+
+    fn tentative(&self, _: &GroupId) -> Vec<SealedEntry> {
+        self.0.lock().tentative.clone()
+    }
+
+    async fn head(&self, _: GroupId) -> Result<Option<Head>, Fault> {
+        let state = self.0.lock();
+        let floor = Floor {
+            seq: state.floor,
+            ..Floor::default()
+        };
+        Ok(Some(Head {
+            floor: Some(floor),
+            ..head_of(state.nearest_log())
+        }))
+    }
+
+    async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
+        let state = self.0.lock();
+        match state.silent.contains(&group) {
+            true => Err(Code::Unavailable.into()),
+            false => Ok(Some(head_of(&state.log))),
+        }
+    }
+
+    async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        let row = self.row_at_home(group, key).await?;
+        Ok(row.filter(|_| !self.0.lock().lacks_rows))
+    }
+
+    async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        Ok(self.0.lock().rows.get(&(group, key.to_bytes())).cloned())
+    }
+
+    async fn messages(&self, _: GroupId, wanted: GetMessages, _: u64) -> Result<Messages, Fault> {
+        let state = self.0.lock();
+        if state.fails_entries {
+            return Err(Code::Unavailable.into());
+        }
+        let entry = |seq: &u64| state.nearest_log().get(*seq as usize - 1).cloned();
+        Ok(Messages {
+            entries: wanted.seqs.iter().filter_map(entry).collect(),
+            ..Messages::default()
+        })
+    }
+
+    async fn log(&self, _: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+        Ok(LogPage::from(LogSlice {
+            entries: self.0.lock().log[range.after as usize..].to_vec(),
+            ..LogSlice::default()
+        }))
+    }
+
+    // The end of a file needs none of the rest.
+
+    fn region(&self) -> String {
+        unreachable!()
+    }
+
+    fn cluster(&self) -> String {
+        unreachable!()
+    }
+
+    fn stamp(&self) -> Result<Hlc, Fault> {
+        unreachable!()
+    }
+
+    fn random(&self, _: &mut [u8]) {
+        unreachable!()
+    }
+
+    async fn propose(&self, _: GroupId, _: command::Op) -> Result<Outcome, Fault> {
+        unreachable!()
+    }
+
+    async fn propose_many(
+        &self,
+        _: GroupId,
+        _: Vec<command::Op>,
+        _: bool,
+    ) -> Vec<Result<Outcome, Fault>> {
+        unreachable!()
+    }
+
+    fn known_user(&self, _: &str, _: &str) -> Option<UserId> {
+        unreachable!()
+    }
+
+    async fn resolve_user(&self, _: &str, _: &str) -> Result<UserId, Fault> {
+        unreachable!()
+    }
+
+    async fn find_user(&self, _: &str, _: &str) -> Result<Option<UserId>, Fault> {
+        unreachable!()
+    }
+
+    async fn read_states(&self, _: UserId, _: &[GroupId]) -> Vec<Option<ReadState>> {
+        unreachable!()
+    }
+
+    async fn rows(
+        &self,
+        _: GroupId,
+        _: Option<RowKind>,
+        _: Bytes,
+        _: u32,
+    ) -> Result<(Vec<Row>, Bytes), Fault> {
+        unreachable!()
+    }
+
+    async fn members(&self, _: GroupId, _: &MembersWanted) -> Result<FoundMembers, Fault> {
+        unreachable!()
+    }
+
+    async fn readers(&self, _: GroupId, _: &[u64]) -> Result<Readers, Fault> {
+        unreachable!()
+    }
+
+    async fn find_readers(&self, _: GroupId, _: &ReadersWanted) -> Result<FoundMembers, Fault> {
+        unreachable!()
+    }
+
+    async fn threads(&self, _: GroupId, _: u64, _: u64) -> Result<Threads, Fault> {
+        unreachable!()
+    }
+
+    async fn want(&self, _: GroupId) -> Result<(), Fault> {
+        unreachable!()
+    }
+
+    fn unwant(&self, _: GroupId) {
+        unreachable!()
+    }
+
+    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
+        unreachable!()
+    }
+
+    async fn presence(&self, _: ShardId, _: &PresenceUpdate) -> Result<(NodeId, Answer), Fault> {
+        unreachable!()
+    }
+}

@@ -1,0 +1,412 @@
+//! When a file can no longer be read, and when its bytes are deleted.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use folkmoot_ports::MediaService;
+use folkmoot_ports::media::{RECORD, object_name};
+use folkmoot_wire::limits::reports::SILENT_REGION_MS;
+use folkmoot_wire::proto::{
+    Attachment, Content, EntryHeader, Kind, Row, SealedEntry, Sticker, StickersValue, StoredObject,
+    row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, limits};
+use parking_lot::MutexGuard;
+use prost::Message;
+
+use super::cluster::{Cluster, State};
+use crate::{Media, MediaOptions, NEWS_MAX, Objects};
+
+const DAY_MS: u64 = limits::MEDIA_UNUSED.as_millis() as u64;
+
+fn group() -> GroupId {
+    GroupId::new(RegionId(1), Slot(1), [2; 11])
+}
+
+fn reports(region: u16) -> GroupId {
+    GroupId::reports(RegionId(region))
+}
+
+struct Node {
+    folder: tempfile::TempDir,
+    /// The store for files, in `folder`.
+    store: PathBuf,
+    cluster: Arc<Cluster>,
+    media: Arc<Media>,
+}
+
+impl Node {
+    fn start() -> Self {
+        let cluster = Arc::new(Cluster::default());
+        cluster.0.lock().now_ms = 100 * DAY_MS;
+        let folder = tempfile::tempdir().unwrap();
+        let store = folder.path().join("media");
+        Self::open(folder, store, cluster)
+    }
+
+    fn restart(self) -> Self {
+        Self::open(self.folder, self.store, self.cluster)
+    }
+
+    /// Moves the store to where the path of a record is the longest that Linux allows. A change first
+    /// writes a file with a longer name, so it fails, also for root. Deleting still works.
+    #[cfg(target_os = "linux")]
+    fn restart_with_unwritable_store(self, file: ObjectId) -> Self {
+        let length = 4_095 - format!("/{}{RECORD}", object_name(&file)).len();
+        let mut store = self.folder.path().canonicalize().unwrap();
+        while length - store.as_os_str().len() > 250 {
+            store.push("a".repeat(200));
+        }
+        std::fs::create_dir_all(&store).unwrap();
+        store.push("a".repeat(length - store.as_os_str().len() - 1));
+        std::fs::rename(&self.store, &store).unwrap();
+        Self::open(self.folder, store, self.cluster)
+    }
+
+    fn open(folder: tempfile::TempDir, store: PathBuf, cluster: Arc<Cluster>) -> Self {
+        let options = MediaOptions {
+            objects: Objects::in_folder(&store).unwrap(),
+            folder: folder.path().to_owned(),
+            withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
+            largest: 1_000,
+            daily: 1_000,
+            cache: 1_000,
+        };
+        let media = Media::open(Arc::<Cluster>::clone(&cluster), options).unwrap();
+        Self {
+            folder,
+            store,
+            cluster,
+            media,
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.cluster.0.lock()
+    }
+
+    async fn upload(&self, number: u8) -> ObjectId {
+        let file = ObjectId::new(NodeId(1), [number; 16]);
+        let record = StoredObject {
+            group: group().to_bytes(),
+            made_ms: self.state().now_ms,
+            attachment: Some(Attachment::default()),
+            ..StoredObject::default()
+        };
+        let name = object_name(&file);
+        self.media.objects().put(&name, "a photo").await.unwrap();
+        self.media.records.write(&file, record).await.unwrap();
+        file
+    }
+
+    /// Commits a message with the file, of which the owner does not learn.
+    fn post_unnoticed(&self, file: ObjectId) -> u64 {
+        let mut state = self.state();
+        let header = EntryHeader {
+            seq: state.log.len() as u64 + 1,
+            kind: Kind::Message as i32,
+            ..EntryHeader::default()
+        };
+        let content = Content {
+            attachments: vec![Attachment {
+                object: file.to_bytes(),
+                ..Attachment::default()
+            }],
+            ..Content::default()
+        };
+        state.log.push(SealedEntry {
+            header: header.encode_to_vec().into(),
+            body: content.encode_to_vec().into(),
+            ..SealedEntry::default()
+        });
+        header.seq
+    }
+
+    async fn post(&self, file: ObjectId) -> u64 {
+        let seq = self.post_unnoticed(file);
+        let name = |record: &mut StoredObject| {
+            record.seqs.push(seq);
+            true
+        };
+        self.media.records.change(&file, name).await.unwrap();
+        seq
+    }
+
+    /// Recalls a message. The owner of its file does not learn of it.
+    fn recall(&self, seq: u64) {
+        let mut state = self.state();
+        state.log[seq as usize - 1] = state.log[seq as usize - 1].erased();
+        // A recall is an entry too.
+        let header = EntryHeader {
+            seq: state.log.len() as u64 + 1,
+            ..EntryHeader::default()
+        };
+        state.log.push(SealedEntry {
+            header: header.encode_to_vec().into(),
+            ..SealedEntry::default()
+        });
+    }
+
+    fn set_awaited(&self, log: GroupId, file: ObjectId, is_awaited: bool) {
+        let key = (log, RowKey::AwaitedFile(file).to_bytes());
+        match is_awaited {
+            true => self.state().rows.insert(key, Row::default()),
+            false => self.state().rows.remove(&key),
+        };
+    }
+
+    async fn search(&self) {
+        let now_ms = self.state().now_ms;
+        self.media.delete_unused(now_ms).await;
+    }
+
+    /// Reads as if the last answer of the log had expired.
+    async fn read(&self, file: ObjectId) -> Result<(), Code> {
+        self.media.log_answers.invalidate(&file).await;
+        let described = self.media.describe(group(), file).await;
+        described.map(drop).map_err(|fault| fault.code)
+    }
+
+    /// Waits until the owner has dealt with all that it was told.
+    async fn wait_for_news(&self) {
+        drop(self.media.telling.acquire_many(NEWS_MAX as u32).await);
+    }
+
+    async fn is_withdrawn(&self, file: ObjectId) -> bool {
+        self.media.records.read(&file).await.unwrap().withdrawn_ms > 0
+    }
+
+    fn path(&self, file: ObjectId) -> PathBuf {
+        self.store.join(object_name(&file))
+    }
+}
+
+#[tokio::test]
+async fn a_recall_that_the_record_has_missed_ends_the_file_at_once() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let (first, second) = (node.post(file).await, node.post(file).await);
+    node.recall(second);
+    assert_eq!(node.read(file).await, Ok(()));
+    node.recall(first);
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    node.wait_for_news().await;
+    assert!(!node.path(file).exists());
+
+    let cut = node.upload(2).await;
+    let seq = node.post(cut).await;
+    node.state().floor = seq;
+    assert_eq!(node.read(cut).await, Err(Code::NotFound));
+}
+
+#[tokio::test]
+async fn the_readers_of_a_file_share_an_answer_of_the_log() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    node.post(file).await;
+    assert_eq!(node.read(file).await, Ok(()));
+    node.state().fails_entries = true;
+    assert!(node.media.describe(group(), file).await.is_ok());
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    // As for a scheduled message, the record has no seq, so the log cannot tell.
+    let seq = node.post_unnoticed(file);
+    let node = node.restart_with_unwritable_store(file);
+    node.state().silent.insert(reports(2));
+    node.recall(seq);
+    node.media.recalled(vec![seq], vec![file]);
+    node.wait_for_news().await;
+    let withdrawals = node.folder.path().join("withdrawn");
+    assert_eq!(withdrawals.read_dir().unwrap().count(), 1);
+
+    let node = node.restart();
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    node.state().now_ms += SILENT_REGION_MS - 1;
+    node.search().await;
+    assert!(node.path(file).exists());
+    node.state().now_ms += 1;
+    node.search().await;
+    assert!(!node.path(file).exists());
+    assert_eq!(withdrawals.read_dir().unwrap().count(), 0);
+}
+
+#[tokio::test]
+async fn a_file_stays_readable_for_a_missed_message_and_for_a_row() {
+    let node = Node::start();
+    let (sent_again, sticker) = (node.upload(1).await, node.upload(2).await);
+    node.recall(node.post(sent_again).await);
+    let missed = node.post_unnoticed(sent_again);
+    assert_eq!(node.read(sent_again).await, Ok(()));
+    node.wait_for_news().await;
+    let record = node.media.records.read(&sent_again).await.unwrap();
+    assert_eq!(record.seqs.last(), Some(&missed));
+
+    node.recall(node.post(sticker).await);
+    let stickers = StickersValue {
+        stickers: vec![Sticker {
+            object: sticker.to_bytes(),
+            ..Sticker::default()
+        }],
+        ..StickersValue::default()
+    };
+    let row = Row {
+        value: Some(row::Value::Stickers(stickers)),
+        ..Row::default()
+    };
+    let key = (group(), RowKey::Stickers.to_bytes());
+    node.state().rows.insert(key, row);
+    node.state().lacks_rows = true;
+    assert_eq!(node.read(sticker).await, Ok(()));
+    node.state().lacks_rows = false;
+    node.state().silent.insert(group());
+    assert_eq!(node.read(sticker).await, Ok(()));
+    node.state().fails_entries = true;
+    assert_eq!(node.read(sticker).await, Ok(()));
+}
+
+#[tokio::test]
+async fn without_the_home_the_nearest_copy_decides_and_no_answer_allows_nothing() {
+    let node = Node::start();
+    let (sent, recalled) = (node.upload(1).await, node.upload(2).await);
+    node.post(sent).await;
+    node.recall(node.post(recalled).await);
+    node.state().silent.insert(group());
+    assert_eq!(node.read(sent).await, Ok(()));
+    assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
+    node.state().fails_entries = true;
+    assert_eq!(node.read(sent).await, Err(Code::Unavailable));
+}
+
+#[tokio::test]
+async fn a_file_without_a_message_is_readable_for_a_day() {
+    let node = Node::start();
+    let (unsent, missed) = (node.upload(1).await, node.upload(2).await);
+    node.post_unnoticed(missed);
+    node.state().now_ms += DAY_MS;
+    assert_eq!(node.read(unsent).await, Ok(()));
+    node.state().now_ms += 1;
+    assert_eq!(node.read(unsent).await, Err(Code::NotFound));
+    assert_eq!(node.read(missed).await, Ok(()));
+}
+
+#[tokio::test]
+async fn the_file_of_a_tentative_message_outlasts_a_day_without_the_home() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    node.post_unnoticed(file);
+    let accepted = std::mem::take(&mut node.state().log);
+    node.state().tentative = accepted;
+    node.state().silent.insert(group());
+    node.state().now_ms += 2 * DAY_MS;
+    assert_eq!(node.read(file).await, Ok(()));
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_refused_withdrawal_ends_when_the_file_is_named_again_or_deleted_elsewhere() {
+    let node = Node::start();
+    let (named, deleted) = (node.upload(1).await, node.upload(2).await);
+    node.recall(node.post(named).await);
+    node.recall(node.post(deleted).await);
+    let node = node.restart_with_unwritable_store(named);
+    node.state().silent.insert(reports(2));
+    node.search().await;
+    let withdrawals = node.folder.path().join("withdrawn");
+    assert_eq!(withdrawals.read_dir().unwrap().count(), 2);
+
+    node.post_unnoticed(named);
+    let objects = node.media.objects();
+    objects.delete(&object_name(&deleted)).await.unwrap();
+    objects
+        .delete(&(object_name(&deleted) + RECORD))
+        .await
+        .unwrap();
+    node.search().await;
+    assert_eq!(node.read(named).await, Ok(()));
+    assert_eq!(withdrawals.read_dir().unwrap().count(), 0);
+}
+
+#[tokio::test]
+async fn a_file_waits_a_week_for_a_silent_region_and_longer_for_one_that_needs_it() {
+    let node = Node::start();
+    let (plain, reported) = (node.upload(1).await, node.upload(2).await);
+    node.recall(node.post(plain).await);
+    node.recall(node.post(reported).await);
+    node.state().silent.insert(reports(1));
+    node.set_awaited(reports(2), reported, true);
+    let stored = |node: &Node| [plain, reported].map(|file| node.path(file).exists());
+    node.search().await;
+    node.state().now_ms += SILENT_REGION_MS - 1;
+    node.search().await;
+    assert_eq!(stored(&node), [true, true]);
+    assert!(node.is_withdrawn(plain).await && node.is_withdrawn(reported).await);
+
+    node.state().now_ms += 1;
+    node.search().await;
+    assert_eq!(stored(&node), [false, true]);
+
+    let node = node.restart();
+    node.state().silent.clear();
+    node.set_awaited(reports(2), reported, false);
+    node.search().await;
+    assert_eq!(stored(&node), [false, false]);
+}
+
+#[tokio::test]
+async fn a_restored_backup_brings_a_withdrawn_file_back_but_a_lagging_copy_does_not() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let seq = node.post(file).await;
+    let before_recall = node.state().log.clone();
+    node.recall(seq);
+    node.set_awaited(group(), file, true);
+    node.search().await;
+    assert!(node.is_withdrawn(file).await);
+
+    node.state().old_log = Some(before_recall.clone());
+    node.search().await;
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+
+    node.state().log = before_recall;
+    node.search().await;
+    assert_eq!(node.read(file).await, Ok(()));
+}
+
+#[tokio::test]
+async fn a_record_that_cannot_be_changed_does_not_stop_the_search() {
+    let node = Node::start();
+    let mut files = Vec::new();
+    for number in 1..=3 {
+        let file = node.upload(number).await;
+        node.recall(node.post(file).await);
+        files.push((file, node.media.records.read(&file).await.unwrap()));
+    }
+    let paths = Vec::from_iter(files.iter().map(|(file, _)| node.path(*file)));
+    std::fs::write(format!("{}{RECORD}", paths[0].display()), [0xff]).unwrap();
+    assert!(node.media.search_group(group(), files, 0).await.is_err());
+    let stored = Vec::from_iter(paths.iter().map(|path| path.exists()));
+    assert_eq!(stored, [true, false, false]);
+}
+
+#[tokio::test]
+async fn a_slow_search_does_not_bring_back_what_a_later_one_has_withdrawn() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let (first, second) = (node.post(file).await, node.post(file).await);
+    node.set_awaited(group(), file, true);
+    node.recall(first);
+    let read_by_slow_search = vec![(file, node.media.records.read(&file).await.unwrap())];
+    node.recall(second);
+    node.search().await;
+    let recalled = BTreeSet::from([first]);
+    let released = node.media.release(group(), read_by_slow_search, &recalled);
+    released.await.unwrap();
+    assert!(node.is_withdrawn(file).await);
+}
