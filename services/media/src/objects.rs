@@ -21,6 +21,8 @@ pub(crate) const RECORDS: u64 = 10_000;
 pub(crate) const FRESH: Duration = Duration::from_secs(30);
 /// The same while the store does not answer, so that messages can still name files.
 const STALE: Duration = Duration::from_secs(3600);
+/// The time of a withdrawal for which there was only room for an empty file. The next search dates it.
+const UNDATED: u64 = u64::MAX;
 
 /// The error for a file that does not exist, or that the user may not see.
 pub(crate) fn missing() -> Fault {
@@ -127,12 +129,19 @@ impl Records {
             self.forget(file).await;
         }
         let stored = stored.map_err(|error| failed(&error))?;
-        let bytes = self.withdrawal(file).await?.unwrap_or(stored);
+        let (bytes, is_undated) = match self.withdrawal(file).await? {
+            Some(bytes) if bytes.is_empty() => (stored, true),
+            bytes => (bytes.unwrap_or(stored), false),
+        };
         let record = StoredObject::decode(bytes).ok();
         // A record that was cut off may still decode.
         let record = record.filter(|record| record.attachment.is_some());
         let damaged = || Fault::new(Code::Internal, format!("the record of {file} is damaged"));
-        let record = Arc::new(record.ok_or_else(damaged)?);
+        let mut record = record.ok_or_else(damaged)?;
+        if is_undated {
+            record.withdrawn_ms = UNDATED;
+        }
+        let record = Arc::new(record);
         self.remember(*file, Arc::clone(&record)).await;
         Ok(record)
     }
@@ -186,7 +195,12 @@ impl Records {
         // A full store must not keep a removed file readable.
         let bytes = record.encode_to_vec();
         self.remember(*file, Arc::new(record)).await;
-        let kept = self.withdrawals.put(&file.to_string(), bytes).await;
+        let name = file.to_string();
+        let mut kept = self.withdrawals.put(&name, bytes).await;
+        if kept.is_err() {
+            // Both may be on the same disk. An empty file needs no block of it.
+            kept = self.withdrawals.put(&name, "").await;
+        }
         kept.map_err(|error| failed(&error)).and(written)
     }
 

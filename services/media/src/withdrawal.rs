@@ -29,7 +29,7 @@ impl Media {
             record.withdrawn_ms = match (is_named(record), record.withdrawn_ms) {
                 (true, _) => 0,
                 (false, 0) => now_ms,
-                (false, earlier) => earlier,
+                (false, noted) => noted.min(now_ms),
             };
             (withdrawn_ms, awaited_ms) = (record.withdrawn_ms, record.awaited_ms);
             true

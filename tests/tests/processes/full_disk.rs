@@ -139,11 +139,17 @@ fn a_recalled_file_that_waits_on_a_full_disk_stays_unreadable_after_a_restart() 
     eu.again_through(disk.command());
     check_refusal(eu);
 
-    // As if the node had been down during the recall.
+    // As if the node had been down during the recall, and had its data on the full disk too.
     eu.kill();
-    std::fs::remove_file(&withdrawal).expect("removed");
+    std::fs::remove_dir_all(eu.data.join("withdrawn")).expect("removed");
+    std::fs::create_dir(disk.path.join("withdrawn")).expect("a folder");
+    let link = std::os::unix::fs::symlink(media.join("withdrawn"), eu.data.join("withdrawn"));
+    link.expect("a link");
     eu.again_through(disk.command());
     check_refusal(eu);
+    let withdrawal = disk.path.join("withdrawn").join(id.to_string());
+    let bytes = until("the empty withdrawal", || std::fs::read(&withdrawal).ok());
+    assert!(bytes.is_empty());
     assert_eq!(record().withdrawn_ms, 0, "the disk has taken no change");
     assert!(disk.path.join(&name).exists());
 }

@@ -238,6 +238,21 @@ async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
 }
 
 #[tokio::test]
+async fn an_empty_withdrawal_holds_and_counts_from_the_next_search() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    std::fs::write(node.folder.path().join(format!("withdrawn/{file}")), "").unwrap();
+    let node = node.restart();
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    node.state().silent.insert(reports(2));
+    node.search().await;
+    assert!(node.path(file).exists());
+    node.state().now_ms += SILENT_REGION_MS;
+    node.search().await;
+    assert!(!node.path(file).exists());
+}
+
+#[tokio::test]
 async fn a_file_stays_readable_for_a_missed_message_and_for_a_row() {
     let node = Node::start();
     let (sent_again, sticker) = (node.upload(1).await, node.upload(2).await);
