@@ -22,7 +22,7 @@ pub(crate) const FRESH: Duration = Duration::from_secs(30);
 /// The same while the store does not answer, so that messages can still name files.
 const STALE: Duration = Duration::from_secs(3600);
 /// The time of a withdrawal for which there was only room for an empty file. The next search dates it.
-const UNDATED: u64 = u64::MAX;
+pub(crate) const UNDATED: u64 = u64::MAX;
 
 /// The error for a file that does not exist, or that the user may not see.
 pub(crate) fn missing() -> Fault {
@@ -197,7 +197,7 @@ impl Records {
         self.remember(*file, Arc::new(record)).await;
         let name = file.to_string();
         let mut kept = self.withdrawals.put(&name, bytes).await;
-        if kept.is_err() {
+        if kept.is_err() && self.withdrawal(file).await?.is_none() {
             // Both may be on the same disk. An empty file needs no block of it.
             kept = self.withdrawals.put(&name, "").await;
         }

@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use tokio::time::Instant;
 
 use crate::Media;
+use crate::objects::UNDATED;
 
 /// After a region has not answered, the next files do not ask for this long.
 const PAUSE: Duration = Duration::from_secs(10);
@@ -28,8 +29,8 @@ impl Media {
         let withdraw = |record: &mut StoredObject| {
             record.withdrawn_ms = match (is_named(record), record.withdrawn_ms) {
                 (true, _) => 0,
-                (false, 0) => now_ms,
-                (false, noted) => noted.min(now_ms),
+                (false, 0 | UNDATED) => now_ms,
+                (false, earlier) => earlier,
             };
             (withdrawn_ms, awaited_ms) = (record.withdrawn_ms, record.awaited_ms);
             true
