@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
     Attachment, Content, GetMessages, Kind, MediaRequest, ProfileBody, Row, SealedEntry,
     media_reply, media_request, row,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId, limits};
 use futures_util::stream::BoxStream;
 use prost::Message;
 
@@ -29,6 +29,13 @@ pub fn object_name(file: &ObjectId) -> String {
     format!("{}/{end}/{text}", file.node())
 }
 
+/// Stands for a user where an application uploads or sends a file.
+#[must_use]
+pub fn application() -> UserId {
+    // No region has the number 0, so no user has this id.
+    UserId::new(RegionId(0), Slot(0), [0; 11])
+}
+
 /// The bytes of a file, piece by piece.
 pub type FileBytes = BoxStream<'static, Result<Bytes, Fault>>;
 
@@ -45,12 +52,17 @@ pub struct NewFile {
 /// The media service of this node.
 #[async_trait]
 pub trait MediaService: Debug + Send + Sync + 'static {
-    /// Checks that the attachments of a message describe files of this group.
+    /// Checks that the attachments of a message describe files of this group that its sender may send.
     ///
     /// # Errors
     /// `invalid` for a file that is missing or different. A temporary code when its owner
     /// cannot be reached.
-    async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault>;
+    async fn check(
+        &self,
+        group: GroupId,
+        sender: UserId,
+        attachments: &[Attachment],
+    ) -> Result<(), Fault>;
 
     /// Stores a file of an application for this group. Returns the attachment for its messages.
     ///
@@ -58,11 +70,16 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// When the file is too large or damaged, fewer bytes arrive, or the store fails.
     async fn store(&self, group: GroupId, file: NewFile) -> Result<Attachment, Fault>;
 
-    /// The attachment for a file of this group.
+    /// The attachment with which `sender` can send a file of this group.
     ///
     /// # Errors
     /// `not_found` if the group has no such file. A temporary code when its owner cannot be reached.
-    async fn describe(&self, group: GroupId, file: ObjectId) -> Result<Attachment, Fault>;
+    async fn describe(
+        &self,
+        group: GroupId,
+        sender: UserId,
+        file: ObjectId,
+    ) -> Result<Attachment, Fault>;
 
     /// Reads a file of this group. The caller checks who may read it.
     ///

@@ -34,12 +34,12 @@ use std::time::Duration;
 
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
-use moka::future::Cache;
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
 
 use daily_quota::DailyQuota;
-use objects::{FRESH, RECORDS, Records};
+use log_check::LogAnswers;
+use objects::Records;
 use parts::Parts;
 use uploads::Uploads;
 
@@ -83,8 +83,8 @@ pub struct Media {
     /// Limits the news about files that wait for a slow store or a distant node.
     telling: Arc<Semaphore>,
     log_searches: Semaphore,
-    /// Whether the log has ended a file, so that not each of its readers searches there.
-    log_answers: Cache<ObjectId, bool>,
+    /// So that not each reader of a file searches the log.
+    log_answers: LogAnswers,
     /// When a region last failed to say whether a file was reported.
     unanswered_at: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
@@ -117,10 +117,7 @@ impl Media {
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
             pictures: Semaphore::new(1),
-            log_answers: Cache::builder()
-                .max_capacity(RECORDS)
-                .time_to_live(FRESH)
-                .build(),
+            log_answers: log_check::log_answers(),
             unanswered_at: std::sync::Mutex::default(),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),

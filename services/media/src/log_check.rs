@@ -3,22 +3,55 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::proto::{DescribeObject, SealedEntry, StoredObject, media_reply, media_request};
-use folkmoot_wire::{Fault, GroupId, ObjectId, limits};
-use tokio::time::timeout;
+use folkmoot_wire::proto::{SealedEntry, StoredObject};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
+use moka::Expiry;
+use moka::future::Cache;
 
 use crate::Media;
+use crate::naming_entries::Trace;
+use crate::objects::{FRESH, RECORDS};
 
-/// With S3, an owner that is down must not hold up its files for longer.
-const OWNER_WAIT: Duration = Duration::from_secs(1);
+/// After a search that did not reach the end of the log, this many of the newest entries are searched.
+const NEWEST_ENTRIES: u64 = 10_000;
+/// How long an answer counts that may soon change. Meanwhile, readers start no further search.
+pub(crate) const BRIEFLY: Duration = Duration::from_secs(1);
+
+/// A file, and whether it is new and its record has no message.
+type Question = (ObjectId, bool);
+/// Whether the file has ended.
+type Answer = Result<bool, Fault>;
+pub(crate) type LogAnswers = Cache<Question, Answer>;
+
+struct Lifetimes;
+
+impl Expiry<Question, Answer> for Lifetimes {
+    fn expire_after_create(
+        &self,
+        (_, is_new): &Question,
+        answer: &Answer,
+        _: Instant,
+    ) -> Option<Duration> {
+        Some(match answer {
+            // Its uploader may be about to send it.
+            Ok(true) if *is_new => BRIEFLY,
+            Ok(_) => FRESH,
+            Err(_) => BRIEFLY,
+        })
+    }
+}
+
+pub(crate) fn log_answers() -> LogAnswers {
+    let answers = Cache::builder().max_capacity(RECORDS);
+    answers.expire_after(Lifetimes).build()
+}
 
 impl Media {
-    /// Whether the next search would withdraw this file. The answer counts for as long as a record
-    /// in memory does.
+    /// Whether this file may no longer be read, or be sent by `sender`.
     ///
     /// # Errors
     /// When the log cannot tell.
@@ -27,10 +60,16 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
+        sender: Option<UserId>,
     ) -> Result<bool, Fault> {
-        let answer = Box::pin(self.ask_log(group, file, record));
-        let answer = self.log_answers.try_get_with(file, answer).await;
-        answer.map_err(Arc::unwrap_or_clone)
+        let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
+        let is_new = record.seqs.is_empty() && age_ms <= limits::MEDIA_UNUSED.as_millis() as u64;
+        // The uploader could as well upload it again.
+        if is_new && sender.is_some_and(|sender| record.user == sender.to_bytes()) {
+            return Ok(false);
+        }
+        let answer = Box::pin(self.ask_log(group, file, record, is_new));
+        self.log_answers.get_with((file, is_new), answer).await
     }
 
     /// For a file whose newest message lives, this reads only that message and the head.
@@ -39,15 +78,17 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
+        is_new: bool,
     ) -> Result<bool, Fault> {
-        if record.seqs.is_empty() && self.is_withdrawn_at_owner(file).await {
-            return Ok(true);
-        }
-        let may_have_ended = self.may_have_ended(group, record).await;
+        let may_have_ended = match record.seqs.is_empty() {
+            true => Ok(true),
+            false => self.have_entries_ended(group, &record.seqs).await,
+        };
         let names_file = |entry: &SealedEntry| files_of(entry).contains(&file);
         if may_have_ended == Ok(false)
             || self.cluster_port.tentative(&group).iter().any(names_file)
             || self.is_in_nearest_rows(group, file, record).await?
+            || is_new && !self.may_have_been_recalled(group, file, record).await?
         {
             return Ok(false);
         }
@@ -58,26 +99,28 @@ impl Media {
         Ok(true)
     }
 
-    /// The log has no trace of the files of a recalled message. If the record in a full bucket has
-    /// none of the message either, only the owner knows. Without the owner, the bucket decides.
-    async fn is_withdrawn_at_owner(&self, file: ObjectId) -> bool {
-        if !self.records.objects.is_shared() || self.is_owner(&file) {
-            return false;
+    /// The record may have missed both a message and its recall, and the log does not say which files
+    /// a recalled message had. So any such message since the upload may have been that of this file.
+    async fn may_have_been_recalled(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &StoredObject,
+    ) -> Result<bool, Fault> {
+        match self.first_trace(group, record.searched, file).await? {
+            Trace::None => Ok(false),
+            Trace::Named(seq) => {
+                self.named(seq, vec![file]);
+                Ok(false)
+            }
+            Trace::Unknown => Ok(true),
         }
-        let describe = media_request::What::Describe(DescribeObject {});
-        matches!(
-            timeout(OWNER_WAIT, self.ask_owner(&file, describe)).await,
-            Ok(Ok(media_reply::What::Object(record))) if record.withdrawn_ms > 0
-        )
     }
 
-    /// Whether all entries in the record have ended, or a day has passed without one.
-    async fn may_have_ended(&self, group: GroupId, record: &StoredObject) -> Result<bool, Fault> {
-        let Some((newest, earlier)) = record.seqs.split_last() else {
-            let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
-            return Ok(age_ms > limits::MEDIA_UNUSED.as_millis() as u64);
-        };
-        for seqs in [&[*newest], earlier] {
+    /// Whether all of these sorted entries have ended.
+    async fn have_entries_ended(&self, group: GroupId, seqs: &[u64]) -> Result<bool, Fault> {
+        let (earlier, newest) = seqs.split_at(seqs.len().saturating_sub(1));
+        for seqs in [newest, earlier] {
             if !seqs.is_empty() {
                 let (_, ended) = self.ended_entries(group, seqs).await?;
                 if !seqs.iter().all(|seq| ended.contains(seq)) {
@@ -100,12 +143,24 @@ impl Media {
             return Ok(true);
         }
         let wanted = BTreeSet::from([file]);
-        let found = self.naming_entries(group, record.searched, &wanted).await?;
-        let mut missed: Vec<u64> = found.seqs.into_values().flatten().collect();
-        missed.retain(|seq| !record.seqs.contains(seq));
-        if let Some(newest) = missed.last() {
-            self.named(*newest, vec![file]);
+        let mut found = self.naming_entries(group, record.searched, &wanted).await?;
+        let is_unknown = record.seqs.is_empty() && !found.is_complete;
+        if is_unknown && found.seqs.is_empty() {
+            // A scheduled message can enter a busy log long after the upload.
+            let after = self.head_of(group).await?.saturating_sub(NEWEST_ENTRIES);
+            found = self.naming_entries(group, after, &wanted).await?;
         }
-        Ok(!missed.is_empty() || record.seqs.is_empty() && !found.is_complete)
+        let named = found.seqs.into_values().flatten();
+        match named.filter(|seq| !record.seqs.contains(seq)).max() {
+            Some(missed) => {
+                self.named(missed, vec![file]);
+                Ok(true)
+            }
+            None if is_unknown => {
+                let detail = "the message of this file has not been found yet";
+                Err(Fault::new(Code::Unavailable, detail))
+            }
+            None => Ok(false),
+        }
     }
 }

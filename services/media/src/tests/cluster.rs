@@ -28,6 +28,8 @@ pub(super) struct State {
     pub(super) log: Vec<SealedEntry>,
     /// The log of the nearest copy, while it is behind.
     pub(super) old_log: Option<Vec<SealedEntry>>,
+    /// Whether that copy catches up as soon as somebody asks the home.
+    pub(super) catches_up: bool,
     pub(super) tentative: Vec<SealedEntry>,
     /// The entries up to this one are cut.
     pub(super) floor: u64,
@@ -99,7 +101,10 @@ impl ClusterPort for Cluster {
     }
 
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        let state = self.0.lock();
+        let mut state = self.0.lock();
+        if state.catches_up {
+            state.old_log = None;
+        }
         match state.silent.contains(&group) {
             true => Err(Code::Unavailable.into()),
             false => Ok(Some(head_of(&state.log))),
@@ -127,9 +132,14 @@ impl ClusterPort for Cluster {
         })
     }
 
-    async fn log(&self, _: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+    async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+        let head = self.head(group).await?;
+        let state = self.0.lock();
+        let after = range.after.max(state.floor) as usize;
+        let entries = state.nearest_log().iter().skip(after);
         Ok(LogPage::from(LogSlice {
-            entries: self.0.lock().log[range.after as usize..].to_vec(),
+            entries: entries.take(range.limit as usize).cloned().collect(),
+            head,
             ..LogSlice::default()
         }))
     }

@@ -6,23 +6,33 @@ use std::sync::Arc;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
+use folkmoot_wire::entry::holds;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
     Attachment, Content, EntryHeader, Kind, Row, SealedEntry, Sticker, StickersValue, StoredObject,
     row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, limits};
+use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId, limits};
 use parking_lot::MutexGuard;
 use prost::Message;
 
 use super::cluster::{Cluster, State};
+use crate::log_check::BRIEFLY;
 use crate::{Media, MediaOptions, NEWS_MAX, Objects};
 
 const DAY_MS: u64 = limits::MEDIA_UNUSED.as_millis() as u64;
 
 fn group() -> GroupId {
     GroupId::new(RegionId(1), Slot(1), [2; 11])
+}
+
+fn uploader() -> UserId {
+    UserId::new(RegionId(1), Slot(1), [3; 11])
+}
+
+fn member() -> UserId {
+    UserId::new(RegionId(1), Slot(1), [4; 11])
 }
 
 fn reports(region: u16) -> GroupId {
@@ -89,9 +99,13 @@ impl Node {
 
     async fn upload(&self, number: u8) -> ObjectId {
         let file = ObjectId::new(NodeId(1), [number; 16]);
+        let now_ms = self.state().now_ms;
+        let searched = self.state().log.len() as u64;
         let record = StoredObject {
             group: group().to_bytes(),
-            made_ms: self.state().now_ms,
+            user: uploader().to_bytes(),
+            made_ms: now_ms,
+            searched,
             attachment: Some(Attachment::default()),
             ..StoredObject::default()
         };
@@ -107,6 +121,7 @@ impl Node {
         let header = EntryHeader {
             seq: state.log.len() as u64 + 1,
             kind: Kind::Message as i32,
+            holds: holds::FILE,
             ..EntryHeader::default()
         };
         let content = Content {
@@ -138,15 +153,25 @@ impl Node {
     fn recall(&self, seq: u64) {
         let mut state = self.state();
         state.log[seq as usize - 1] = state.log[seq as usize - 1].erased();
+        drop(state);
         // A recall is an entry too.
-        let header = EntryHeader {
-            seq: state.log.len() as u64 + 1,
-            ..EntryHeader::default()
-        };
-        state.log.push(SealedEntry {
-            header: header.encode_to_vec().into(),
-            ..SealedEntry::default()
-        });
+        self.post_texts(1);
+    }
+
+    /// Commits entries without files. Returns the seq of the last.
+    fn post_texts(&self, count: u64) -> u64 {
+        let mut state = self.state();
+        for _ in 0..count {
+            let header = EntryHeader {
+                seq: state.log.len() as u64 + 1,
+                ..EntryHeader::default()
+            };
+            state.log.push(SealedEntry {
+                header: header.encode_to_vec().into(),
+                ..SealedEntry::default()
+            });
+        }
+        state.log.len() as u64
     }
 
     fn set_awaited(&self, log: GroupId, file: ObjectId, is_awaited: bool) {
@@ -162,11 +187,21 @@ impl Node {
         self.media.delete_unused(now_ms).await;
     }
 
-    /// Reads as if the last answer of the log had expired.
     async fn read(&self, file: ObjectId) -> Result<(), Code> {
-        self.media.log_answers.invalidate(&file).await;
-        let described = self.media.describe(group(), file).await;
-        described.map(drop).map_err(|fault| fault.code)
+        self.use_file(file, None).await
+    }
+
+    async fn send(&self, sender: UserId, file: ObjectId) -> Result<(), Code> {
+        self.use_file(file, Some(sender)).await
+    }
+
+    /// As if the last answer of the log had expired.
+    async fn use_file(&self, file: ObjectId, sender: Option<UserId>) -> Result<(), Code> {
+        for is_new in [false, true] {
+            self.media.log_answers.invalidate(&(file, is_new)).await;
+        }
+        let record = self.media.record_in(group(), &file, sender).await;
+        record.map(drop).map_err(|fault| fault.code)
     }
 
     /// Waits until the owner has dealt with all that it was told.
@@ -184,7 +219,7 @@ impl Node {
 }
 
 #[tokio::test]
-async fn a_recall_that_the_record_has_missed_ends_the_file_at_once() {
+async fn a_recall_that_the_record_has_missed_ends_the_file() {
     let node = Node::start();
     let file = node.upload(1).await;
     let (first, second) = (node.post(file).await, node.post(file).await);
@@ -208,7 +243,7 @@ async fn the_readers_of_a_file_share_an_answer_of_the_log() {
     node.post(file).await;
     assert_eq!(node.read(file).await, Ok(()));
     node.state().fails_entries = true;
-    assert!(node.media.describe(group(), file).await.is_ok());
+    assert!(node.media.describe(group(), member(), file).await.is_ok());
 }
 
 #[cfg(target_os = "linux")]
@@ -216,7 +251,7 @@ async fn the_readers_of_a_file_share_an_answer_of_the_log() {
 async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
     let node = Node::start();
     let file = node.upload(1).await;
-    // As for a scheduled message, the record has no seq, so the log cannot tell.
+    // The record has no seq, so only the withdrawal stops the uploader.
     let seq = node.post_unnoticed(file);
     let node = node.restart_with_unwritable_store(file);
     node.state().silent.insert(reports(2));
@@ -227,7 +262,7 @@ async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
     assert_eq!(withdrawals.read_dir().unwrap().count(), 1);
 
     let node = node.restart();
-    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    assert_eq!(node.send(uploader(), file).await, Err(Code::NotFound));
     node.state().now_ms += SILENT_REGION_MS - 1;
     node.search().await;
     assert!(node.path(file).exists());
@@ -307,8 +342,59 @@ async fn a_file_without_a_message_is_readable_for_a_day() {
     node.state().now_ms += DAY_MS;
     assert_eq!(node.read(unsent).await, Ok(()));
     node.state().now_ms += 1;
-    assert_eq!(node.read(unsent).await, Err(Code::NotFound));
+    assert_eq!(node.send(uploader(), unsent).await, Err(Code::NotFound));
     assert_eq!(node.read(missed).await, Ok(()));
+}
+
+#[tokio::test]
+async fn a_record_that_has_missed_both_a_message_and_its_end_keeps_no_file_readable() {
+    let node = Node::start();
+    let (recalled, sent) = (node.upload(1).await, node.upload(2).await);
+    node.recall(node.post_unnoticed(recalled));
+    node.post_unnoticed(sent);
+    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
+    assert_eq!(node.send(member(), recalled).await, Err(Code::NotFound));
+
+    node.state().silent.insert(group());
+    assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
+    assert_eq!(node.read(sent).await, Ok(()));
+    node.state().silent.clear();
+
+    let expired = node.upload(3).await;
+    let seq = node.post_unnoticed(expired);
+    node.state().floor = seq;
+    assert_eq!(node.read(expired).await, Err(Code::NotFound));
+}
+
+#[tokio::test]
+async fn the_recall_of_another_message_does_not_keep_a_file_from_being_sent() {
+    let node = Node::start();
+    let (draft, other) = (node.upload(1).await, node.upload(2).await);
+    node.recall(node.post_texts(1));
+    assert_eq!(node.read(draft).await, Ok(()));
+    node.recall(node.post(other).await);
+    assert_eq!(node.send(uploader(), draft).await, Ok(()));
+    assert_eq!(node.read(draft).await, Err(Code::NotFound));
+
+    let before_post = node.state().log.clone();
+    node.state().old_log = Some(before_post);
+    let seq = node.post_unnoticed(draft);
+    node.state().catches_up = true;
+    tokio::time::sleep(BRIEFLY * 2).await;
+    assert!(node.media.record_in(group(), &draft, None).await.is_ok());
+    node.wait_for_news().await;
+    assert_eq!(node.media.records.read(&draft).await.unwrap().seqs, [seq]);
+}
+
+#[tokio::test]
+async fn a_log_that_is_too_long_for_a_search_allows_only_what_its_end_names() {
+    let node = Node::start();
+    let (scheduled, recalled) = (node.upload(1).await, node.upload(2).await);
+    node.post_texts(100_000);
+    node.post_unnoticed(scheduled);
+    node.recall(node.post_unnoticed(recalled));
+    assert_eq!(node.read(scheduled).await, Ok(()));
+    assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
 }
 
 #[tokio::test]
