@@ -28,6 +28,11 @@ use record::{HEADER, Header, Salt};
 pub(crate) const FILE_BYTES: u64 = 32 * 1024 * 1024;
 /// The largest buffer that stays allocated between writes.
 const BUFFER_BYTES: usize = 4 * 1024 * 1024;
+/// A sync that grows a file also writes the file's size and its new blocks, which takes about twice
+/// as long. So this many zeros follow a small record, for the next ones to overwrite.
+const ZEROS_BYTES: usize = 64 * 1024;
+/// Behind larger records, zeros would double the written bytes and save few such syncs.
+const SMALL_RECORD_BYTES: usize = ZEROS_BYTES / 8;
 
 /// The end of the journal.
 struct Writer {
@@ -36,7 +41,22 @@ struct Writer {
     /// See [`Header::first`].
     first: u64,
     end: u64,
+    /// The position up to which zeros were written ahead. To recovery, they are a torn end.
+    zeros_end: u64,
     buffer: Vec<u8>,
+}
+
+impl Writer {
+    /// Writes zeros behind the last record, unless some are left, and not beyond `file_bytes`.
+    fn write_zeros(&mut self, file_bytes: u64) -> Result<(), StoreError> {
+        if self.end < self.zeros_end {
+            return Ok(());
+        }
+        let room = (self.file.start + file_bytes).saturating_sub(self.end);
+        let length = room.min(ZEROS_BYTES as u64);
+        self.zeros_end = self.end + length;
+        self.file.write(self.end, &vec![0; length as usize])
+    }
 }
 
 /// Locks are taken in the order of the fields.
@@ -85,6 +105,7 @@ impl Journal {
             salt: recovered.header.salt,
             first: recovered.header.first,
             end,
+            zeros_end: end,
             buffer: Vec::new(),
         };
         let journal = Self::new(folder, recovered.index, Some(writer), file_bytes);
@@ -185,6 +206,9 @@ impl Shared {
         let added = Arc::make_mut(&mut self.index.write()).add_record(&writer.buffer[HEADER..]);
         added.ok_or_else(|| writer.file.damaged(writer.end, "has a malformed record"))?;
         writer.end += writer.buffer.len() as u64;
+        if writer.buffer.len() <= SMALL_RECORD_BYTES {
+            writer.write_zeros(self.file_bytes)?;
+        }
         if writer.buffer.capacity() > BUFFER_BYTES {
             writer.buffer = Vec::new();
         }
@@ -199,7 +223,7 @@ impl Shared {
         let index = Arc::make_mut(&mut index);
         index.add_file(Arc::clone(&writer.file));
         index.add_record(&[]);
-        writer.end = index.end();
+        (writer.end, writer.zeros_end) = (index.end(), index.end());
         self.synced.fetch_max(writer.end, Ordering::AcqRel);
         Ok(())
     }
@@ -293,7 +317,8 @@ impl Store for Journal {
         match (self.stop(), &shared.writer) {
             (true, Some(writer)) => {
                 let writer = writer.lock();
-                shared.sync_file(&writer.file, writer.end)
+                shared.sync_file(&writer.file, writer.end)?;
+                writer.file.truncate(&shared.folder, writer.end)
             }
             _ => Ok(()),
         }

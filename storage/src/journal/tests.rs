@@ -8,7 +8,7 @@ use bytes::Bytes;
 use tempfile::TempDir;
 
 use super::file::JournalFile;
-use super::{FILE_BYTES, Journal};
+use super::{FILE_BYTES, Journal, SMALL_RECORD_BYTES, ZEROS_BYTES};
 use crate::conformance::Harness;
 use crate::{Batch, Direction, MemStore, Pair, Read, Store, StoreError, Table, keys};
 
@@ -127,7 +127,7 @@ fn a_power_cut_at_any_offset_loses_nothing_acknowledged() {
         journal.write(put(number, text(number))).unwrap();
     }
     let written = all(&journal);
-    drop(journal);
+    journal.close().unwrap();
     let path = files(&folder).remove(0);
     let whole = fs::read(&path).unwrap();
     for at in acknowledged as usize..whole.len() {
@@ -175,7 +175,7 @@ fn a_changed_byte_in_the_synced_part_is_refused() {
     let before_last = synced(&journal);
     commit(&journal, put(5, text(5)));
     let end = synced(&journal);
-    drop(journal);
+    journal.close().unwrap();
     let starts = JournalFile::list(&folder).unwrap();
     assert_eq!(starts.len(), 3);
     for (path, start) in files(&folder).into_iter().zip(starts) {
@@ -220,7 +220,7 @@ fn a_value_that_changes_on_the_disk_is_not_returned() {
     commit(&journal, put(1, text(1)));
     let path = files(&folder).remove(0);
     let mut bytes = fs::read(&path).unwrap();
-    *bytes.last_mut().unwrap() ^= 1;
+    bytes[synced(&journal) as usize - 1] ^= 1;
     fs::write(&path, bytes).unwrap();
     let read = journal.get(Table::Raft, &1u64.to_be_bytes());
     assert!(matches!(read, Err(StoreError::Corrupt { .. })), "{read:?}");
@@ -355,7 +355,7 @@ fn records_that_only_the_cache_had_are_written_again() {
     for number in 1..3 {
         journal.write(put(number, text(number))).unwrap();
     }
-    drop(journal);
+    journal.close().unwrap();
     let path = files(&folder).remove(0);
     let cached = fs::read(&path).unwrap();
     for known in [0, on_disk] {
@@ -367,4 +367,41 @@ fn records_that_only_the_cache_had_are_written_again() {
         recovered.make_durable(&folder).unwrap();
         assert_eq!(fs::read(&path).unwrap(), cached);
     }
+}
+
+#[test]
+fn small_records_seldom_grow_the_file_and_survive_with_the_zeros_behind_them() {
+    let (_parent, folder, journal) = create(FILE_BYTES);
+    let size = || files(&folder)[0].metadata().unwrap().len();
+    let mut sizes = Vec::new();
+    for number in 0..1_000 {
+        journal.write(put(number, text(number))).unwrap();
+        sizes.push(size());
+    }
+    sizes.dedup();
+    assert_eq!(sizes.len(), 2);
+
+    for number in 1_000..1_000 + (ZEROS_BYTES / SMALL_RECORD_BYTES) as u64 {
+        commit(&journal, put(number, vec![1; SMALL_RECORD_BYTES]));
+    }
+    assert_eq!(size(), synced(&journal));
+
+    commit(&journal, put(2_000, text(0)));
+    let (before, end) = (all(&journal), synced(&journal));
+    drop(journal);
+    assert_eq!(size(), end + ZEROS_BYTES as u64);
+    let journal = Journal::open(&folder, end, FILE_BYTES).unwrap();
+    assert_eq!(all(&journal), before);
+}
+
+#[test]
+fn a_file_that_ends_with_zeros_is_continued_by_the_next() {
+    let (_parent, folder, journal) = create(FILE_BYTES);
+    commit(&journal, put(1, text(1)));
+    let shared = &journal.view.shared;
+    let begun = shared.with_writer(|writer| shared.begin_file(writer));
+    begun.unwrap();
+    commit(&journal, put(2, text(2)));
+    let (before, end) = (all(&journal), synced(&journal));
+    assert_eq!(all(&Journal::open_read_only(&folder, end).unwrap()), before);
 }

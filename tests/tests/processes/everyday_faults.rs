@@ -59,6 +59,16 @@ fn wal(data: &Path) -> PathBuf {
         .expect("a log")
 }
 
+/// Each record of a journal begins with the file's salt. Its header has the length of its body.
+fn end_of_records(journal: &[u8]) -> usize {
+    let mut end = 0;
+    while journal[end..].starts_with(&journal[..8]) {
+        let length = journal[end + 24..end + 28].try_into().expect("four bytes");
+        end += 36 + u32::from_be_bytes(length) as usize;
+    }
+    end
+}
+
 #[test]
 fn after_a_power_failure_a_node_starts_with_everything_that_it_acknowledged() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -69,9 +79,12 @@ fn after_a_power_failure_a_node_starts_with_everything_that_it_acknowledged() {
     node.kill();
     // The next write: the file system has stored its length, and less than a whole record.
     let journal = node.data.join(format!("db/journal/{:020}", 0));
-    for log in [wal(&node.data), journal] {
+    for log in [wal(&node.data), journal.clone()] {
         let mut bytes = fs::read(&log).expect("a log");
         let begun = bytes[..20].to_vec();
+        if log == journal {
+            bytes.truncate(end_of_records(&bytes));
+        }
         bytes.extend(begun);
         bytes.extend([0; 5_000]);
         fs::write(&log, bytes).expect("written");
