@@ -150,6 +150,8 @@ fn an_erased_person_leaves_all_files_and_no_restore_brings_them_back() {
     });
     let backup = Backup::begin(eu);
     let before = moment();
+    // Otherwise the gap that the restart below may leave can include this moment.
+    eu.json(&["backup", "now"]);
 
     eu.json(&["user", "erase", &id, "--yes"]);
     // A node that is away keeps the certificate open. None can purge before `backup now`.
