@@ -7,15 +7,18 @@ use std::time::{Duration, Instant};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::proto::{SealedEntry, StoredObject};
+use folkmoot_wire::proto::{DescribeObject, SealedEntry, StoredObject, media_reply, media_request};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
 use moka::Expiry;
 use moka::future::Cache;
+use tokio::time::timeout;
 
 use crate::Media;
 use crate::naming_entries::Trace;
 use crate::objects::{FRESH, RECORDS};
 
+/// With S3, an owner that is down must not hold up an uploader for longer.
+const OWNER_WAIT: Duration = Duration::from_secs(1);
 /// After a search that did not reach the end of the log, this many of the newest entries are searched.
 const NEWEST_ENTRIES: u64 = 10_000;
 /// How long an answer counts that may soon change. Meanwhile, readers start no further search.
@@ -51,7 +54,7 @@ pub(crate) fn log_answers() -> LogAnswers {
 }
 
 impl Media {
-    /// Whether this file may no longer be read, or be sent by `sender`.
+    /// Whether `user` may no longer read or send this file. `None` is never its uploader.
     ///
     /// # Errors
     /// When the log cannot tell.
@@ -60,13 +63,13 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
-        sender: Option<UserId>,
+        user: Option<UserId>,
     ) -> Result<bool, Fault> {
         let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
         let is_new = record.seqs.is_empty() && age_ms <= limits::MEDIA_UNUSED.as_millis() as u64;
-        // The uploader could as well upload it again.
-        if is_new && sender.is_some_and(|sender| record.user == sender.to_bytes()) {
-            return Ok(false);
+        // It may be a draft, and the uploader could as well upload it again.
+        if is_new && user.is_some_and(|user| record.user == user.to_bytes()) {
+            return Ok(self.is_withdrawn_at_owner(file).await);
         }
         let answer = Box::pin(self.ask_log(group, file, record, is_new));
         self.log_answers.get_with((file, is_new), answer).await
@@ -97,6 +100,18 @@ impl Media {
         }
         self.recalled(record.seqs.clone(), vec![file]);
         Ok(true)
+    }
+
+    /// If a full bucket has refused the withdrawal, only the owner has it.
+    async fn is_withdrawn_at_owner(&self, file: ObjectId) -> bool {
+        if !self.records.objects.is_shared() || self.is_owner(&file) {
+            return false;
+        }
+        let describe = media_request::What::Describe(DescribeObject {});
+        matches!(
+            timeout(OWNER_WAIT, self.ask_owner(&file, describe)).await,
+            Ok(Ok(media_reply::What::Object(record))) if record.withdrawn_ms > 0
+        )
     }
 
     /// The record may have missed both a message and its recall, and the log does not say which files

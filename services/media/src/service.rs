@@ -156,17 +156,16 @@ impl Media {
         }
     }
 
-    /// The record of a file, if it belongs to the group and has not ended. `sender`: who wants to
-    /// send the file, and not to read it.
+    /// The record of a file, if it belongs to the group and has not ended for `user`.
     pub(crate) async fn record_in(
         &self,
         group: GroupId,
         file: &ObjectId,
-        sender: Option<UserId>,
+        user: Option<UserId>,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.record(file).await?;
         let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
-        match is_listed && !self.has_ended(group, *file, &record, sender).await? {
+        match is_listed && !self.has_ended(group, *file, &record, user).await? {
             true => Ok(record),
             false => Err(missing()),
         }
