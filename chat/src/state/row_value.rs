@@ -14,7 +14,7 @@ use folkmoot_wire::proto::{
     DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue,
 };
 use folkmoot_wire::proto::{FollowedValue, FollowersValue};
-use folkmoot_wire::proto::{ForgottenValue, SweepValue, TraceValue};
+use folkmoot_wire::proto::{ForgottenValue, SentFileValue, SweepValue, TraceValue};
 use folkmoot_wire::proto::{
     LateImportValue, NoteValue, NoteVersionsValue, ScheduledValue, StickersValue,
 };
@@ -80,6 +80,7 @@ row_values! {
     Reaction(ReactionValue),
     Reactions(ReactionsValue),
     Scheduled(ScheduledValue),
+    SentFile(SentFileValue),
     Sessions(SessionsValue),
     Timer(TimerValue),
     Sweep(SweepValue),

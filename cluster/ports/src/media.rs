@@ -6,10 +6,10 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    Attachment, Content, GetMessages, Kind, MediaRequest, ProfileBody, Row, SealedEntry,
-    media_reply, media_request, row,
+    Attachment, Content, GetMessages, MediaRequest, Row, SealedEntry, media_reply, media_request,
+    row,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, entry, limits};
 use futures_util::stream::BoxStream;
 use prost::Message;
 
@@ -29,13 +29,6 @@ pub fn object_name(file: &ObjectId) -> String {
     format!("{}/{end}/{text}", file.node())
 }
 
-/// Stands for a user where an application uploads or sends a file.
-#[must_use]
-pub fn application() -> UserId {
-    // No region has the number 0, so no user has this id.
-    UserId::new(RegionId(0), Slot(0), [0; 11])
-}
-
 /// The bytes of a file, piece by piece.
 pub type FileBytes = BoxStream<'static, Result<Bytes, Fault>>;
 
@@ -52,17 +45,12 @@ pub struct NewFile {
 /// The media service of this node.
 #[async_trait]
 pub trait MediaService: Debug + Send + Sync + 'static {
-    /// Checks that the attachments of a message describe files of this group that its sender may send.
+    /// Checks that the attachments of a message describe files of this group.
     ///
     /// # Errors
     /// `invalid` for a file that is missing or different. A temporary code when its owner
     /// cannot be reached.
-    async fn check(
-        &self,
-        group: GroupId,
-        sender: UserId,
-        attachments: &[Attachment],
-    ) -> Result<(), Fault>;
+    async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault>;
 
     /// Stores a file of an application for this group. Returns the attachment for its messages.
     ///
@@ -70,16 +58,11 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// When the file is too large or damaged, fewer bytes arrive, or the store fails.
     async fn store(&self, group: GroupId, file: NewFile) -> Result<Attachment, Fault>;
 
-    /// The attachment with which `sender` can send a file of this group.
+    /// The attachment for a file of this group.
     ///
     /// # Errors
     /// `not_found` if the group has no such file. A temporary code when its owner cannot be reached.
-    async fn describe(
-        &self,
-        group: GroupId,
-        sender: UserId,
-        file: ObjectId,
-    ) -> Result<Attachment, Fault>;
+    async fn describe(&self, group: GroupId, file: ObjectId) -> Result<Attachment, Fault>;
 
     /// Reads a file of this group. The caller checks who may read it.
     ///
@@ -134,25 +117,11 @@ pub fn deadline(request: &MediaRequest) -> Duration {
     }
 }
 
-/// The ids of all files that an entry names. Does not rely on `holds`, which is missing in entries
-/// from before all nodes knew it.
+/// The ids of all files that an entry names.
 #[must_use]
 pub fn files_of(entry: &SealedEntry) -> Vec<ObjectId> {
-    let header = entry.decode_header().unwrap_or_default();
-    match header.kind() {
-        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit if header.cipher == 0 => {
-            let content = Content::decode(entry.body.clone()).unwrap_or_default();
-            files(&content.attachments)
-        }
-        Kind::Message | Kind::Action | Kind::Edit if !entry.is_erased() => {
-            let ids = header.files.iter();
-            ids.filter_map(|id| ObjectId::from_slice(id).ok()).collect()
-        }
-        Kind::Profile => {
-            let change = ProfileBody::decode(entry.body.clone()).unwrap_or_default();
-            let picture = change.settings.and_then(|settings| settings.picture);
-            files(picture.as_slice())
-        }
+    match entry.decode_header() {
+        Ok(header) if !entry.is_erased() => entry::files::named_by(&header, &entry.body),
         _ => Vec::new(),
     }
 }

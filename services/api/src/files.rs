@@ -9,7 +9,7 @@ use axum::http::{HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use folkmoot_ports::MediaService;
-use folkmoot_ports::media::{NewFile, application, picture_id};
+use folkmoot_ports::media::{NewFile, picture_id};
 use folkmoot_wire::proto::{Attachment, SetDetails};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 use futures_util::stream::{StreamExt, TryStreamExt};
@@ -243,16 +243,10 @@ impl Api {
         }
         let mut attachments = Vec::with_capacity(ids.len());
         for id in ids {
-            attachments.push(
-                self.media()?
-                    .describe(group, application(), file_id(id)?)
-                    .await?,
-            );
+            attachments.push(self.media()?.describe(group, file_id(id)?).await?);
         }
         if !attachments.is_empty() {
-            self.media()?
-                .check(group, application(), &attachments)
-                .await?;
+            self.media()?.check(group, &attachments).await?;
         }
         Ok(attachments)
     }

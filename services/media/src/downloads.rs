@@ -126,7 +126,7 @@ pub(crate) async fn download(
     {
         return Err(fault.into());
     }
-    let record = media.record_in(group, &file, Some(user)).await?;
+    let record = media.record_in(group, &file).await?;
     let about = record.attachment.clone().unwrap_or_default();
     let mut headers = headers_of(file, &about);
     let text = |name| {

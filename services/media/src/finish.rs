@@ -4,9 +4,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use folkmoot_ports::media::{NewFile, application, object_name};
+use folkmoot_ports::media::{NewFile, object_name};
 use folkmoot_wire::proto::{Attachment, StoredObject, StoredUpload};
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId, limits};
 use tokio::io::AsyncReadExt;
 use tokio::task::spawn_blocking;
 
@@ -56,10 +56,12 @@ impl Media {
         new: NewFile,
     ) -> Result<StoredObject, Fault> {
         self.check_size(new.size)?;
+        // No region has the number 0, so no user has this id.
+        let application = UserId::new(RegionId(0), Slot(0), [0; 11]);
         let file = self.new_id();
         let record = StoredUpload {
             group: group.to_bytes(),
-            user: application().to_bytes(),
+            user: application.to_bytes(),
             head: self.head_of(group).await?,
             size: new.size,
             name: clean_name(&new.name),
@@ -67,13 +69,13 @@ impl Media {
         };
         self.uploads.create(&file, &record)?;
         let store = async {
-            let open = self.uploads.take(&file, application()).await?;
+            let open = self.uploads.take(&file, application).await?;
             open.append(0, new.bytes).await?;
             self.finish(file, open).await
         };
         let stored = store.await;
         if stored.is_err()
-            && let Ok(open) = self.uploads.take(&file, application()).await
+            && let Ok(open) = self.uploads.take(&file, application).await
         {
             open.delete().await?;
         }

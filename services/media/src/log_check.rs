@@ -7,44 +7,31 @@ use std::time::{Duration, Instant};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::proto::{DescribeObject, SealedEntry, StoredObject, media_reply, media_request};
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
+use folkmoot_wire::entry::files::days_since;
+use folkmoot_wire::proto::{SealedEntry, StoredObject, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
+use futures_util::future::try_join_all;
 use moka::Expiry;
 use moka::future::Cache;
-use tokio::time::timeout;
 
 use crate::Media;
-use crate::naming_entries::Trace;
 use crate::objects::{FRESH, RECORDS};
 
-/// With S3, an owner that is down must not hold up an uploader for longer.
-const OWNER_WAIT: Duration = Duration::from_secs(1);
 /// After a search that did not reach the end of the log, this many of the newest entries are searched.
 const NEWEST_ENTRIES: u64 = 10_000;
-/// How long an answer counts that may soon change. Meanwhile, readers start no further search.
-pub(crate) const BRIEFLY: Duration = Duration::from_secs(1);
+/// After the log could not tell, readers start no further search for this long.
+const AFTER_FAILURE: Duration = Duration::from_secs(1);
 
-/// A file, and whether it is new and its record has no message.
-type Question = (ObjectId, bool);
 /// Whether the file has ended.
 type Answer = Result<bool, Fault>;
-pub(crate) type LogAnswers = Cache<Question, Answer>;
+pub(crate) type LogAnswers = Cache<ObjectId, Answer>;
 
 struct Lifetimes;
 
-impl Expiry<Question, Answer> for Lifetimes {
-    fn expire_after_create(
-        &self,
-        (_, is_new): &Question,
-        answer: &Answer,
-        _: Instant,
-    ) -> Option<Duration> {
-        Some(match answer {
-            // Its uploader may be about to send it.
-            Ok(true) if *is_new => BRIEFLY,
-            Ok(_) => FRESH,
-            Err(_) => BRIEFLY,
-        })
+impl Expiry<ObjectId, Answer> for Lifetimes {
+    fn expire_after_create(&self, _: &ObjectId, answer: &Answer, _: Instant) -> Option<Duration> {
+        Some(if answer.is_ok() { FRESH } else { AFTER_FAILURE })
     }
 }
 
@@ -54,7 +41,7 @@ pub(crate) fn log_answers() -> LogAnswers {
 }
 
 impl Media {
-    /// Whether `user` may no longer read or send this file. `None` is never its uploader.
+    /// Whether nobody may read or send this file any longer.
     ///
     /// # Errors
     /// When the log cannot tell.
@@ -63,16 +50,44 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
-        user: Option<UserId>,
     ) -> Result<bool, Fault> {
-        let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
-        let is_new = record.seqs.is_empty() && age_ms <= limits::MEDIA_UNUSED.as_millis() as u64;
-        // It may be a draft, and the uploader could as well upload it again.
-        if is_new && user.is_some_and(|user| record.user == user.to_bytes()) {
-            return Ok(self.is_withdrawn_at_owner(file).await);
-        }
-        let answer = Box::pin(self.ask_log(group, file, record, is_new));
-        self.log_answers.get_with((file, is_new), answer).await
+        let answer = Box::pin(async {
+            let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
+            if !record.seqs.is_empty() || age_ms > limits::MEDIA_UNUSED.as_millis() as u64 {
+                return self.ask_log(group, file, record).await;
+            }
+            let seqs = self.missed_entries(group, file, record.made_ms).await?;
+            let Some(&newest) = seqs.last() else {
+                return Ok(false);
+            };
+            let record = Arc::new(StoredObject {
+                seqs,
+                ..StoredObject::clone(record)
+            });
+            let has_ended = self.ask_log(group, file, &record).await?;
+            if !has_ended {
+                self.named(newest, vec![file]);
+            }
+            Ok(has_ended)
+        });
+        self.log_answers.get_with(file, answer).await
+    }
+
+    /// For each day since an upload of the last day, the last entry that has named the file.
+    async fn missed_entries(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        made_ms: u64,
+    ) -> Result<Vec<u64>, Fault> {
+        let days = days_since(made_ms, self.cluster_port.wall_ms());
+        let reads = days.map(|day| self.cluster_port.row(group, RowKey::SentFile(day, file)));
+        let rows = try_join_all(reads).await?.into_iter().flatten();
+        let seqs = rows.filter_map(|row| match row.value? {
+            row::Value::SentFile(sent) => Some(sent.seq),
+            _ => None,
+        });
+        Ok(Vec::from_iter(seqs.collect::<BTreeSet<u64>>()))
     }
 
     /// For a file whose newest message lives, this reads only that message and the head.
@@ -81,7 +96,6 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
-        is_new: bool,
     ) -> Result<bool, Fault> {
         let may_have_ended = match record.seqs.is_empty() {
             true => Ok(true),
@@ -91,7 +105,6 @@ impl Media {
         if may_have_ended == Ok(false)
             || self.cluster_port.tentative(&group).iter().any(names_file)
             || self.is_in_nearest_rows(group, file, record).await?
-            || is_new && !self.may_have_been_recalled(group, file, record).await?
         {
             return Ok(false);
         }
@@ -100,36 +113,6 @@ impl Media {
         }
         self.recalled(record.seqs.clone(), vec![file]);
         Ok(true)
-    }
-
-    /// If a full bucket has refused the withdrawal, only the owner has it.
-    async fn is_withdrawn_at_owner(&self, file: ObjectId) -> bool {
-        if !self.records.objects.is_shared() || self.is_owner(&file) {
-            return false;
-        }
-        let describe = media_request::What::Describe(DescribeObject {});
-        matches!(
-            timeout(OWNER_WAIT, self.ask_owner(&file, describe)).await,
-            Ok(Ok(media_reply::What::Object(record))) if record.withdrawn_ms > 0
-        )
-    }
-
-    /// The record may have missed both a message and its recall, and the log does not say which files
-    /// a recalled message had. So any such message since the upload may have been that of this file.
-    async fn may_have_been_recalled(
-        &self,
-        group: GroupId,
-        file: ObjectId,
-        record: &StoredObject,
-    ) -> Result<bool, Fault> {
-        match self.first_trace(group, record.searched, file).await? {
-            Trace::None => Ok(false),
-            Trace::Named(seq) => {
-                self.named(seq, vec![file]);
-                Ok(false)
-            }
-            Trace::Unknown => Ok(true),
-        }
     }
 
     /// Whether all of these sorted entries have ended.

@@ -5,9 +5,8 @@ use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{Content, Head, SealedEntry};
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, version};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
 
 use crate::Media;
@@ -31,33 +30,6 @@ pub(crate) struct NamingEntries {
     pub(crate) searched: u64,
     /// Whether the search has reached the end of the log.
     pub(crate) is_complete: bool,
-}
-
-/// What the entries since an upload say about its file.
-pub(crate) enum Trace {
-    /// None of them has ever named it.
-    None,
-    /// This one names it.
-    Named(u64),
-    /// One that is recalled, cut or beyond the search may have named it.
-    Unknown,
-}
-
-fn page_after(after: u64) -> LogRange {
-    LogRange {
-        after,
-        before: 0,
-        limit: PAGE,
-        max_bytes: PAGE_BYTES,
-        backward: false,
-        reader: None,
-    }
-}
-
-fn has_had_files(entry: &SealedEntry) -> bool {
-    !entry.decode_header().is_ok_and(|header| {
-        header.holds & (holds::MEDIA | holds::FILE) == 0 && header.files.is_empty()
-    })
 }
 
 fn unreadable(detail: &str) -> Fault {
@@ -95,53 +67,6 @@ impl NamingEntries {
 }
 
 impl Media {
-    /// Searches the nearest copy of the log behind `after`, without asking the home.
-    ///
-    /// # Errors
-    /// When a part of the log cannot be read.
-    pub(crate) async fn first_trace(
-        &self,
-        group: GroupId,
-        after: u64,
-        file: ObjectId,
-    ) -> Result<Trace, Fault> {
-        let wanted = BTreeSet::from([file]);
-        let mut found = NamingEntries {
-            searched: after,
-            ..NamingEntries::default()
-        };
-        let mut trace = Trace::None;
-        // Evidence, and entries from before all nodes knew it, have no `holds`.
-        let apply_version = self.cluster_port.placement().state().apply_version;
-        let has_holds = apply_version >= version::APPLY_CHAT && !group.keeps_evidence();
-        let mut _turn = None;
-        for number in 0..PAGES {
-            // Most searches end with their second, empty page, and need not wait for long ones.
-            if number == 2 {
-                _turn = Some(self.log_searches.acquire().await);
-            }
-            let range = page_after(found.searched);
-            let page = self.cluster_port.stored_log(group, range).await?;
-            let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
-            if floor > found.searched {
-                (found.searched, trace) = (floor, Trace::Unknown);
-            }
-            for entry in page.entries() {
-                found.add(entry, &wanted)?;
-                if !found.seqs.is_empty() {
-                    return Ok(Trace::Named(found.searched));
-                }
-                if entry.is_erased() && (!has_holds || has_had_files(entry)) {
-                    trace = Trace::Unknown;
-                }
-            }
-            if found.searched == range.after {
-                return Ok(trace);
-            }
-        }
-        Ok(Trace::Unknown)
-    }
-
     /// Searches the entries behind `after`, up to the newest one at the home of the group.
     ///
     /// # Errors
@@ -163,7 +88,14 @@ impl Media {
         };
         let (mut pages, mut tries) = (0, 0);
         while found.searched < head.seq && pages < PAGES {
-            let range = page_after(found.searched);
+            let range = LogRange {
+                after: found.searched,
+                before: 0,
+                limit: PAGE,
+                max_bytes: PAGE_BYTES,
+                backward: false,
+                reader: None,
+            };
             let page = self.cluster_port.stored_log(group, range).await?;
             let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
             found.searched = found.searched.max(floor);

@@ -382,7 +382,7 @@ async fn copy(
     let mut copies = Vec::with_capacity(wanted.objects.len());
     for file in &wanted.objects {
         let file: ObjectId = file.parse().map_err(|_| missing())?;
-        let record = media.record_in(from, &file, Some(user)).await?;
+        let record = media.record_in(from, &file).await?;
         let size = record.attachment.as_ref().map_or(0, |file| file.size);
         media.quota.take(user, size, Instant::now())?;
         copies.push(media.copy(file, to, user).await?.to_string());

@@ -32,13 +32,8 @@ fn unexpected<T>(_: media_reply::What) -> Result<T, Fault> {
 
 #[async_trait]
 impl MediaService for Media {
-    async fn check(
-        &self,
-        group: GroupId,
-        sender: UserId,
-        attachments: &[Attachment],
-    ) -> Result<(), Fault> {
-        let checks = (attachments.iter()).map(|one| self.check_one(group, sender, one));
+    async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault> {
+        let checks = attachments.iter().map(|one| self.check_one(group, one));
         try_join_all(checks).await?;
         Ok(())
     }
@@ -51,13 +46,8 @@ impl MediaService for Media {
         Ok(record.attachment.unwrap_or_default())
     }
 
-    async fn describe(
-        &self,
-        group: GroupId,
-        sender: UserId,
-        file: ObjectId,
-    ) -> Result<Attachment, Fault> {
-        let record = self.record_in(group, &file, Some(sender)).await?;
+    async fn describe(&self, group: GroupId, file: ObjectId) -> Result<Attachment, Fault> {
+        let record = self.record_in(group, &file).await?;
         Ok(record.attachment.clone().unwrap_or_default())
     }
 
@@ -67,8 +57,7 @@ impl MediaService for Media {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
-        let record = self.record_in(group, &file, None).await?;
-        let about = record.attachment.clone().unwrap_or_default();
+        let about = self.describe(group, file).await?;
         let bytes = media.read(file, about.size, 0, about.size).await?;
         Ok((about, bytes))
     }
@@ -112,17 +101,9 @@ impl MediaService for Media {
 }
 
 impl Media {
-    async fn check_one(
-        &self,
-        group: GroupId,
-        sender: UserId,
-        one: &Attachment,
-    ) -> Result<(), Fault> {
+    async fn check_one(&self, group: GroupId, one: &Attachment) -> Result<(), Fault> {
         let file = ObjectId::from_slice(&one.object).map_err(|e| invalid(e.to_string()))?;
-        let known = self
-            .record_in(group, &file, Some(sender))
-            .await
-            .map_err(not_uploaded)?;
+        let known = self.record_in(group, &file).await.map_err(not_uploaded)?;
         let upload = known.attachment.clone().unwrap_or_default();
         if known.seqs.len() >= MESSAGES_MAX && !self.sticker_files(group).await?.contains(&file) {
             let detail = format!("{file}: {MESSAGES_MAX} messages have this file: upload it again");
@@ -142,10 +123,7 @@ impl Media {
             return Ok(());
         }
         let file = ObjectId::from_slice(&one.thumbnail).map_err(|e| invalid(e.to_string()))?;
-        let preview = self
-            .record_in(group, &file, Some(sender))
-            .await
-            .map_err(not_uploaded)?;
+        let preview = self.record_in(group, &file).await.map_err(not_uploaded)?;
         match preview
             .attachment
             .as_ref()
@@ -156,16 +134,15 @@ impl Media {
         }
     }
 
-    /// The record of a file, if it belongs to the group and has not ended for `user`.
+    /// The record of a file, if it belongs to the group and its members may still read it.
     pub(crate) async fn record_in(
         &self,
         group: GroupId,
         file: &ObjectId,
-        user: Option<UserId>,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.record(file).await?;
         let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
-        match is_listed && !self.has_ended(group, *file, &record, user).await? {
+        match is_listed && !self.has_ended(group, *file, &record).await? {
             true => Ok(record),
             false => Err(missing()),
         }

@@ -2,7 +2,7 @@
 //! node another time.
 
 use bytes::Bytes;
-use folkmoot_client::proto::{Append, Content, Kind, command};
+use folkmoot_client::proto::{Append, Content, Kind, command, outcome};
 use folkmoot_client::{Client, ClientMsgId, MessageId, NewGroup, NodeId, Post, Upload};
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_node_admin::admin::Admin;
@@ -10,7 +10,7 @@ use folkmoot_node_admin::app::Pages;
 use folkmoot_node_admin::http;
 use folkmoot_node_core::boot;
 use folkmoot_node_core::config::{Config, Layers};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::ObjectId;
 use prost::Message;
 
@@ -86,31 +86,34 @@ fn files_that_no_message_names_disappear_after_a_day() {
             .post(Post::text("my notes").attach(sent.clone()))
             .await;
         let seq = post.expect("committed").seq;
-        // The owner of the files does not learn of this message.
-        let stamp = cluster_port.stamp().expect("a clock");
-        let content = Content {
-            text: "more notes".into(),
-            attachments: vec![missed.clone(), sent.clone()],
-            ..Content::default()
-        };
-        let append = Append {
-            id: MessageId {
-                hlc: stamp,
-                node: NodeId(1),
+        // The owner of the files does not learn of these entries.
+        let commit_unnoticed = async |kind: Kind, target, attachments| {
+            let stamp = cluster_port.stamp().expect("a clock");
+            let content = Content {
+                attachments,
+                ..Content::default()
+            };
+            let append = Append {
+                id: MessageId {
+                    hlc: stamp,
+                    node: NodeId(1),
+                }
+                .to_bytes(),
+                sender: ann.user().to_bytes(),
+                client_msg_id: ClientMsgId::new(stamp, 1).to_bytes(),
+                kind: kind as i32,
+                target,
+                salt: Bytes::from_static(&[1; 16]),
+                body: content.encode_to_vec().into(),
+                ..Append::default()
+            };
+            let outcome = cluster_port.propose(group.id(), command::Op::Append(append));
+            match outcome.await.expect("an answer").result {
+                Some(outcome::Result::Committed(committed)) => committed.seq,
+                other => panic!("{other:?}"),
             }
-            .to_bytes(),
-            sender: ann.user().to_bytes(),
-            client_msg_id: ClientMsgId::new(stamp, 1).to_bytes(),
-            kind: Kind::Message as i32,
-            salt: Bytes::from_static(&[1; 16]),
-            body: content.encode_to_vec().into(),
-            holds: 2,
-            ..Append::default()
         };
-        let said = cluster_port
-            .propose(group.id(), command::Op::Append(append))
-            .await;
-        said.expect("committed");
+        commit_unnoticed(Kind::Message, 0, vec![missed.clone(), sent.clone()]).await;
 
         let face = folder.path().join("face.gif");
         std::fs::write(&face, super::api::PIXEL).expect("a file");
@@ -158,6 +161,16 @@ fn files_that_no_message_names_disappear_after_a_day() {
 
         let (media, _) = running.node.media.as_ref().expect("a media service");
         let has = async |file: &Bytes| group.download(file).await.is_ok();
+        let ended = upload().await;
+        let unnoticed = commit_unnoticed(Kind::Message, 0, vec![ended.clone()]).await;
+        commit_unnoticed(Kind::Recall, unnoticed, Vec::new()).await;
+        assert!(!has(&ended.object).await, "not even for its uploader");
+        let again = group.post(Post::text("again").attach(ended)).await;
+        assert!(again.is_err());
+        let draft = ObjectId::from_slice(&unsent.object).expect("an id");
+        let by_application = media.download(group.id(), draft).await;
+        assert!(by_application.is_ok(), "it has never been sent");
+
         media.delete_unused(now).await;
         assert!(has(&unsent.object).await, "the user may still send it");
         for _ in 0..2 {

@@ -63,6 +63,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::AuthorCases(user(1)),
         RowKey::CaseCount,
         RowKey::AwaitedFile(crate::ObjectId::new(crate::NodeId(1), [7; 16])),
+        RowKey::SentFile(9, crate::ObjectId::new(crate::NodeId(1), [7; 16])),
         RowKey::Sweep,
         RowKey::Forgotten(user(1)),
         RowKey::Trace(user(1).self_group(), user(2)),
@@ -308,6 +309,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     seqs: vec![other],
                     ..Default::default()
                 }),
+                RowKey::SentFile(..) => Value::SentFile(crate::proto::SentFileValue { seq }),
                 RowKey::CaseCount => Value::CaseCount(crate::proto::CaseCountValue {
                     changed: seq,
                     open: mask.into(),

@@ -34,16 +34,16 @@ impl Session {
     ) -> Result<Option<FileNews>, Fault> {
         match (wanted, &self.core.options.media) {
             (FileUse::Names(attachments), Some(media)) => {
-                media.check(group, self.user, attachments).await?;
+                media.check(group, attachments).await?;
                 Ok(Some(FileNews::Named(files(attachments))))
             }
             (FileUse::Encrypted(files), Some(media)) => {
                 let reads: Vec<_> = files
                     .iter()
-                    .map(|file| media.describe(group, self.user, *file))
+                    .map(|file| media.describe(group, *file))
                     .collect();
                 let uploads = try_join_all(reads).await.map_err(not_uploaded)?;
-                media.check(group, self.user, &uploads).await?;
+                media.check(group, &uploads).await?;
                 Ok(Some(FileNews::Named(files.clone())))
             }
             (FileUse::Names(_) | FileUse::Encrypted(_), None) => Err(Fault::new(

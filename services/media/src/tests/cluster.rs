@@ -18,7 +18,7 @@ use folkmoot_wire::proto::{
     SealedEntry, ShardRecord, Threads, command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
 use parking_lot::Mutex;
 
 #[derive(Default)]
@@ -28,8 +28,6 @@ pub(super) struct State {
     pub(super) log: Vec<SealedEntry>,
     /// The log of the nearest copy, while it is behind.
     pub(super) old_log: Option<Vec<SealedEntry>>,
-    /// Whether that copy catches up as soon as somebody asks the home.
-    pub(super) catches_up: bool,
     pub(super) tentative: Vec<SealedEntry>,
     /// The entries up to this one are cut.
     pub(super) floor: u64,
@@ -74,7 +72,6 @@ impl ClusterPort for Cluster {
             ..RegionRecord::default()
         };
         Arc::new(Placement::new(Arc::new(MetaState {
-            apply_version: version::APPLY,
             regions: vec![region(1), region(2)],
             ..MetaState::default()
         })))
@@ -101,10 +98,7 @@ impl ClusterPort for Cluster {
     }
 
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        let mut state = self.0.lock();
-        if state.catches_up {
-            state.old_log = None;
-        }
+        let state = self.0.lock();
         match state.silent.contains(&group) {
             true => Err(Code::Unavailable.into()),
             false => Ok(Some(head_of(&state.log))),

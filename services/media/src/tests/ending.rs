@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
-use folkmoot_wire::entry::holds;
+use folkmoot_wire::entry::files::day_of;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
-    Attachment, Content, EntryHeader, Kind, Row, SealedEntry, Sticker, StickersValue, StoredObject,
-    row,
+    Attachment, Content, EntryHeader, Kind, Row, SealedEntry, SentFileValue, Sticker,
+    StickersValue, StoredObject, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId, limits};
@@ -18,7 +18,6 @@ use parking_lot::MutexGuard;
 use prost::Message;
 
 use super::cluster::{Cluster, State};
-use crate::log_check::BRIEFLY;
 use crate::{Media, MediaOptions, NEWS_MAX, Objects};
 
 const DAY_MS: u64 = limits::MEDIA_UNUSED.as_millis() as u64;
@@ -29,10 +28,6 @@ fn group() -> GroupId {
 
 fn uploader() -> UserId {
     UserId::new(RegionId(1), Slot(1), [3; 11])
-}
-
-fn member() -> UserId {
-    UserId::new(RegionId(1), Slot(1), [4; 11])
 }
 
 fn reports(region: u16) -> GroupId {
@@ -121,7 +116,6 @@ impl Node {
         let header = EntryHeader {
             seq: state.log.len() as u64 + 1,
             kind: Kind::Message as i32,
-            holds: holds::FILE,
             ..EntryHeader::default()
         };
         let content = Content {
@@ -136,6 +130,12 @@ impl Node {
             body: content.encode_to_vec().into(),
             ..SealedEntry::default()
         });
+        let key = RowKey::SentFile(day_of(state.now_ms), file).to_bytes();
+        let row = Row {
+            key: key.clone(),
+            value: Some(row::Value::SentFile(SentFileValue { seq: header.seq })),
+        };
+        state.rows.insert((group(), key), row);
         header.seq
     }
 
@@ -187,20 +187,10 @@ impl Node {
         self.media.delete_unused(now_ms).await;
     }
 
-    async fn read(&self, file: ObjectId) -> Result<(), Code> {
-        self.use_file(file, None).await
-    }
-
-    async fn send(&self, sender: UserId, file: ObjectId) -> Result<(), Code> {
-        self.use_file(file, Some(sender)).await
-    }
-
     /// As if the last answer of the log had expired.
-    async fn use_file(&self, file: ObjectId, sender: Option<UserId>) -> Result<(), Code> {
-        for is_new in [false, true] {
-            self.media.log_answers.invalidate(&(file, is_new)).await;
-        }
-        let record = self.media.record_in(group(), &file, sender).await;
+    async fn read(&self, file: ObjectId) -> Result<(), Code> {
+        self.media.log_answers.invalidate(&file).await;
+        let record = self.media.record_in(group(), &file).await;
         record.map(drop).map_err(|fault| fault.code)
     }
 
@@ -243,7 +233,7 @@ async fn the_readers_of_a_file_share_an_answer_of_the_log() {
     node.post(file).await;
     assert_eq!(node.read(file).await, Ok(()));
     node.state().fails_entries = true;
-    assert!(node.media.describe(group(), member(), file).await.is_ok());
+    assert!(node.media.describe(group(), file).await.is_ok());
 }
 
 #[cfg(target_os = "linux")]
@@ -251,7 +241,6 @@ async fn the_readers_of_a_file_share_an_answer_of_the_log() {
 async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
     let node = Node::start();
     let file = node.upload(1).await;
-    // The record has no seq, so only the withdrawal stops the uploader.
     let seq = node.post_unnoticed(file);
     let node = node.restart_with_unwritable_store(file);
     node.state().silent.insert(reports(2));
@@ -262,7 +251,7 @@ async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
     assert_eq!(withdrawals.read_dir().unwrap().count(), 1);
 
     let node = node.restart();
-    assert_eq!(node.send(uploader(), file).await, Err(Code::NotFound));
+    assert!(node.is_withdrawn(file).await);
     node.state().now_ms += SILENT_REGION_MS - 1;
     node.search().await;
     assert!(node.path(file).exists());
@@ -342,23 +331,29 @@ async fn a_file_without_a_message_is_readable_for_a_day() {
     node.state().now_ms += DAY_MS;
     assert_eq!(node.read(unsent).await, Ok(()));
     node.state().now_ms += 1;
-    assert_eq!(node.send(uploader(), unsent).await, Err(Code::NotFound));
+    assert_eq!(node.read(unsent).await, Err(Code::NotFound));
     assert_eq!(node.read(missed).await, Ok(()));
 }
 
 #[tokio::test]
 async fn a_record_that_has_missed_both_a_message_and_its_end_keeps_no_file_readable() {
     let node = Node::start();
+    node.state().now_ms += DAY_MS / 2;
     let (recalled, sent) = (node.upload(1).await, node.upload(2).await);
     node.recall(node.post_unnoticed(recalled));
-    node.post_unnoticed(sent);
-    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
-    assert_eq!(node.send(member(), recalled).await, Err(Code::NotFound));
+    let seq = node.post_unnoticed(sent);
+    node.state().now_ms += DAY_MS;
 
     node.state().silent.insert(group());
     assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
     assert_eq!(node.read(sent).await, Ok(()));
+    node.wait_for_news().await;
+    assert_eq!(node.media.records.read(&sent).await.unwrap().seqs, [seq]);
+
     node.state().silent.clear();
+    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
+    node.wait_for_news().await;
+    assert!(!node.path(recalled).exists());
 
     let expired = node.upload(3).await;
     let seq = node.post_unnoticed(expired);
@@ -367,23 +362,23 @@ async fn a_record_that_has_missed_both_a_message_and_its_end_keeps_no_file_reada
 }
 
 #[tokio::test]
-async fn the_recall_of_another_message_does_not_keep_a_file_from_being_sent() {
+async fn the_end_of_other_messages_leaves_an_unsent_file_readable() {
     let node = Node::start();
     let (draft, other) = (node.upload(1).await, node.upload(2).await);
-    node.recall(node.post_texts(1));
-    assert_eq!(node.read(draft).await, Ok(()));
     node.recall(node.post(other).await);
-    assert_eq!(node.send(uploader(), draft).await, Ok(()));
-    assert_eq!(node.read(draft).await, Err(Code::NotFound));
+    let seq = node.post_texts(1);
+    node.state().floor = seq;
+    node.state().silent.insert(group());
+    assert_eq!(node.read(draft).await, Ok(()));
+}
 
-    let before_post = node.state().log.clone();
-    node.state().old_log = Some(before_post);
-    let seq = node.post_unnoticed(draft);
-    node.state().catches_up = true;
-    tokio::time::sleep(BRIEFLY * 2).await;
-    assert!(node.media.record_in(group(), &draft, None).await.is_ok());
-    node.wait_for_news().await;
-    assert_eq!(node.media.records.read(&draft).await.unwrap().seqs, [seq]);
+#[tokio::test]
+async fn a_file_stays_for_an_earlier_message_of_the_day_that_its_record_has_missed() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    node.post_unnoticed(file);
+    node.recall(node.post_unnoticed(file));
+    assert_eq!(node.read(file).await, Ok(()));
 }
 
 #[tokio::test]
@@ -391,6 +386,7 @@ async fn a_log_that_is_too_long_for_a_search_allows_only_what_its_end_names() {
     let node = Node::start();
     let (scheduled, recalled) = (node.upload(1).await, node.upload(2).await);
     node.post_texts(100_000);
+    node.state().now_ms += 2 * DAY_MS;
     node.post_unnoticed(scheduled);
     node.recall(node.post_unnoticed(recalled));
     assert_eq!(node.read(scheduled).await, Ok(()));
