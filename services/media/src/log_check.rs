@@ -7,10 +7,11 @@ use std::time::{Duration, Instant};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
+use folkmoot_replication::meta::supports;
 use folkmoot_wire::entry::files::days_since;
 use folkmoot_wire::proto::{SealedEntry, StoredObject, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, version};
 use futures_util::future::try_join_all;
 use moka::Expiry;
 use moka::future::Cache;
@@ -80,6 +81,10 @@ impl Media {
         file: ObjectId,
         made_ms: u64,
     ) -> Result<Vec<u64>, Fault> {
+        // Older voters refuse the key of such a row.
+        if !supports(self.cluster_port.placement().state(), version::APPLY_MODERATION) {
+            return Ok(Vec::new());
+        }
         let days = days_since(made_ms, self.cluster_port.wall_ms());
         let reads = days.map(|day| self.cluster_port.row(group, RowKey::SentFile(day, file)));
         let rows = try_join_all(reads).await?.into_iter().flatten();

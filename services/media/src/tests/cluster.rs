@@ -18,7 +18,7 @@ use folkmoot_wire::proto::{
     SealedEntry, ShardRecord, Threads, command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
 use parking_lot::Mutex;
 
 #[derive(Default)]
@@ -72,6 +72,7 @@ impl ClusterPort for Cluster {
             ..RegionRecord::default()
         };
         Arc::new(Placement::new(Arc::new(MetaState {
+            apply_version: version::APPLY,
             regions: vec![region(1), region(2)],
             ..MetaState::default()
         })))
