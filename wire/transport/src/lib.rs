@@ -30,6 +30,6 @@ pub use port::{
     Carrier, Connection, ConnectionStats, Dial, FrameLimits, FrameRecv, FrameSend, FramedStream,
     Listener, PeerKind, finish_and_close,
 };
-pub use quic::{NodeAcceptor, NodeTcp, QuicConfig, QuicEndpoint, QuicOptions};
+pub use quic::{NodeAcceptor, NodeTcp, OtherDatagrams, QuicConfig, QuicEndpoint, QuicOptions};
 pub use tls::{EdgeCertificate, Trust};
 pub use ws::{WsDialer, WsOptions};

@@ -6,6 +6,7 @@
 //! its certificate: in TLS 1.3 the handshake ends first on the client's side.
 mod accept;
 mod connection;
+mod demux;
 mod dial;
 mod early;
 mod options;
@@ -23,11 +24,12 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_wire::Code;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
-use quinn::{TokioRuntime, TransportConfig, VarInt};
+use quinn::{Runtime, TokioRuntime, TransportConfig, VarInt};
 use socket2::SockRef;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::AbortHandle;
 
+pub use demux::OtherDatagrams;
 pub use options::{QuicOptions, TCP_STALL};
 pub use tcp::{NodeAcceptor, NodeTcp, prepare_socket};
 
@@ -150,7 +152,11 @@ impl QuicEndpoint {
             addr: bind,
             reason: error.to_string(),
         };
-        let endpoint = quinn::Endpoint::new(
+        let mut socket = TokioRuntime.wrap_udp_socket(socket).map_err(failed)?;
+        if let Some(others) = options.other_datagrams.clone() {
+            socket = Arc::new(demux::SharedSocket { socket, others });
+        }
+        let endpoint = quinn::Endpoint::new_with_abstract_socket(
             options::endpoint(
                 identity.as_deref().map(NodeIdentity::reset_secret),
                 &options,

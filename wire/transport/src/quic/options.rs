@@ -8,6 +8,7 @@ use quinn::{AckFrequencyConfig, EndpointConfig, IdleTimeout, TransportConfig, Va
 use quinn_proto::HashedConnectionIdGenerator;
 use ring::hmac;
 
+use super::demux::OtherDatagrams;
 use crate::counters::Counters;
 use crate::port::FrameLimits;
 
@@ -74,6 +75,9 @@ pub struct QuicOptions {
     /// resumes TLS sessions, and neither side probes for larger packets: that would cost 5 kB in
     /// each direction of each connection.
     pub is_device: bool,
+    /// Gets the datagrams that are not QUIC. Only for a node: others let their peers clear the bit
+    /// that tells them apart.
+    pub other_datagrams: Option<Arc<dyn OtherDatagrams>>,
     /// Counts the connections.
     pub counters: Arc<Counters>,
 }
@@ -90,6 +94,7 @@ impl Default for QuicOptions {
             segmentation_offload: true,
             keep_alive: limits::CLIENT_KEEP_ALIVE,
             is_device: false,
+            other_datagrams: None,
             counters: Counters::new(),
         }
     }
@@ -122,7 +127,9 @@ pub(super) fn endpoint(secret: Option<&[u8; 32]>, options: &QuicOptions) -> Endp
     let mut config = EndpointConfig::new(Arc::new(key));
     config
         .cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(ids)))
-        .min_reset_interval(RESET_EVERY);
+        .min_reset_interval(RESET_EVERY)
+        // Calls share the socket.
+        .grease_quic_bit(false);
     config
 }
 

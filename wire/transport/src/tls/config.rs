@@ -90,8 +90,8 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
         .with_no_client_auth()
         .with_cert_resolver(Arc::new(edge.clone()));
     // Not HTTP/2, in which a connection could stay open without requests for an unlimited
-    // time.
-    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+    // time. The second protocol carries calls (RFC 7443).
+    config.alpn_protocols = vec![b"http/1.1".to_vec(), b"stun.turn".to_vec()];
     Ok(config)
 }
 

@@ -1,0 +1,92 @@
+//! Shares the UDP socket of QUIC with calls. The first byte of a datagram says whose it is
+//! (RFC 9443), as long as no peer clears the fixed bit of QUIC.
+
+use std::fmt::Debug;
+use std::io::{self, IoSliceMut};
+use std::net::{IpAddr, SocketAddr};
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+
+use quinn::udp::{RecvMeta, Transmit};
+use quinn::{AsyncUdpSocket, UdpPoller};
+
+/// The second bit of each packet of QUIC. STUN, DTLS and RTP never have it.
+const FIXED_BIT: u8 = 0x40;
+
+/// Takes the datagrams on the socket of QUIC that belong to other protocols.
+pub trait OtherDatagrams: Debug + Send + Sync + 'static {
+    /// Must not wait: all QUIC of the node passes the same task. `to`: the address of this machine at
+    /// which the datagram has arrived, if the system tells it.
+    fn receive(&self, from: SocketAddr, to: Option<IpAddr>, datagram: &[u8]);
+}
+
+/// A socket from which quinn gets only QUIC.
+#[derive(Debug)]
+pub(super) struct SharedSocket {
+    pub(super) socket: Arc<dyn AsyncUdpSocket>,
+    pub(super) others: Arc<dyn OtherDatagrams>,
+}
+
+/// Passes the datagrams of other protocols to `other`, and moves those of QUIC to the front. Returns
+/// their length. The system joins the datagrams of one sender: all but the last have `stride` bytes.
+fn keep_quic(joined: &mut [u8], stride: usize, mut other: impl FnMut(&[u8])) -> usize {
+    let (stride, mut kept) = (stride.max(1), 0);
+    for start in (0..joined.len()).step_by(stride) {
+        let end = joined.len().min(start + stride);
+        if joined[start] & FIXED_BIT == 0 {
+            other(&joined[start..end]);
+            continue;
+        }
+        if kept < start {
+            joined.copy_within(start..end, kept);
+        }
+        kept += end - start;
+    }
+    kept
+}
+
+impl AsyncUdpSocket for SharedSocket {
+    fn poll_recv(
+        &self,
+        cx: &mut Context<'_>,
+        buffers: &mut [IoSliceMut<'_>],
+        metas: &mut [RecvMeta],
+    ) -> Poll<io::Result<usize>> {
+        let count = ready!(self.socket.poll_recv(cx, buffers, metas))?;
+        for (buffer, meta) in buffers.iter_mut().zip(metas).take(count) {
+            let (from, to) = (meta.addr, meta.dst_ip);
+            let other = |datagram: &[u8]| self.others.receive(from, to, datagram);
+            // quinn skips an empty buffer, and still counts it as work, after which it yields.
+            meta.len = keep_quic(&mut buffer[..meta.len], meta.stride, other);
+        }
+        Poll::Ready(Ok(count))
+    }
+
+    fn create_io_poller(self: Arc<Self>) -> Pin<Box<dyn UdpPoller>> {
+        Arc::clone(&self.socket).create_io_poller()
+    }
+
+    fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
+        self.socket.try_send(transmit)
+    }
+
+    fn local_addr(&self) -> io::Result<SocketAddr> {
+        self.socket.local_addr()
+    }
+
+    fn max_transmit_segments(&self) -> usize {
+        self.socket.max_transmit_segments()
+    }
+
+    fn max_receive_segments(&self) -> usize {
+        self.socket.max_receive_segments()
+    }
+
+    fn may_fragment(&self) -> bool {
+        self.socket.may_fragment()
+    }
+}
+
+#[cfg(test)]
+mod tests;
