@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::proto::{
-    BotRecord, ChangeSignIn, CredentialsValue, Door, Hook, Place, Provider, ProviderGrant,
-    PushTarget, ReturnGrant,
+    BotRecord, CallSeat, ChangeSignIn, CredentialsValue, Door, Hook, JoinCall, Place, Provider,
+    ProviderGrant, PushTarget, ReturnGrant, TakeSeat,
 };
 
 impl fmt::Debug for Place {
@@ -64,5 +64,23 @@ impl fmt::Debug for ProviderGrant {
 impl fmt::Debug for ReturnGrant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("ReturnGrant(hidden)")
+    }
+}
+
+impl fmt::Debug for CallSeat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("CallSeat(hidden)")
+    }
+}
+
+impl fmt::Debug for JoinCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("JoinCall(hidden)")
+    }
+}
+
+impl fmt::Debug for TakeSeat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("TakeSeat(hidden)")
     }
 }

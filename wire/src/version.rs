@@ -104,6 +104,8 @@ pub const APPLY_REPEATS_REFUSALS: u32 = 16;
 pub const APPLY_MODERATION: u32 = 16;
 /// Encrypted conversations, and the devices and own keys of users.
 pub const APPLY_ENCRYPTION: u32 = 16;
+/// Voice and video calls.
+pub const APPLY_CALLS: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.

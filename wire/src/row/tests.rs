@@ -206,6 +206,10 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     }],
                     closed: flags[0],
                     replaced_by: other,
+                    call: flags[3].then_some(crate::proto::CallValue {
+                        ended_ms: other,
+                        ..Default::default()
+                    }),
                     poll: flags[1].then_some(PollValue {
                         voters: other,
                         ..PollValue::default()
@@ -226,6 +230,8 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     voted_hlc: other,
                     share_cents: other,
                     share_at_ms: other,
+                    ring_answer: number,
+                    ring_device: other,
                 }),
                 RowKey::Account => Value::Account(AccountValue {
                     change: seq,

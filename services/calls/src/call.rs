@@ -1,0 +1,392 @@
+//! One call: its seats, what they say, and the way of each packet.
+
+mod plan;
+mod views;
+
+use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
+
+use folkmoot_wire::limits::calls::{SEATS, SEATS_OF_USER, TRACKS};
+use folkmoot_wire::proto::{CallAction, CallActionKind, SeatEnd, ToForwarder, to_forwarder::What};
+use folkmoot_wire::{Code, Fault, UserId};
+use prost::Message;
+
+use crate::api::{Joining, Rights, Roster};
+use crate::connection::Farewell;
+use crate::doors::Arrival;
+use crate::load::Load;
+use crate::media::{HEADER_BYTES, Packet, Source};
+use crate::peer::Event;
+use crate::seat::{Line, Seat};
+use crate::speakers::Speakers;
+use crate::users::{NODE_SEATS_OF_USER, Users};
+
+/// Time between two plans of who gets what...
+const PLAN_EVERY: Duration = Duration::from_millis(200);
+/// ...and after a change, such as a voice that begins, which must not lose its first word.
+const PLAN_SOON: Duration = Duration::from_millis(40);
+
+#[derive(Debug)]
+pub struct Call {
+    /// In the order of their arrival.
+    seats: Vec<Seat>,
+    /// Who gets a source: indexes of a seat and of its place.
+    receivers: HashMap<Source, Vec<(usize, usize)>>,
+    users: Users,
+    speakers: Speakers,
+    list: views::List,
+    removed: HashSet<UserId>,
+    is_ended_by_admin: bool,
+    planned: Instant,
+    has_changed: bool,
+    /// When [`Self::run`] has something to do.
+    pub wake: Option<Instant>,
+    /// For the thread to take, since they outlast the call.
+    pub farewells: Vec<Farewell>,
+}
+
+impl Call {
+    pub fn new(users: Users, now: Instant) -> Self {
+        Self {
+            seats: Vec::new(),
+            receivers: HashMap::new(),
+            users,
+            speakers: Speakers::default(),
+            list: views::List::default(),
+            removed: HashSet::new(),
+            is_ended_by_admin: false,
+            planned: now,
+            has_changed: false,
+            wake: None,
+            farewells: Vec::new(),
+        }
+    }
+
+    pub fn seats(&self) -> usize {
+        self.seats.len()
+    }
+
+    pub fn roster(&self, now: Instant) -> Roster {
+        Roster {
+            people: self.seats.iter().map(|seat| seat.person(now)).collect(),
+            is_ended_by_admin: self.is_ended_by_admin,
+        }
+    }
+
+    fn index_of(&self, number: u64) -> Option<usize> {
+        self.seats.iter().position(|seat| seat.number == number)
+    }
+
+    fn note_change(&mut self, now: Instant) {
+        (self.has_changed, self.wake) = (true, Some(now));
+    }
+
+    /// Returns the number of the seat. A node without room still takes back a seat that it has.
+    pub fn join(
+        &mut self,
+        joining: Joining,
+        line: Line,
+        has_room: bool,
+        now: Instant,
+    ) -> Result<u64, Fault> {
+        let Joining { user, rights, .. } = joining;
+        if self.is_ended_by_admin {
+            return Err(Fault::new(
+                Code::TargetNotFound,
+                "an admin has ended the call",
+            ));
+        }
+        if self.removed.contains(&user) {
+            return Err(Fault::new(
+                Code::Forbidden,
+                "an admin has removed you from this call",
+            ));
+        }
+        let index = if joining.seat == 0 {
+            self.add_seat(user, rights, has_room, now)?
+        } else {
+            self.index_of(joining.seat)
+                .filter(|index| self.seats[*index].user == user)
+                .ok_or_else(unknown_seat)?
+        };
+        let seat = &mut self.seats[index];
+        (seat.name, seat.rights, seat.line, seat.seen) = (joining.name, rights, Some(line), now);
+        let number = seat.number;
+        self.list_receivers();
+        self.note_change(now);
+        Ok(number)
+    }
+
+    fn add_seat(
+        &mut self,
+        user: UserId,
+        rights: Rights,
+        has_room: bool,
+        now: Instant,
+    ) -> Result<usize, Fault> {
+        let own: Vec<u64> = self
+            .seats
+            .iter()
+            .filter(|seat| seat.user == user)
+            .map(|seat| seat.number)
+            .collect();
+        let is_replacement = own.len() >= SEATS_OF_USER;
+        let ticket = self.users.ticket(user, is_replacement).ok_or_else(|| {
+            let text = format!("you have {NODE_SEATS_OF_USER} seats in calls already: leave one");
+            Fault::new(Code::TooManyRequests, text)
+        })?;
+        if is_replacement {
+            self.free(|seat| seat.number == own[0], Some(SeatEnd::Removed), now);
+        } else if self.seats.len() >= SEATS {
+            return Err(Fault::new(
+                Code::GroupFull,
+                format!("a call has at most {SEATS} seats"),
+            ));
+        } else if !has_room {
+            return Err(Fault::new(
+                Code::Busy,
+                "this node has no room for more people in calls",
+            ));
+        }
+        let mut number = 0;
+        while number == 0 || self.index_of(number).is_some() {
+            number = rand::random();
+        }
+        self.seats
+            .push(Seat::new(number, user, rights, ticket, now));
+        Ok(self.seats.len() - 1)
+    }
+
+    pub fn set_rights(&mut self, number: u64, rights: Rights, now: Instant) {
+        if let Some(seat) = self
+            .seats
+            .iter_mut()
+            .find(|seat| seat.number == number && seat.rights != rights)
+        {
+            seat.rights = rights;
+            self.note_change(now);
+        }
+    }
+
+    /// Ends the chosen seats at once. Without a reason, their connections just close.
+    pub fn free(&mut self, is_chosen: impl Fn(&Seat) -> bool, why: Option<SeatEnd>, now: Instant) {
+        let before = self.seats.len();
+        for seat in self.seats.extract_if(.., |seat| is_chosen(seat)) {
+            self.farewells.extend(
+                seat.line
+                    .zip(why)
+                    .and_then(|(line, why)| Farewell::new(line.connection, why, now)),
+            );
+        }
+        if self.seats.len() < before {
+            self.list_receivers();
+            self.note_change(now);
+        }
+    }
+
+    fn list_receivers(&mut self) {
+        self.receivers.clear();
+        for (index, seat) in self.seats.iter().enumerate() {
+            let Some(line) = &seat.line else { continue };
+            for (number, place) in line
+                .voices
+                .iter()
+                .enumerate()
+                .chain(line.pictures.iter().enumerate())
+            {
+                if let Some(source) = place.source {
+                    self.receivers
+                        .entry(source)
+                        .or_default()
+                        .push((index, number));
+                }
+            }
+        }
+    }
+
+    /// False if the packet is for none of its seats.
+    pub fn receive(&mut self, arrival: &Arrival, now: Instant) -> bool {
+        let is_its = |seat: &Seat| {
+            seat.line
+                .as_ref()
+                .is_some_and(|line| line.connection.is_behind(&arrival.door))
+        };
+        let Some(index) = self.seats.iter().position(is_its) else {
+            return false;
+        };
+        let seat = &mut self.seats[index];
+        let mut events = Vec::new();
+        if let Some(line) = &mut seat.line
+            && line.connection.receive(arrival, now, &mut events)
+            && line.connection.peer().is_connected()
+        {
+            self.has_changed |= !line.is_up(now);
+            (line.heard, seat.seen) = (Some(now), now);
+        }
+        let number = seat.number;
+        self.handle(number, events, now);
+        self.wake = Some(now);
+        true
+    }
+
+    /// Does what is due, and sets `wake`.
+    pub fn run(&mut self, load: Load, now: Instant) {
+        if self.next_plan() <= now {
+            self.free(|seat| seat.has_expired(now), None, now);
+            self.plan(load, now);
+            self.tell_seats(now);
+            (self.planned, self.has_changed) = (now, false);
+        }
+        let mut reports = Vec::new();
+        for seat in &mut self.seats {
+            let Some(line) = &mut seat.line else { continue };
+            let mut events = Vec::new();
+            line.connection.run(now, &mut events);
+            self.has_changed |= seat
+                .line
+                .take_if(|line| line.connection.peer().has_ended())
+                .is_some();
+            if !events.is_empty() {
+                reports.push((seat.number, events));
+            }
+        }
+        for (number, events) in reports {
+            self.handle(number, events, now);
+        }
+        let lines = self
+            .seats
+            .iter()
+            .filter_map(|seat| seat.line.as_ref()?.connection.wake(now));
+        self.wake = lines
+            .chain((!self.seats.is_empty()).then(|| self.next_plan()))
+            .min();
+    }
+
+    fn next_plan(&self) -> Instant {
+        self.planned
+            + if self.has_changed {
+                PLAN_SOON
+            } else {
+                PLAN_EVERY
+            }
+    }
+
+    fn handle(&mut self, number: u64, events: Vec<Event>, now: Instant) {
+        for event in events {
+            // An earlier event can have ended this seat, or moved it.
+            let Some(index) = self.index_of(number) else {
+                return;
+            };
+            match (event, &mut self.seats[index].line) {
+                (Event::Packet(packet), _) => self.forward(index, &packet, now),
+                (Event::Message(bytes), _) => self.hear(index, &bytes, now),
+                (Event::Estimate(bits), Some(line)) => line.estimate = Some(bits),
+                (Event::NeedsKeyFrame(place), Some(line)) => {
+                    let place = &line.pictures[place];
+                    if let (Some(source), layer) = (place.source, place.layer) {
+                        self.need_key_frame(source, layer);
+                        self.has_changed = true;
+                    }
+                }
+                (_, None) => {}
+            }
+        }
+    }
+
+    fn need_key_frame(&mut self, source: Source, layer: usize) {
+        if let Some(line) = self
+            .index_of(source.seat)
+            .and_then(|index| self.seats[index].line.as_mut())
+        {
+            line.tracks[source.track as usize].need_key_frame(layer);
+        }
+    }
+
+    fn forward(&mut self, index: usize, packet: &Packet, now: Instant) {
+        let (seat, track) = (&mut self.seats[index], packet.track);
+        let source = Source {
+            seat: seat.number,
+            track,
+        };
+        let Some(line) = &mut seat.line else { return };
+        if !track.is_picture() && !line.sound.take(packet.payload.len() + HEADER_BYTES, now) {
+            return;
+        }
+        let at = line.clock.translate(packet.recorded, now);
+        if !packet.payload.is_empty() {
+            self.has_changed |= line.tracks[track as usize].count(
+                packet.layer,
+                packet.payload.len(),
+                packet.height,
+                now,
+            );
+        }
+        // Asked for each packet, so that a mute or a lost right does not wait for the next plan.
+        if !seat.sends(track, now) {
+            return;
+        }
+        if !track.is_picture() {
+            self.has_changed |= self.speakers.hear(source, packet.level, now);
+        }
+        for &(receiver, number) in self.receivers.get(&source).into_iter().flatten() {
+            let Some(line) = &mut self.seats[receiver].line else {
+                continue;
+            };
+            let place = if track.is_picture() {
+                &mut line.pictures[number]
+            } else {
+                &mut line.voices[number]
+            };
+            if let Some(numbers) = place.stream.pass(source, place.layer, packet, at) {
+                line.connection.change().write(number, packet, numbers, at);
+            }
+        }
+    }
+
+    /// A message in the data channel. One that this version does not know is ignored.
+    fn hear(&mut self, index: usize, bytes: &[u8], now: Instant) {
+        let Ok(ToForwarder { what: Some(what) }) = ToForwarder::decode(bytes) else {
+            return;
+        };
+        match what {
+            What::Signals(signals) => self.seats[index].set_signals(signals),
+            What::Pictures(mut wanted) => {
+                wanted.pictures.truncate(TRACKS);
+                self.seats[index].wanted = Some(wanted.pictures);
+            }
+            What::Action(action) => self.act(index, action, now),
+        }
+        self.note_change(now);
+    }
+
+    fn act(&mut self, index: usize, action: CallAction, now: Instant) {
+        let Seat { number, rights, .. } = self.seats[index];
+        let lower = self
+            .index_of(action.seat)
+            .filter(|other| rights.is_admin && self.seats[*other].rights.rank < rights.rank);
+        match (action.kind(), lower) {
+            (CallActionKind::Leave, _) => self.free(|seat| seat.number == number, None, now),
+            (CallActionKind::Mute, Some(other)) => self.seats[other].mute(),
+            (CallActionKind::Remove, Some(other)) => {
+                let user = self.seats[other].user;
+                self.removed.insert(user);
+                self.free(|seat| seat.user == user, Some(SeatEnd::Removed), now);
+            }
+            (CallActionKind::End, _) if rights.is_admin => {
+                self.is_ended_by_admin = true;
+                self.free(|_| true, Some(SeatEnd::CallEnded), now);
+            }
+            _ => {}
+        }
+    }
+}
+
+pub fn unknown_seat() -> Fault {
+    Fault::new(
+        Code::NotFound,
+        "the call has no such seat: join without one",
+    )
+}
+
+#[cfg(test)]
+mod tests;

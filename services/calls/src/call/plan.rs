@@ -1,0 +1,237 @@
+//! Decides who sends, and what each seat gets.
+
+use std::time::{Duration, Instant};
+
+use folkmoot_wire::limits::calls::SENDERS;
+use folkmoot_wire::proto::WantedPicture;
+
+use super::Call;
+use crate::budget::{self, Growth, Wish};
+use crate::layers::Choice;
+use crate::load::Load;
+use crate::media::{LAYERS, Source, Track};
+use crate::places;
+use crate::seat::Line;
+use crate::speakers;
+
+/// After a picture has shrunk, none of that seat grows for this long.
+const RECOVERY: Duration = Duration::from_secs(3);
+/// Kept free for each voice, in bits a second with all headers.
+const VOICE_BITS: u64 = 56_000;
+/// The most that a seat gets, and what one gets that reports nothing about its line.
+const MOST_BITS: u64 = 8_000_000;
+
+impl Call {
+    pub(super) fn plan(&mut self, load: Load, now: Instant) {
+        self.choose_senders(now);
+        let senders = || self.seats.iter().filter(|seat| seat.is_sender);
+        let delivers = |source: Source| {
+            senders().any(|seat| seat.number == source.seat && seat.delivers(source.track, now))
+        };
+        let voices = self.speakers.rank(delivers, now);
+
+        let mut pictures: Vec<(Source, Choice)> = Vec::new();
+        for seat in senders() {
+            for track in [Track::Screen, Track::Camera]
+                .into_iter()
+                .filter(|track| seat.delivers(*track, now))
+            {
+                let source = Source {
+                    seat: seat.number,
+                    track,
+                };
+                pictures.extend(
+                    seat.line
+                        .as_ref()
+                        .map(|line| (source, line.tracks[track as usize].choice(now))),
+                );
+            }
+        }
+        pictures.sort_by_cached_key(|(source, _)| {
+            let rank = voices.iter().position(|voice| voice.seat == source.seat);
+            (source.track != Track::Screen, rank.unwrap_or(usize::MAX))
+        });
+
+        let mut waiting = Vec::new();
+        for seat in &mut self.seats {
+            let Some(line) = &mut seat.line else { continue };
+            // Nothing piles up for a seat that is away.
+            let is_up = line.is_up(now);
+            let is_for_it = |source: &Source| is_up && source.seat != seat.number;
+            let heard: Vec<_> = voices
+                .iter()
+                .copied()
+                .filter(is_for_it)
+                .take(line.voices.len())
+                .map(|voice| (voice, 0))
+                .collect();
+            places::fill(&mut line.voices, &heard, &line.pictures);
+            let offered = pictures.iter().filter(|(source, _)| is_for_it(source));
+            let wanted = wanted_pictures(offered, seat.wanted.as_deref(), line.pictures.len());
+            show(line, &wanted, heard.len() as u64 * VOICE_BITS, load, now);
+            let unfed = line
+                .pictures
+                .iter()
+                .filter(|place| place.stream.layer() != Some(place.layer));
+            waiting.extend(unfed.filter_map(|place| Some((place.source?, place.layer))));
+        }
+        for (source, layer) in waiting {
+            self.need_key_frame(source, layer);
+        }
+        self.ask_for_key_frames(now);
+        self.list_receivers();
+    }
+
+    fn choose_senders(&mut self, now: Instant) {
+        let mut seats: Vec<_> = self
+            .seats
+            .iter_mut()
+            .map(|seat| (seat.wants_to_send(now), &mut seat.is_sender))
+            .collect();
+        speakers::give_turns(&mut seats, SENDERS);
+    }
+
+    pub(super) fn senders(&self) -> usize {
+        self.seats.iter().filter(|seat| seat.is_sender).count()
+    }
+
+    fn ask_for_key_frames(&mut self, now: Instant) {
+        for line in self
+            .seats
+            .iter_mut()
+            .filter(|seat| seat.is_sender)
+            .filter_map(|seat| seat.line.as_mut())
+        {
+            for track in [Track::Camera, Track::Screen] {
+                for layer in 0..LAYERS {
+                    if line.tracks[track as usize].take_request(layer, now) {
+                        line.connection.change().ask_for_key_frame(track, layer);
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The pictures for a seat with their heights, the most important first.
+fn wanted_pictures<'a>(
+    offered: impl Iterator<Item = &'a (Source, Choice)> + Clone,
+    wanted: Option<&[WantedPicture]>,
+    places: usize,
+) -> Vec<(Source, Choice, u32)> {
+    let Some(wanted) = wanted else {
+        let small = if offered.clone().count() <= 4 {
+            360
+        } else {
+            180
+        };
+        let heights = std::iter::once(720).chain(std::iter::repeat(small));
+        return offered
+            .zip(heights)
+            .map(|(&(source, choice), height)| (source, choice, height))
+            .take(places)
+            .collect();
+    };
+    let mut found: Vec<(Source, Choice, u32)> = Vec::new();
+    for picture in wanted {
+        let source = Source {
+            seat: picture.seat,
+            track: if picture.screen {
+                Track::Screen
+            } else {
+                Track::Camera
+            },
+        };
+        if found.len() < places && found.iter().all(|(earlier, ..)| *earlier != source) {
+            found.extend(
+                offered
+                    .clone()
+                    .find(|(other, _)| *other == source)
+                    .map(|(_, choice)| (source, *choice, picture.height)),
+            );
+        }
+    }
+    found
+}
+
+/// Fills the places for pictures with what the line takes beside the voices.
+fn show(
+    line: &mut Line,
+    wanted: &[(Source, Choice, u32)],
+    voice_bits: u64,
+    load: Load,
+    now: Instant,
+) {
+    let wish = |(source, choice, height): &(Source, Choice, u32)| Wish {
+        bits: choice.bits,
+        top: choice.layer_for(*height),
+        present: line
+            .pictures
+            .iter()
+            .find(|place| place.source == Some(*source))
+            .map(|place| place.layer),
+    };
+    let wishes: Vec<Wish> = wanted.iter().map(wish).collect();
+    let is_recovering = line.shrunk.is_some_and(|shrunk| now - shrunk < RECOVERY);
+    let growth = match load {
+        Load::Light if !is_recovering => Growth::Everything,
+        Load::High if !is_recovering => Growth::SmallPictures,
+        _ => Growth::Nothing,
+    };
+    let mut bits = line
+        .estimate
+        .unwrap_or(MOST_BITS)
+        .min(MOST_BITS)
+        .saturating_sub(voice_bits);
+    if load == Load::Full && !is_recovering {
+        let present: u64 = wishes
+            .iter()
+            .filter_map(|wish| wish.bits[wish.present?])
+            .sum();
+        bits = bits.min(present / 4 * 3);
+    }
+    let shares = budget::divide(bits, &wishes, growth);
+
+    // A layer that stopped, or is no longer wanted, says nothing about the line.
+    let has_shrunk = |(wish, layer): (&Wish, &Option<usize>)| {
+        wish.present
+            .map(|present| present.min(wish.top))
+            .is_some_and(|due| wish.bits[due].is_some() && *layer < Some(due))
+    };
+    if wishes.iter().zip(&shares.layers).any(has_shrunk) {
+        line.shrunk = Some(now);
+    }
+    line.lacks_bandwidth = shares.layers.contains(&None);
+    let shown: Vec<_> = wanted
+        .iter()
+        .zip(&shares.layers)
+        .filter_map(|((source, ..), layer)| Some((*source, (*layer)?)))
+        .collect();
+    places::fill(&mut line.pictures, &shown, &line.voices);
+
+    // Without padding up to the next step, the estimate would never grow beyond what is sent.
+    let is_short = shares.next_step > 0 && load == Load::Light;
+    let least = if is_short {
+        shares.used + shares.next_step
+    } else {
+        0
+    };
+    let desired = if load == Load::Light {
+        shares.desired + shares.desired / 4
+    } else {
+        shares.used
+    };
+    // In coarse steps, since each rise starts a probe.
+    let coarse = |bits: u64| {
+        if bits == 0 {
+            0
+        } else {
+            (bits + voice_bits).next_multiple_of(100_000).min(MOST_BITS)
+        }
+    };
+    let aim = (coarse(least), coarse(desired));
+    if aim != line.aim {
+        line.aim = aim;
+        line.connection.change().aim_at(aim.0, aim.1);
+    }
+}

@@ -1,0 +1,155 @@
+//! Tells each seat who is in the call, and who is in its places.
+
+use std::time::{Duration, Instant};
+
+use folkmoot_wire::limits::calls::{SENDERS, VIEWED};
+use folkmoot_wire::proto::{CallPerson, CallPlace, CallPlaces, CallView, from_forwarder::What};
+
+use super::Call;
+use crate::media::Track;
+use crate::seat::ToldView;
+
+/// The list waits so long for each seat before it changes again: a change costs a message to all,
+/// and in a large call somebody comes or goes all the time.
+const PAUSE_PER_SEAT: Duration = Duration::from_millis(4);
+/// A client that only listens can be silent for so long that it would count as reconnecting. After
+/// this time it gets its places again, which it has to acknowledge.
+const PROD_AFTER: Duration = Duration::from_secs(1);
+/// Seats in `CallPlaces.speaking`.
+const SPEAKING: usize = 8;
+
+/// The people whom all seats see.
+#[derive(Debug, Default)]
+pub(super) struct List {
+    people: Vec<CallPerson>,
+    seats: usize,
+    version: u64,
+    changed: Option<Instant>,
+}
+
+impl Call {
+    fn update_list(&mut self, now: Instant) {
+        let seats = self.seats.len();
+        if self
+            .list
+            .changed
+            .is_some_and(|changed| now - changed < PAUSE_PER_SEAT * seats as u32)
+        {
+            return;
+        }
+        let mut chosen: Vec<usize> = (0..seats).collect();
+        if seats > VIEWED {
+            chosen.sort_by_key(|index| {
+                let seat = &self.seats[*index];
+                (
+                    !seat.is_sender,
+                    !seat.signals.is_some_and(|signals| signals.hand),
+                )
+            });
+            // One is left for the seat itself.
+            chosen.truncate(VIEWED - 1);
+            chosen.sort_unstable();
+        }
+        let people: Vec<_> = chosen
+            .into_iter()
+            .map(|index| self.seats[index].person(now))
+            .collect();
+        if people != self.list.people || seats != self.list.seats {
+            self.list = List {
+                people,
+                seats,
+                version: self.list.version + 1,
+                changed: Some(now),
+            };
+        }
+    }
+
+    pub(super) fn tell_seats(&mut self, now: Instant) {
+        self.update_list(now);
+        let has_free_turn = self.senders() < SENDERS;
+        let voices = self
+            .speakers
+            .speaking(now)
+            .filter(|voice| voice.track == Track::Microphone);
+        let speaking: Vec<u64> = voices.map(|voice| voice.seat).take(SPEAKING).collect();
+        for index in 0..self.seats.len() {
+            if !self.seats[index]
+                .line
+                .as_mut()
+                .is_some_and(|line| line.is_up(now) && line.connection.is_listening())
+            {
+                continue;
+            }
+            let seat = &self.seats[index];
+            let state = ToldView {
+                version: self.list.version,
+                own: seat.state(now),
+                may_send: seat.rights.may_send && (seat.is_sender || has_free_turn),
+                is_admin: seat.rights.is_admin,
+                muted: seat.muted,
+            };
+            let is_news = seat
+                .line
+                .as_ref()
+                .is_some_and(|line| line.told_view != Some(state));
+            let view = is_news.then(|| self.view_of(index, state, now));
+            let Some(line) = &mut self.seats[index].line else {
+                continue;
+            };
+            if view.is_some_and(|view| line.connection.tell(What::View(view))) {
+                line.told_view = Some(state);
+            }
+            if line.prodded != line.heard
+                && line.heard.is_some_and(|heard| now - heard >= PROD_AFTER)
+            {
+                (line.prodded, line.told_places) = (line.heard, None);
+            }
+            let filled = line
+                .voices
+                .iter()
+                .chain(&line.pictures)
+                .filter_map(|place| {
+                    let source = place.source?;
+                    Some(CallPlace {
+                        mid: place.mid.clone(),
+                        seat: source.seat,
+                        screen: source.track.is_of_screen(),
+                    })
+                });
+            let places = CallPlaces {
+                places: filled.collect(),
+                speaking: speaking.clone(),
+                lacks_bandwidth: line.lacks_bandwidth,
+            };
+            if line.told_places.as_ref() != Some(&places)
+                && line.connection.tell(What::Places(places.clone()))
+            {
+                line.told_places = Some(places);
+            }
+        }
+    }
+
+    /// The shared list, with the seat itself as it is now.
+    pub(super) fn view_of(&self, index: usize, state: ToldView, now: Instant) -> CallView {
+        let own = self.seats[index].person(now);
+        let mut people = self.list.people.clone();
+        match people.iter_mut().find(|person| person.seat == own.seat) {
+            Some(listed) => *listed = own,
+            None => {
+                people.truncate(VIEWED - 1);
+                let later = &self.seats[index + 1..];
+                let first_later = people
+                    .iter()
+                    .position(|person| later.iter().any(|seat| seat.number == person.seat));
+                people.insert(first_later.unwrap_or(people.len()), own);
+            }
+        }
+        CallView {
+            seats: self.list.seats.max(people.len()) as u32,
+            people,
+            may_send: state.may_send,
+            is_admin: state.is_admin,
+            muted: state.muted,
+        }
+    }
+}

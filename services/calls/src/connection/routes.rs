@@ -1,0 +1,194 @@
+//! The addresses to which a connection may send. Anybody can forge the source of a datagram, and
+//! ICE-lite believes it, so each address first has to answer a check of ours.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use ring::hmac;
+
+use crate::doors::{Arrival, Door, Way};
+use crate::shared::Shared;
+use crate::stun::{self, Draft, Message, Transaction};
+
+/// Routes of one connection. With further ones, the client has to join again.
+const ROUTES: usize = 32;
+/// Routes that have not answered yet. A further one replaces the oldest.
+const CHALLENGES: usize = 16;
+/// ICE demands one in each check: that of an address which is known only from checks.
+const PRIORITY: u32 = (110 << 24) | 0xff_ffff;
+
+#[derive(Debug, Clone)]
+struct Route {
+    theirs: SocketAddr,
+    ours: SocketAddr,
+    way: Way,
+}
+
+impl Route {
+    fn joins(&self, theirs: SocketAddr, ours: SocketAddr) -> bool {
+        (self.theirs, self.ours) == (theirs, ours)
+    }
+}
+
+/// A check of ours that waits for its answer.
+#[derive(Debug)]
+struct Challenge {
+    transaction: Transaction,
+    route: Route,
+    /// The client's last one. It is answered only after the proof, so neither side begins its
+    /// handshake on a route that would lose it.
+    check: Vec<u8>,
+}
+
+/// What becomes of a message of STUN.
+#[derive(Debug)]
+pub enum Verdict {
+    /// This check has come by a proven route.
+    Passes(Vec<u8>),
+    Waits,
+    Dropped,
+}
+
+#[derive(Debug)]
+pub struct Routes {
+    door: Arc<Door>,
+    shared: Arc<Shared>,
+    /// From the password in the offer.
+    client_key: hmac::Key,
+    proven: Vec<Route>,
+    /// The oldest first.
+    challenges: Vec<Challenge>,
+}
+
+impl Routes {
+    pub fn new(door: Arc<Door>, shared: Arc<Shared>, client_password: &str) -> Self {
+        Self {
+            door,
+            shared,
+            client_key: stun::key(client_password.as_bytes()),
+            proven: Vec::new(),
+            challenges: Vec::new(),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.proven.is_empty()
+    }
+
+    pub fn has(&self, theirs: SocketAddr) -> bool {
+        self.proven.iter().any(|route| route.theirs == theirs)
+    }
+
+    /// Drops a packet for which there is no proven route.
+    pub fn send(&self, ours: SocketAddr, theirs: SocketAddr, packet: Vec<u8>) {
+        if let Some(route) = self.proven.iter().find(|route| route.joins(theirs, ours)) {
+            self.shared.send(&route.way, ours, theirs, packet);
+        }
+    }
+
+    /// Takes a client's check, or its answer to one of ours.
+    pub fn receive(&mut self, arrival: &Arrival) -> Verdict {
+        let Some(message) = Message::parse(&arrival.bytes) else {
+            return Verdict::Dropped;
+        };
+        let route = Route {
+            theirs: arrival.from,
+            ours: arrival.to,
+            way: arrival.way.clone(),
+        };
+        let verdict = if message.kind() != stun::BINDING {
+            self.take_proof(&route, message)
+        } else if self.is_proven(&route) {
+            self.keep(route)
+                .then(|| Verdict::Passes(arrival.bytes.clone()))
+        } else {
+            self.challenge(route, message, &arrival.bytes)
+        };
+        verdict.unwrap_or(Verdict::Dropped)
+    }
+
+    /// TCP is a proof by itself. An address that another connection has proven since is not ours.
+    fn is_proven(&self, route: &Route) -> bool {
+        matches!(route.way, Way::Relay(_))
+            || (self.shared.doors.is_admitted(route.theirs, &self.door)
+                && (self.proven.iter()).any(|known| known.joins(route.theirs, route.ours)))
+    }
+
+    /// False if there is no room.
+    fn keep(&mut self, route: Route) -> bool {
+        self.proven
+            .retain(|known| !known.joins(route.theirs, route.ours));
+        let has_room = self.proven.len() < ROUTES;
+        self.proven.extend(has_room.then_some(route));
+        has_room
+    }
+
+    /// Sends one check for each of the client's, and of about its size: a forger gains nothing,
+    /// and the client's repetitions make up for losses.
+    fn challenge(&mut self, route: Route, check: Message, bytes: &[u8]) -> Option<Verdict> {
+        let (our_name, their_name) = check.text(stun::USERNAME)?.split_once(':')?;
+        let earlier = (self.challenges.iter())
+            .position(|earlier| earlier.route.joins(route.theirs, route.ours));
+        let transaction = match earlier {
+            Some(index) => self.challenges.remove(index).transaction,
+            None => rand::random(),
+        };
+        if self.challenges.len() >= CHALLENGES {
+            self.end_challenge(0);
+        }
+        self.shared.doors.expect_answer(transaction, &self.door);
+        // The opposite of the client's role, so that it sees no conflict.
+        let role = match check.get(stun::ICE_CONTROLLED) {
+            Some(_) => stun::ICE_CONTROLLING,
+            None => stun::ICE_CONTROLLED,
+        };
+        let request = Draft::in_transaction(stun::BINDING, transaction)
+            .with(
+                stun::USERNAME,
+                format!("{their_name}:{our_name}").as_bytes(),
+            )
+            .with(stun::PRIORITY, &PRIORITY.to_be_bytes())
+            .with(role, &1_u64.to_be_bytes())
+            .signed(&self.client_key)
+            .finish();
+        self.shared
+            .send(&route.way, route.ours, route.theirs, request);
+        self.challenges.push(Challenge {
+            transaction,
+            route,
+            check: bytes.to_vec(),
+        });
+        Some(Verdict::Waits)
+    }
+
+    /// Only a signed answer counts, since any server of STUN would give an unsigned one.
+    fn take_proof(&mut self, route: &Route, answer: Message) -> Option<Verdict> {
+        let index = self.challenges.iter().position(|challenge| {
+            challenge.transaction == answer.transaction()
+                && challenge.route.joins(route.theirs, route.ours)
+                && answer.is_signed_with(&self.client_key)
+        })?;
+        let challenge = self.end_challenge(index);
+        self.keep(challenge.route).then(|| {
+            self.shared.doors.admit(route.theirs, &self.door);
+            Verdict::Passes(challenge.check)
+        })
+    }
+
+    fn end_challenge(&mut self, index: usize) -> Challenge {
+        let challenge = self.challenges.remove(index);
+        self.shared.doors.forget_answer(challenge.transaction);
+        challenge
+    }
+}
+
+impl Drop for Routes {
+    fn drop(&mut self) {
+        for route in &self.proven {
+            self.shared.doors.forget(route.theirs, &self.door);
+        }
+        for challenge in &self.challenges {
+            self.shared.doors.forget_answer(challenge.transaction);
+        }
+    }
+}

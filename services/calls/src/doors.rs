@@ -1,0 +1,202 @@
+//! Finds the connection to which a packet belongs, before the packet costs a place in a queue.
+
+use std::collections::HashMap;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+use parking_lot::RwLock;
+use ring::hmac;
+use tokio::sync::{Semaphore, mpsc, watch};
+
+use crate::api::CallId;
+use crate::stun;
+
+/// Packets of one connection that wait for its thread. Further ones are dropped.
+const WAITING_PACKETS: usize = 256;
+/// TURN connections to one door: a browser opens one on each of its networks.
+const RELAYS: usize = 8;
+/// Larger packets are dropped.
+pub const PACKET_BYTES: usize = 1_500;
+
+/// The secrets of one connection.
+#[derive(Debug, Clone)]
+pub struct Secrets {
+    /// Our name in ICE, and the user of TURN.
+    pub name: String,
+    pub ice_password: String,
+    pub relay_password: String,
+}
+
+impl Secrets {
+    pub fn random() -> Self {
+        let text = || hex::encode(rand::random::<[u8; 16]>());
+        Self {
+            name: text(),
+            ice_password: text(),
+            relay_password: text(),
+        }
+    }
+}
+
+/// The way into one connection of a seat.
+#[derive(Debug)]
+pub struct Door {
+    pub call: CallId,
+    pub thread: usize,
+    name: String,
+    ice_key: hmac::Key,
+    pub relay_key: hmac::Key,
+    pub relays: Arc<Semaphore>,
+    pub is_closed: watch::Sender<bool>,
+    waiting: AtomicUsize,
+}
+
+impl Door {
+    pub fn new(call: CallId, thread: usize, secrets: &Secrets) -> Arc<Self> {
+        Arc::new(Self {
+            call,
+            thread,
+            name: secrets.name.clone(),
+            ice_key: stun::key(secrets.ice_password.as_bytes()),
+            relay_key: stun::relay_key(&secrets.name, &secrets.relay_password),
+            relays: Arc::new(Semaphore::new(RELAYS)),
+            is_closed: watch::Sender::new(false),
+            waiting: AtomicUsize::new(0),
+        })
+    }
+}
+
+/// How answers reach the sender of a packet.
+#[derive(Debug, Clone)]
+pub enum Way {
+    /// With the address at which the socket got the packet, if the system tells it.
+    Udp(Option<IpAddr>),
+    /// Takes the packet, and the address of ours from which it seems to come.
+    Relay(mpsc::Sender<(SocketAddr, Vec<u8>)>),
+}
+
+/// A packet on its way to a thread.
+#[derive(Debug)]
+pub struct Arrival {
+    pub door: Arc<Door>,
+    pub from: SocketAddr,
+    /// One of our addresses.
+    pub to: SocketAddr,
+    pub way: Way,
+    pub bytes: Vec<u8>,
+}
+
+impl Arrival {
+    /// `None` if the packet is too large, too many wait, or it is STUN but neither a check
+    /// with the door's password nor an answer to one of ours.
+    pub fn new(
+        door: Arc<Door>,
+        from: SocketAddr,
+        to: SocketAddr,
+        way: Way,
+        packet: &[u8],
+    ) -> Option<Self> {
+        let is_expected = |message: stun::Message| match message.kind() {
+            stun::BINDING => message.is_signed_with(&door.ice_key),
+            kind => kind == stun::BINDING | stun::SUCCESS,
+        };
+        if packet.len() > PACKET_BYTES
+            || (*packet.first()? < 4 && !stun::Message::parse(packet).is_some_and(is_expected))
+        {
+            return None;
+        }
+        let count = |waiting| (waiting < WAITING_PACKETS).then_some(waiting + 1);
+        door.waiting.fetch_update(Relaxed, Relaxed, count).ok()?;
+        Some(Self {
+            door,
+            from,
+            to,
+            way,
+            bytes: packet.to_vec(),
+        })
+    }
+
+    /// It is a check of ICE that bears the password, or claims to answer one of ours.
+    pub fn is_stun(&self) -> bool {
+        self.bytes[0] < 4
+    }
+}
+
+impl Drop for Arrival {
+    fn drop(&mut self) {
+        self.door.waiting.fetch_sub(1, Relaxed);
+    }
+}
+
+/// The open doors of a node.
+#[derive(Debug, Default)]
+pub struct Doors {
+    by_name: RwLock<HashMap<String, Arc<Door>>>,
+    by_address: RwLock<HashMap<SocketAddr, Arc<Door>>>,
+    by_transaction: RwLock<HashMap<stun::Transaction, Arc<Door>>>,
+}
+
+impl Doors {
+    pub fn open(&self, door: &Arc<Door>) {
+        self.by_name.write().insert(door.name.clone(), door.clone());
+    }
+
+    pub fn close(&self, door: &Door) {
+        self.by_name.write().remove(&door.name);
+        door.is_closed.send_replace(true);
+    }
+
+    pub fn named(&self, name: &str) -> Option<Arc<Door>> {
+        self.by_name.read().get(name).cloned()
+    }
+
+    /// The door of a datagram: a check names it, an answer names our check, and all else comes
+    /// from a proven address.
+    pub fn find(&self, from: SocketAddr, packet: &[u8]) -> Option<Arc<Door>> {
+        if *packet.first()? >= 4 {
+            return self.by_address.read().get(&from).cloned();
+        }
+        let message = stun::Message::parse(packet)?;
+        if message.kind() != stun::BINDING {
+            return self
+                .by_transaction
+                .read()
+                .get(&message.transaction())
+                .cloned();
+        }
+        self.named(message.text(stun::USERNAME)?.split_once(':')?.0)
+    }
+
+    pub fn expect_answer(&self, transaction: stun::Transaction, door: &Arc<Door>) {
+        self.by_transaction
+            .write()
+            .insert(transaction, door.clone());
+    }
+
+    pub fn forget_answer(&self, transaction: stun::Transaction) {
+        self.by_transaction.write().remove(&transaction);
+    }
+
+    pub fn is_admitted(&self, address: SocketAddr, door: &Arc<Door>) -> bool {
+        self.by_address
+            .read()
+            .get(&address)
+            .is_some_and(|known| Arc::ptr_eq(known, door))
+    }
+
+    /// The last proof from an address decides: a router can give its port to another device.
+    pub fn admit(&self, address: SocketAddr, door: &Arc<Door>) {
+        self.by_address.write().insert(address, door.clone());
+    }
+
+    pub fn forget(&self, address: SocketAddr, door: &Arc<Door>) {
+        let mut by_address = self.by_address.write();
+        if by_address
+            .get(&address)
+            .is_some_and(|known| Arc::ptr_eq(known, door))
+        {
+            by_address.remove(&address);
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! The forwarder as the node sees it.
+
+use std::collections::HashMap;
+use std::io;
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::thread::JoinHandle;
+use std::time::Instant;
+
+use folkmoot_wire::proto::{CallSeat, SeatEnd};
+use folkmoot_wire::{Code, Fault, UserId};
+use parking_lot::Mutex;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::sync::oneshot;
+
+use crate::api::{CallId, Joining, Options, Rights, Roster, Stats};
+use crate::connection::Connection;
+use crate::doors::{Arrival, Door, Secrets, Way};
+use crate::inbox::{Command, Inbox};
+use crate::peer::{self, FIRST_ESTIMATE, Peer};
+use crate::relay::Relay;
+use crate::seat::Line;
+use crate::shared::Shared;
+use crate::{call, offer, threads};
+
+/// Forwards the calls of one node. Dropping it closes all connections, and stops its threads.
+#[derive(Debug)]
+pub struct Forwarder {
+    addresses: Vec<SocketAddr>,
+    shared: Arc<Shared>,
+    inboxes: Vec<Arc<Inbox>>,
+    threads: Vec<JoinHandle<()>>,
+    /// The thread of each call. Commands are queued under this lock, so none follows a call's end.
+    calls: Mutex<HashMap<CallId, usize>>,
+    relay: Relay,
+}
+
+/// A socket for both families shows an IPv4 address as an IPv6 one.
+fn plain(mut address: SocketAddr) -> SocketAddr {
+    address.set_ip(address.ip().to_canonical());
+    address
+}
+
+impl Forwarder {
+    /// Starts the threads, which sleep until somebody joins. `socket` is a non-blocking clone of
+    /// the UDP socket of QUIC, and is used only for sending.
+    ///
+    /// # Errors
+    ///
+    /// There is no address, or one that no client can send to; or a thread cannot start.
+    pub fn start(options: Options, socket: UdpSocket) -> io::Result<Arc<Self>> {
+        Self::start_with(options, socket, threads::cpu_time)
+    }
+
+    fn start_with(
+        options: Options,
+        socket: UdpSocket,
+        cpu_time: fn() -> u64,
+    ) -> io::Result<Arc<Self>> {
+        let addresses: Vec<_> = options.addresses.iter().copied().map(plain).collect();
+        if addresses.is_empty() || !addresses.iter().copied().all(peer::is_candidate) {
+            let text = format!("calls need addresses that clients can reach, not {addresses:?}");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
+        }
+        let shared = Arc::new(Shared::new(&options, socket, cpu_time)?);
+        let inboxes: Vec<Arc<Inbox>> = shared.seats.iter().map(|_| Arc::default()).collect();
+        let mut forwarder = Self {
+            addresses,
+            shared,
+            inboxes,
+            threads: Vec::new(),
+            calls: Mutex::default(),
+            relay: Relay::default(),
+        };
+        for (index, inbox) in forwarder.inboxes.iter().enumerate() {
+            forwarder.threads.push(threads::start(
+                index,
+                inbox.clone(),
+                forwarder.shared.clone(),
+            )?);
+        }
+        Ok(Arc::new(forwarder))
+    }
+
+    /// Takes a datagram that is not QUIC. Never waits: it drops what belongs to no seat, and what
+    /// finds a full queue. Answers leave from `to`, the address at which the socket got it.
+    pub fn receive(&self, from: SocketAddr, to: Option<IpAddr>, packet: &[u8]) {
+        let from = plain(from);
+        self.deliver(self.shared.doors.find(from, packet).and_then(|door| {
+            // Behind a router, `to` is none of our candidates, and any of the family will do.
+            let ours = self.addresses.iter().min_by_key(|ours| {
+                (
+                    Some(ours.ip()) != to.map(|to| to.to_canonical()),
+                    ours.is_ipv4() != from.is_ipv4(),
+                )
+            })?;
+            Arrival::new(door, from, *ours, Way::Udp(to), packet)
+        }));
+    }
+
+    fn deliver(&self, arrival: Option<Arrival>) {
+        if !arrival.is_some_and(|arrival| self.inboxes[arrival.door.thread].deliver(arrival)) {
+            self.shared.count_drop();
+        }
+    }
+
+    /// Serves one client of TURN over TCP, after TLS, until it ends. It leads only to the seat
+    /// whose password the client has; without one, it ends after 5 seconds.
+    pub async fn relay<S: AsyncRead + AsyncWrite + Unpin + Send>(
+        &self,
+        stream: S,
+        from: SocketAddr,
+    ) {
+        let deliver = |arrival| self.deliver(arrival);
+        if let Err(error) = self
+            .relay
+            .serve(
+                stream,
+                plain(from),
+                &self.addresses,
+                &self.shared.doors,
+                deliver,
+            )
+            .await
+        {
+            tracing::trace!(%error, "a TURN connection ended");
+        }
+    }
+
+    /// Connects a device, and creates the call if needed. Fills all but `relay_url`.
+    ///
+    /// # Errors
+    ///
+    /// `invalid` or `too_large` for the offer; `group_full`; `busy`; `too_many_requests` for a
+    /// user with too many seats on this node; `forbidden` after an admin removed the user;
+    /// `not_found` for an unknown seat; `target_not_found` after an admin ended the call.
+    pub async fn join(&self, mut joining: Joining) -> Result<CallSeat, Fault> {
+        let (text, addresses) = (std::mem::take(&mut joining.offer), self.addresses.clone());
+        // Reading an offer takes milliseconds, which neither the chat nor running calls can spare.
+        let accept = tokio::task::spawn_blocking(move || {
+            let (offer, secrets) = (offer::clean(&text)?, Secrets::random());
+            let (peer, answer) = Peer::accept(&offer, &secrets, &addresses, Instant::now())?;
+            Ok::<_, Fault>((peer, answer, secrets, offer))
+        });
+        let (peer, answer, secrets, offer) = accept
+            .await
+            .map_err(|_| Fault::new(Code::Invalid, "the offer cannot be read"))??;
+        let estimate = offer.allows_estimate.then_some(FIRST_ESTIMATE);
+
+        let (reply, seat) = oneshot::channel();
+        {
+            let (id, mut calls) = (joining.call, self.calls.lock());
+            if joining.seat != 0 && !calls.contains_key(&id) {
+                return Err(call::unknown_seat());
+            }
+            let emptiest = (0..self.inboxes.len())
+                .min_by_key(|thread| self.shared.seats[*thread].load(Relaxed));
+            let thread = *calls.entry(id).or_insert(emptiest.unwrap_or(0));
+            let connection = Connection::new(
+                peer,
+                Door::new(id, thread, &secrets),
+                self.shared.clone(),
+                &offer.password,
+                Instant::now(),
+            );
+            self.inboxes[thread].command(
+                id,
+                Command::Join(
+                    Box::new((joining, Line::new(connection, estimate, Instant::now()))),
+                    reply,
+                ),
+            );
+        }
+        let seat = seat
+            .await
+            .map_err(|_| Fault::new(Code::Busy, "the forwarder has failed"))??;
+        Ok(CallSeat {
+            seat,
+            answer,
+            relay_url: String::new(),
+            relay_user: secrets.name,
+            relay_password: secrets.relay_password,
+        })
+    }
+
+    fn command(&self, call: CallId, command: Command) {
+        let calls = self.calls.lock();
+        if let Some(thread) = calls.get(&call) {
+            self.inboxes[*thread].command(call, command);
+        }
+    }
+
+    /// Frees a seat, if it is that user's.
+    pub fn leave(&self, call: CallId, user: UserId, seat: u64) {
+        self.command(call, Command::Leave(user, seat));
+    }
+
+    /// Changes what a seat may do, from its next packet on.
+    pub fn set_rights(&self, call: CallId, seat: u64, rights: Rights) {
+        self.command(call, Command::SetRights(seat, rights));
+    }
+
+    /// Ends a seat with `SEAT_END_REMOVED`. Unlike an admin's removal, it does not bar a return.
+    pub fn remove(&self, call: CallId, seat: u64) {
+        self.command(call, Command::Remove(seat));
+    }
+
+    /// Tells all seats, and forgets the call. Nothing else forgets one, even if it is empty or its
+    /// first join was refused.
+    pub fn end(&self, call: CallId, why: SeatEnd) {
+        let mut calls = self.calls.lock();
+        if let Some(thread) = calls.remove(&call) {
+            self.inboxes[thread].command(call, Command::End(why));
+        }
+    }
+
+    /// Who is in a call, after all earlier commands. `None` if there is no such call.
+    pub async fn roster(&self, call: CallId) -> Option<Roster> {
+        let (reply, roster) = oneshot::channel();
+        self.command(call, Command::Roster(reply));
+        roster.await.ok()
+    }
+
+    /// The numbers for the metrics.
+    pub fn stats(&self) -> Stats {
+        self.shared.stats(self.calls.lock().len())
+    }
+}
+
+impl Drop for Forwarder {
+    fn drop(&mut self) {
+        self.inboxes.iter().for_each(|inbox| inbox.stop());
+        for thread in self.threads.drain(..) {
+            // A thread catches and logs its own panics.
+            _ = thread.join();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

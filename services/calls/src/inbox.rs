@@ -1,0 +1,81 @@
+//! What waits for a thread.
+
+use std::time::Instant;
+
+use folkmoot_wire::proto::SeatEnd;
+use folkmoot_wire::{Fault, UserId};
+use parking_lot::{Condvar, Mutex};
+use tokio::sync::oneshot;
+
+use crate::api::{CallId, Joining, Rights, Roster};
+use crate::doors::Arrival;
+use crate::seat::Line;
+
+/// Packets that wait for one thread. Further ones are dropped.
+const PACKETS: usize = 8_192;
+
+/// Something to do with a call.
+#[derive(Debug)]
+pub enum Command {
+    Join(Box<(Joining, Line)>, oneshot::Sender<Result<u64, Fault>>),
+    Leave(UserId, u64),
+    SetRights(u64, Rights),
+    Remove(u64),
+    End(SeatEnd),
+    Roster(oneshot::Sender<Roster>),
+}
+
+#[derive(Debug, Default)]
+pub struct Work {
+    /// Never dropped. The node limits the requests that cause them.
+    pub commands: Vec<(CallId, Command)>,
+    pub packets: Vec<Arrival>,
+    pub is_last: bool,
+}
+
+#[derive(Debug, Default)]
+pub struct Inbox {
+    work: Mutex<Work>,
+    has_work: Condvar,
+}
+
+impl Inbox {
+    pub fn command(&self, call: CallId, command: Command) {
+        self.work.lock().commands.push((call, command));
+        self.has_work.notify_one();
+    }
+
+    /// False if it is full.
+    pub fn deliver(&self, arrival: Arrival) -> bool {
+        let mut work = self.work.lock();
+        let has_room = work.packets.len() < PACKETS;
+        if has_room {
+            work.packets.push(arrival);
+            drop(work);
+            self.has_work.notify_one();
+        }
+        has_room
+    }
+
+    pub fn stop(&self) {
+        self.work.lock().is_last = true;
+        self.has_work.notify_one();
+    }
+
+    /// Sleeps until there is work, or until that time.
+    pub fn take(&self, until: Option<Instant>) -> Work {
+        let mut work = self.work.lock();
+        let is_last = work.is_last;
+        if work.commands.is_empty() && work.packets.is_empty() && !is_last {
+            match until {
+                Some(until) => _ = self.has_work.wait_until(&mut work, until),
+                None => self.has_work.wait(&mut work),
+            }
+        }
+        let next = Work {
+            is_last: work.is_last,
+            ..Work::default()
+        };
+        std::mem::replace(&mut work, next)
+    }
+}

@@ -1,0 +1,129 @@
+//! Which layers of a track arrive, what they cost, and when their sender is asked for a key frame.
+
+use std::time::{Duration, Instant};
+
+use crate::media::{HEADER_BYTES, LAYERS, Track};
+
+/// A layer without a packet for this long has stopped: browsers drop layers without notice.
+const STOPPED: Duration = Duration::from_secs(1);
+/// A screen on which nothing moves sends seldom.
+const SCREEN_STOPPED: Duration = Duration::from_secs(10);
+/// The least time between two requests for a key frame of a layer, however many watch it.
+const KEY_FRAMES_EVERY: Duration = Duration::from_millis(500);
+const MEASURED_OVER: Duration = Duration::from_secs(1);
+/// Assumed until they are known.
+const USUAL_BITS: [u64; LAYERS] = [150_000, 500_000, 1_500_000];
+const USUAL_HEIGHTS: [u32; LAYERS] = [180, 360, 720];
+
+#[derive(Debug, Default)]
+struct Layer {
+    last_packet: Option<Instant>,
+    counted_since: Option<Instant>,
+    bytes: u64,
+    bits: Option<u64>,
+    height: Option<u32>,
+    needs_key_frame: bool,
+    asked: Option<Instant>,
+}
+
+/// What arrives of one track.
+#[derive(Debug)]
+pub struct Layers {
+    stopped_after: Duration,
+    layers: [Layer; LAYERS],
+}
+
+/// The layers of a track at one moment.
+#[derive(Debug, Clone, Copy)]
+pub struct Choice {
+    /// Bits a second of those that arrive.
+    pub bits: [Option<u64>; LAYERS],
+    heights: [u32; LAYERS],
+}
+
+impl Choice {
+    /// The smallest arriving layer that looks sharp at `height`, or else the largest.
+    pub fn layer_for(&self, height: u32) -> usize {
+        let arriving = || (0..LAYERS).filter(|layer| self.bits[*layer].is_some());
+        let sharp = arriving().find(|layer| self.heights[*layer] >= height - height / 4);
+        sharp.or(arriving().next_back()).unwrap_or(0)
+    }
+}
+
+impl Layers {
+    pub fn new(track: Track) -> Self {
+        let stopped_after = if track == Track::Screen {
+            SCREEN_STOPPED
+        } else {
+            STOPPED
+        };
+        Self {
+            stopped_after,
+            layers: Default::default(),
+        }
+    }
+
+    /// Notes a packet, with the height if it begins a key frame. True if the layer had stopped.
+    pub fn count(&mut self, layer: usize, bytes: usize, height: Option<u32>, now: Instant) -> bool {
+        let is_new = !self.has(layer, now);
+        let layer = &mut self.layers[layer];
+        let since = layer.counted_since.filter(|_| !is_new);
+        match since.map(|since| now - since) {
+            Some(time) if time < MEASURED_OVER => {}
+            time => {
+                if let Some(time) = time {
+                    let bits = layer.bytes * 8_000 / time.as_millis() as u64;
+                    // One key frame must not look like a new rate.
+                    layer.bits = Some(layer.bits.map_or(bits, |before| (2 * before + bits) / 3));
+                }
+                (layer.counted_since, layer.bytes) = (Some(now), 0);
+            }
+        }
+        layer.bytes += (bytes + HEADER_BYTES) as u64;
+        layer.last_packet = Some(now);
+        if height.is_some() {
+            (layer.height, layer.needs_key_frame) = (height, false);
+        }
+        is_new
+    }
+
+    fn has(&self, layer: usize, now: Instant) -> bool {
+        self.layers[layer]
+            .last_packet
+            .is_some_and(|last| now - last < self.stopped_after)
+    }
+
+    pub fn arrives(&self, now: Instant) -> bool {
+        (0..LAYERS).any(|layer| self.has(layer, now))
+    }
+
+    pub fn choice(&self, now: Instant) -> Choice {
+        Choice {
+            bits: std::array::from_fn(|n| {
+                self.has(n, now)
+                    .then(|| self.layers[n].bits.unwrap_or(USUAL_BITS[n]))
+            }),
+            heights: std::array::from_fn(|n| self.layers[n].height.unwrap_or(USUAL_HEIGHTS[n])),
+        }
+    }
+
+    pub fn need_key_frame(&mut self, layer: usize) {
+        self.layers[layer].needs_key_frame = true;
+    }
+
+    /// Whether to ask the sender now. A need that comes too early waits.
+    pub fn take_request(&mut self, layer: usize, now: Instant) -> bool {
+        let layer = &mut self.layers[layer];
+        let is_due = layer.needs_key_frame
+            && layer
+                .asked
+                .is_none_or(|asked| now - asked >= KEY_FRAMES_EVERY);
+        if is_due {
+            (layer.needs_key_frame, layer.asked) = (false, Some(now));
+        }
+        is_due
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,30 @@
+//! The forwarder of calls: receives each person's sound and picture once, and sends them on
+//! without decoding. docs/design/calls.md explains it.
+
+mod api;
+mod budget;
+mod call;
+mod clock;
+mod connection;
+mod crypto;
+mod doors;
+mod forwarder;
+mod inbox;
+mod layers;
+mod load;
+mod media;
+mod offer;
+mod peer;
+mod places;
+mod relay;
+mod seat;
+mod shared;
+pub mod simple_client;
+mod speakers;
+mod stream;
+mod stun;
+mod threads;
+mod users;
+
+pub use api::{CallId, Joining, Options, Rights, Roster, Stats};
+pub use forwarder::Forwarder;

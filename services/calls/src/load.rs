@@ -1,0 +1,103 @@
+//! How full the node is, and how much one seat may send.
+
+use std::time::{Duration, Instant};
+
+/// For an allowance, a smaller packet counts as this, since it is as much work.
+pub const LEAST_BYTES: usize = 200;
+
+/// The share of the bandwidth for calls, or of a thread's core, that is in use.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Load {
+    Light,
+    /// From 70 %: new pictures are small, and none grows.
+    High,
+    /// From 85 %: no new pictures.
+    VoicesOnly,
+    /// From 95 %: no new seats, and pictures shrink.
+    Full,
+}
+
+impl Load {
+    pub fn of(used: u64, capacity: u64) -> Self {
+        match used.saturating_mul(100) / capacity.max(1) {
+            0..70 => Self::Light,
+            70..85 => Self::High,
+            85..95 => Self::VoicesOnly,
+            _ => Self::Full,
+        }
+    }
+}
+
+/// How fast a counter grows.
+#[derive(Debug)]
+pub struct Meter {
+    read_at: Instant,
+    count: u64,
+    rate: u64,
+}
+
+impl Meter {
+    pub fn new(now: Instant) -> Self {
+        Self::starting_at(0, now)
+    }
+
+    pub fn starting_at(count: u64, now: Instant) -> Self {
+        Self {
+            read_at: now,
+            count,
+            rate: 0,
+        }
+    }
+
+    /// The growth in a second. Reads the counter at most once a second.
+    pub fn rate(&mut self, now: Instant, read: impl FnOnce() -> u64) -> u64 {
+        let time = now.saturating_duration_since(self.read_at);
+        if time >= Duration::from_secs(1) {
+            let count = read();
+            self.rate = (count.saturating_sub(self.count) as f64 / time.as_secs_f64()) as u64;
+            (self.read_at, self.count) = (now, count);
+        }
+        self.rate
+    }
+}
+
+/// Lets so many bits pass in a second, and as many at once.
+#[derive(Debug)]
+pub struct Allowance {
+    bits: u64,
+    /// When all that has passed is paid for.
+    paid_at: Instant,
+}
+
+impl Allowance {
+    pub fn new(bits: u64, now: Instant) -> Self {
+        Self { bits, paid_at: now }
+    }
+
+    fn paid_with(&self, bytes: usize, now: Instant) -> Instant {
+        self.paid_at.max(now) + Duration::from_nanos(bytes as u64 * 8_000_000_000 / self.bits)
+    }
+
+    /// Counts bytes that have passed already.
+    pub fn charge(&mut self, bytes: usize, now: Instant) {
+        self.paid_at = self.paid_with(bytes, now);
+    }
+
+    /// How long nothing more may pass.
+    pub fn debt(&self, now: Instant) -> Duration {
+        self.paid_at
+            .saturating_duration_since(now + Duration::from_secs(1))
+    }
+
+    pub fn take(&mut self, bytes: usize, now: Instant) -> bool {
+        let paid_at = self.paid_with(bytes, now);
+        let passes = paid_at - now <= Duration::from_secs(1);
+        if passes {
+            self.paid_at = paid_at;
+        }
+        passes
+    }
+}
+
+#[cfg(test)]
+mod tests;

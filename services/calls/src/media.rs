@@ -1,0 +1,106 @@
+//! Sound and pictures, as the cores see them.
+
+use std::sync::Arc;
+use std::time::SystemTime;
+
+/// The sizes in which a camera can arrive. A single stream is layer 0.
+pub const LAYERS: usize = 3;
+/// Their names in an offer, the smallest first.
+pub const RIDS: [&str; LAYERS] = ["l", "m", "h"];
+/// What IP, UDP, RTP and its seal add to a payload.
+pub const HEADER_BYTES: usize = 70;
+
+/// One of the four things that a seat can send.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Track {
+    /// The voice.
+    Microphone,
+    /// The sound of a shared screen.
+    ScreenSound,
+    /// The camera.
+    Camera,
+    /// A shared screen.
+    Screen,
+}
+
+impl Track {
+    pub(crate) const ALL: [Self; 4] = [
+        Self::Microphone,
+        Self::ScreenSound,
+        Self::Camera,
+        Self::Screen,
+    ];
+
+    pub(crate) fn is_picture(self) -> bool {
+        matches!(self, Self::Camera | Self::Screen)
+    }
+
+    pub(crate) fn is_of_screen(self) -> bool {
+        matches!(self, Self::ScreenSound | Self::Screen)
+    }
+
+    /// Units of its RTP timestamps in a second.
+    pub(crate) fn clock_rate(self) -> u32 {
+        if self.is_picture() { 90_000 } else { 48_000 }
+    }
+}
+
+/// A track of a seat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Source {
+    pub seat: u64,
+    pub track: Track,
+}
+
+/// The numbers that make packets one stream.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Numbers {
+    /// With the rollovers of RTP's 16 bits.
+    pub seq: u64,
+    pub time: u32,
+    /// VP8's number of the picture, of up to 15 bits.
+    pub picture: Option<u16>,
+    /// VP8's number of the last picture of the lowest frame rate (`TL0PICIDX`).
+    pub base_picture: Option<u8>,
+}
+
+/// An RTP packet from a seat.
+#[derive(Debug, Clone)]
+pub struct Packet {
+    pub track: Track,
+    pub layer: usize,
+    pub ssrc: u32,
+    pub numbers: Numbers,
+    pub marker: bool,
+    /// A decoder can begin here: all sound, and the first packet of a key frame.
+    pub is_start: bool,
+    /// In pixels, at the start of a key frame.
+    pub height: Option<u32>,
+    /// From -127 (silence) to 0 dB.
+    pub level: Option<i8>,
+    /// Quarter turns of a phone's camera, as RTP has them.
+    pub rotation: Option<u8>,
+    /// When it was recorded, by the sender's clock. Unknown before its first report.
+    pub recorded: Option<SystemTime>,
+    /// Empty for padding.
+    pub payload: Arc<[u8]>,
+}
+
+/// The height in the first packet of a VP8 key frame (RFC 7741, section 4.2; RFC 6386, section 9.1).
+pub fn key_frame_height(payload: &[u8]) -> Option<u32> {
+    let mut start = 1;
+    if payload.first()? & 0x80 != 0 {
+        let present = *payload.get(1)?;
+        start += 1;
+        if present & 0x80 != 0 {
+            start += 1 + usize::from(payload.get(start)? >> 7);
+        }
+        start += usize::from(present & 0x40 != 0) + usize::from(present & 0x30 != 0);
+    }
+    match *payload.get(start + 3..start + 10)? {
+        [0x9d, 0x01, 0x2a, _, _, low, high] => {
+            Some(u32::from(u16::from_le_bytes([low, high]) & 0x3fff))
+        }
+        _ => None,
+    }
+}

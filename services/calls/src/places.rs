@@ -1,0 +1,68 @@
+//! Who is in which receiving track of a seat.
+
+use crate::media::Source;
+use crate::stream::Stream;
+
+/// A receiving track.
+#[derive(Debug)]
+pub struct Place {
+    pub mid: String,
+    pub source: Option<Source>,
+    /// The layer that it shall show. `stream` has the one that it does.
+    pub layer: usize,
+    pub stream: Stream,
+}
+
+impl Place {
+    pub fn new(mid: String) -> Self {
+        Self {
+            mid,
+            source: None,
+            layer: 0,
+            stream: Stream::default(),
+        }
+    }
+}
+
+/// Puts the `wanted` sources with their layers into `places`. A source that has a place keeps it,
+/// since a move would cost a key frame.
+///
+/// `partners` are the seat's places of the other kind. A browser keeps the nth voice in step with
+/// the nth picture, so a newcomer goes beside its other half if it can.
+pub fn fill(places: &mut [Place], wanted: &[(Source, usize)], partners: &[Place]) {
+    for place in places.iter_mut() {
+        match wanted
+            .iter()
+            .find(|(source, _)| place.source == Some(*source))
+        {
+            Some((_, layer)) => place.layer = *layer,
+            None => {
+                place.source = None;
+                place.stream.interrupt();
+            }
+        }
+    }
+    let partner = |index: usize| partners.get(index).and_then(|place| place.source);
+    for only_beside in [true, false] {
+        for &(source, layer) in wanted {
+            if places.iter().any(|place| place.source == Some(source)) {
+                continue;
+            }
+            let is_half = |other: Source| {
+                other.seat == source.seat
+                    && other.track.is_of_screen() == source.track.is_of_screen()
+            };
+            let free = (places.iter_mut().enumerate())
+                .filter(|(index, place)| {
+                    place.source.is_none() && (!only_beside || partner(*index).is_some_and(is_half))
+                })
+                .min_by_key(|(index, _)| partner(*index).is_some());
+            if let Some((_, place)) = free {
+                (place.source, place.layer) = (Some(source), layer);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,112 @@
+//! What all threads of a forwarder share: the socket, the doors and the counters.
+
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::time::Instant;
+
+use parking_lot::Mutex;
+use quinn_udp::{Transmit, UdpSocketState};
+
+use crate::api::{Options, Stats};
+use crate::doors::{Doors, Way};
+use crate::load::{Load, Meter};
+use crate::users::Users;
+
+#[derive(Debug)]
+pub struct Shared {
+    pub doors: Doors,
+    /// The seats of each thread.
+    pub seats: Vec<AtomicUsize>,
+    pub users: Users,
+    /// Nanoseconds that the calling thread has computed.
+    pub cpu_time: fn() -> u64,
+    socket: UdpSocket,
+    sender: UdpSocketState,
+    is_ipv6: bool,
+    most_bytes: u64,
+    sent: Mutex<Meter>,
+    packets_out: AtomicU64,
+    bytes_out: AtomicU64,
+    packets_dropped: AtomicU64,
+}
+
+impl Shared {
+    pub fn new(
+        options: &Options,
+        socket: UdpSocket,
+        cpu_time: fn() -> u64,
+    ) -> std::io::Result<Self> {
+        Ok(Self {
+            doors: Doors::default(),
+            seats: (0..options.threads.max(1))
+                .map(|_| AtomicUsize::new(0))
+                .collect(),
+            users: Users::default(),
+            cpu_time,
+            // It sets the options that quinn has set with the same call.
+            sender: UdpSocketState::new((&socket).into())?,
+            is_ipv6: socket.local_addr()?.is_ipv6(),
+            socket,
+            most_bytes: u64::from(options.mbit) * 1_000_000 / 8,
+            sent: Mutex::new(Meter::new(Instant::now())),
+            packets_out: AtomicU64::new(0),
+            bytes_out: AtomicU64::new(0),
+            packets_dropped: AtomicU64::new(0),
+        })
+    }
+
+    /// Never waits: a full buffer drops the packet.
+    pub fn send(&self, way: &Way, from: SocketAddr, mut to: SocketAddr, packet: Vec<u8>) {
+        let bytes = packet.len() as u64;
+        let is_sent = match way {
+            Way::Udp(source) => {
+                if let (IpAddr::V4(ip), true) = (to.ip(), self.is_ipv6) {
+                    to.set_ip(ip.to_ipv6_mapped().into());
+                }
+                let transmit = Transmit {
+                    destination: to,
+                    ecn: None,
+                    contents: &packet,
+                    segment_size: None,
+                    src_ip: *source,
+                };
+                self.sender
+                    .try_send((&self.socket).into(), &transmit)
+                    .is_ok()
+            }
+            Way::Relay(relay) => relay.try_send((from, packet)).is_ok(),
+        };
+        if is_sent {
+            self.packets_out.fetch_add(1, Relaxed);
+            self.bytes_out.fetch_add(bytes, Relaxed);
+        } else {
+            self.count_drop();
+        }
+    }
+
+    pub fn count_drop(&self) {
+        self.packets_dropped.fetch_add(1, Relaxed);
+    }
+
+    pub fn all_seats(&self) -> usize {
+        self.seats.iter().map(|seats| seats.load(Relaxed)).sum()
+    }
+
+    /// Of the bandwidth.
+    pub fn load(&self, now: Instant) -> Load {
+        Load::of(
+            self.sent.lock().rate(now, || self.bytes_out.load(Relaxed)),
+            self.most_bytes,
+        )
+    }
+
+    pub fn stats(&self, calls: usize) -> Stats {
+        Stats {
+            calls: calls as u64,
+            seats: self.all_seats() as u64,
+            packets_out: self.packets_out.load(Relaxed),
+            bytes_out: self.bytes_out.load(Relaxed),
+            packets_dropped: self.packets_dropped.load(Relaxed),
+        }
+    }
+}

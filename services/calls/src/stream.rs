@@ -1,0 +1,139 @@
+//! Makes one continuous RTP stream of whatever passes through a place.
+
+use std::time::Instant;
+
+use crate::media::{Numbers, Packet, Source};
+
+/// A larger step of a sender's seq begins a new feed. Passed on, it could confuse the receiver's
+/// count of rollovers, and the place would stay silent also for later sources.
+const LARGEST_STEP: u64 = 1_000;
+const PICTURE_MASK: u16 = 0x7fff;
+
+/// The packets that pass at present, and what is added to their numbers.
+#[derive(Debug)]
+struct Feed {
+    source: Source,
+    layer: usize,
+    ssrc: u32,
+    /// Earlier packets would get numbers that are taken.
+    first_seq: u64,
+    highest_seq: u64,
+    add_seq: u64,
+    add_time: u32,
+    add_picture: u16,
+    add_base_picture: u8,
+}
+
+/// The outgoing stream of a place.
+#[derive(Debug, Default)]
+pub struct Stream {
+    feed: Option<Feed>,
+    /// The highest numbers sent, and when that packet was recorded.
+    last: Numbers,
+    last_at: Option<Instant>,
+}
+
+impl Stream {
+    /// The layer that passes at present.
+    pub fn layer(&self) -> Option<usize> {
+        self.feed.as_ref().map(|feed| feed.layer)
+    }
+
+    /// Lets nothing pass until the next packet at which a decoder can begin.
+    pub fn interrupt(&mut self) {
+        self.feed = None;
+    }
+
+    /// The numbers with which a packet goes out, if it does. The present layer passes until
+    /// `wanted_layer` has a key frame.
+    pub fn pass(
+        &mut self,
+        source: Source,
+        wanted_layer: usize,
+        packet: &Packet,
+        at: Instant,
+    ) -> Option<Numbers> {
+        let seq = packet.numbers.seq;
+        let mut is_fed = false;
+        if let Some(feed) = self
+            .feed
+            .as_ref()
+            .filter(|feed| feed.source == source && feed.layer == packet.layer)
+        {
+            is_fed =
+                feed.ssrc == packet.ssrc && seq <= feed.highest_seq.saturating_add(LARGEST_STEP);
+            if !is_fed {
+                self.interrupt();
+            }
+        }
+        if !is_fed {
+            if packet.layer != wanted_layer || !packet.is_start {
+                return None;
+            }
+            self.feed = Some(self.feed_from(source, packet, at));
+        }
+        let feed = self.feed.as_mut().filter(|feed| seq >= feed.first_seq)?;
+        if packet.payload.is_empty() {
+            // Padding leaves no gap, for which the receiver would wait.
+            if seq == feed.highest_seq + 1 {
+                feed.add_seq = feed.add_seq.wrapping_sub(1);
+                (feed.first_seq, feed.highest_seq) = (seq + 1, seq);
+            }
+            return None;
+        }
+        let Numbers {
+            time,
+            picture,
+            base_picture,
+            ..
+        } = packet.numbers;
+        let numbers = Numbers {
+            seq: seq.wrapping_add(feed.add_seq),
+            time: time.wrapping_add(feed.add_time),
+            picture: picture.map(|number| number.wrapping_add(feed.add_picture) & PICTURE_MASK),
+            base_picture: base_picture.map(|number| number.wrapping_add(feed.add_base_picture)),
+        };
+        if seq >= feed.highest_seq {
+            feed.highest_seq = seq;
+            self.last = Numbers {
+                picture: numbers.picture.or(self.last.picture),
+                base_picture: numbers.base_picture.or(self.last.base_picture),
+                ..numbers
+            };
+            self.last_at = Some(at);
+        }
+        Some(numbers)
+    }
+
+    fn feed_from(&self, source: Source, packet: &Packet, at: Instant) -> Feed {
+        let (last, first) = (self.last, packet.numbers);
+        let pause = self
+            .last_at
+            .map(|last| at.saturating_duration_since(last))
+            .unwrap_or_default();
+        // At least a frame of sound, which must not overlap the last one.
+        let least_ms = if source.track.is_picture() { 1 } else { 20 };
+        let ticks = pause.as_millis().max(least_ms) * u128::from(source.track.clock_rate() / 1_000);
+        Feed {
+            source,
+            layer: packet.layer,
+            ssrc: packet.ssrc,
+            first_seq: first.seq,
+            highest_seq: first.seq,
+            add_seq: (last.seq + 1).wrapping_sub(first.seq),
+            add_time: last
+                .time
+                .wrapping_add(ticks as u32)
+                .wrapping_sub(first.time),
+            add_picture: (last.picture.unwrap_or(0) + 1).wrapping_sub(first.picture.unwrap_or(0)),
+            add_base_picture: last
+                .base_picture
+                .unwrap_or(0)
+                .wrapping_add(1)
+                .wrapping_sub(first.base_picture.unwrap_or(0)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
