@@ -16,7 +16,7 @@ use crate::rules::{
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
     roles, row_commands, settings, slow, timers, tombstones,
 };
-use crate::rules::{case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
+use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -136,6 +136,7 @@ commands! {
         KeepEvidence:   records::keep,              APPLY_MODERATION, "not all nodes support evidence yet: try again after the upgrade";
         ChangeDevices:  devices::change,            APPLY_ENCRYPTION, "not all nodes support encryption yet: try again after the upgrade";
         EndLeaves:      rekeys::end_leaves,         APPLY_ENCRYPTION, NO_OPERATION;
+        ChangeCall:     calls::change,              APPLY_CALLS, "not all nodes support calls yet: try again after the upgrade";
         ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
     }
     // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
@@ -228,6 +229,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     let poll = polls::take_rules(group, &mut append)?;
     settings::take_kind(group, &mut append)?;
     packets::check_rules(group, &mut append)?;
+    calls::take_kind(group, &mut append, source)?;
     encrypted::take_parts(group, &mut append, source)?;
     let mut request = Request::check(append, poll, source)?;
     let known = match source {

@@ -34,6 +34,7 @@ pub mod testing;
 
 pub use answer::{ApplyError, encode_outcomes};
 pub use machine::ChatMachine;
+pub use rules::calls::{may_talk, running_call};
 pub use rules::cases::{OPEN_PLACES, check_room, needs_evidence};
 pub use rules::encrypted::check_encrypted;
 pub use rules::encrypted_proposals::{empty_if_key_has_ended, has_profile_text, refuse_plain};

@@ -11,6 +11,7 @@ pub(crate) mod application;
 pub(crate) mod awaited_files;
 pub(crate) mod balances;
 pub(crate) mod bots;
+pub(crate) mod calls;
 pub(crate) mod case_notices;
 pub(crate) mod cases;
 pub(crate) mod contacts;

@@ -1,6 +1,7 @@
 //! Duties of a shard leader, and of the leader of the meta shard.
 
 pub mod auto_rehome;
+mod call_checks;
 pub mod cuts;
 pub mod event_stream;
 pub(crate) mod held_copies;

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{
-    APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
+    APPEND_CALL, APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
 };
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, GroupKeysValue, Kind, ProfileBody};
@@ -33,6 +33,7 @@ fn plain_in(append: &Append) -> Option<&'static str> {
     let kind = append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS);
     match (kind, Kind::try_from(kind)) {
         (APPEND_PACKET, _) => Some("red packets"),
+        (APPEND_CALL, _) => Some("calls"),
         (_, Ok(Kind::Notice)) => Some("notices"),
         (APPEND_POLL, _) | (_, Ok(Kind::Message | Kind::Action | Kind::Edit)) => {
             without!(OnlyEncrypted => { return None; });

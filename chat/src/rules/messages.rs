@@ -4,7 +4,7 @@ use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
 use folkmoot_wire::{Code, version};
 
 use super::{
-    encrypted, features, holds, packets, polls, posting, reactions, settings, slow, threads,
+    calls, encrypted, features, holds, packets, polls, posting, reactions, settings, slow, threads,
 };
 use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::Actor;
@@ -12,7 +12,7 @@ use crate::state::group::Group;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
-/// Appends a message or an action, with its poll or red packet.
+/// Appends a message or an action, with its poll, red packet or call.
 pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_poster(request)?;
     posting::check_post(group, request, &actor)?;
@@ -20,12 +20,14 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::Forbidden, "only admins can mention all members");
     }
     features::check_entry(&actor.group, request)?;
+    calls::check_start(group, request, &actor.group)?;
     encrypted::check_message(group, request)?;
     slow::check_interval(request, &actor)?;
     let header = threads::commit_message(group, request, &actor.group, actor.nick())?;
     update_sender(group, request, actor, &header)?;
     polls::open(group, request, header.seq)?;
     packets::add(group, request, header.seq)?;
+    calls::start(group, request, &header)?;
     committed(&header)
 }
 
@@ -80,6 +82,9 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     }
     if responses.packet.is_some() {
         return refuse(Code::Forbidden, "nobody can edit a red packet");
+    }
+    if responses.call.is_some() {
+        return refuse(Code::Forbidden, "nobody can edit a call");
     }
     if message.sender != request.append.sender {
         return refuse(Code::Forbidden, "you can only edit your own messages");

@@ -96,6 +96,7 @@ pub(super) fn close(group: &mut Group, seq: u64, before: ReactionsValue) -> Resu
         // The ledger may not be done with it yet.
         packet: before.packet,
         replaced_by: 0,
+        call: None,
     };
     put_of_message(group, seq, closed)
 }

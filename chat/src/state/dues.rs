@@ -1,5 +1,6 @@
-//! Tasks with a time: the payments that follow from applied commands, scheduled messages, and the
-//! reports of rules. The leader of the shard does them, at least once, and in no particular order.
+//! Tasks with a time: the payments that follow from applied commands, scheduled messages, the checks
+//! of calls, and the reports of rules. The leader of the shard does them, at least once, and in no
+//! particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
@@ -49,6 +50,9 @@ pub fn task_id(task: &StoredDue) -> Vec<u8> {
         }
         (None, None) if task.sweep_run > 0 => {
             [&task.group[..], &task.sweep_run.to_be_bytes()[..]].concat()
+        }
+        (None, None) if task.call.is_some() => {
+            [&task.group[..], &task.seq.to_be_bytes()[..], b"call"].concat()
         }
         (None, None) => Vec::new(),
     }

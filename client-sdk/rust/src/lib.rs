@@ -41,6 +41,7 @@ mod app_data;
 mod badge;
 mod bots;
 mod builder;
+mod calls;
 mod client;
 mod commands;
 mod contacts;

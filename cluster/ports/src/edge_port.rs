@@ -7,6 +7,7 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
 
 use crate::MediaService;
+use crate::calls::CallService;
 use crate::moderation::ModerationService;
 
 /// Sessions of clients that are open now.
@@ -48,6 +49,9 @@ pub trait EdgePort: Send + Sync + 'static {
 
     /// The media service of this node, if it has one.
     fn media(&self) -> Option<Arc<dyn MediaService>>;
+
+    /// The calls that this node forwards, unless they are off.
+    fn calls(&self) -> Option<Arc<dyn CallService>>;
 
     /// The word lists and the check of this node, if it has any.
     fn moderation(&self) -> Option<Arc<dyn ModerationService>>;

@@ -4,6 +4,7 @@
 pub mod access;
 pub mod bots;
 pub mod call_log;
+pub mod calls;
 pub mod cases;
 pub mod commands;
 mod edge_port;
@@ -44,9 +45,9 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus, MemberValue, Messages,
-    MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit, Visited, command,
-    media_reply, meta_command, row,
+    CallReply, CallRequest, EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus,
+    MemberValue, Messages, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit,
+    Visited, command, media_reply, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
@@ -522,6 +523,14 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// # Errors
     /// When the node cannot be reached, or the reason for its refusal.
     async fn media(&self, _: NodeId, _: MediaRequest) -> Result<media_reply::What, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Asks the forwarder of a call, which may be this node.
+    ///
+    /// # Errors
+    /// When the node cannot be reached or forwards no calls, or the reason for its refusal.
+    async fn call(&self, _: NodeId, _: CallRequest) -> Result<CallReply, Fault> {
         Err(Code::Unavailable.into())
     }
 

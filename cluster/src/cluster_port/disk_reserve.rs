@@ -1,7 +1,7 @@
 //! Refuses new messages and groups while a node that would store them is short of disk space. A
 //! full disk stops a node, and the voters of a shard fill their disks at the same pace.
 
-use folkmoot_wire::entry::{APPEND_PACKET, APPEND_POLL};
+use folkmoot_wire::entry::{APPEND_CALL, APPEND_PACKET, APPEND_POLL};
 use folkmoot_wire::proto::{Kind, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -44,7 +44,7 @@ fn needs_space(op: &command::Op) -> bool {
         return true;
     }
     op.append().is_some_and(|append| {
-        matches!(append.kind, APPEND_POLL | APPEND_PACKET)
+        matches!(append.kind, APPEND_POLL | APPEND_PACKET | APPEND_CALL)
             || append.keep_ms > 0
             || matches!(
                 append.kind(),

@@ -1,4 +1,4 @@
-//! Does the tasks of the ledger, and posts scheduled messages.
+//! Does the tasks of the ledger, posts scheduled messages, and checks calls.
 
 use std::sync::Arc;
 
@@ -8,8 +8,9 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId};
 
-use super::scheduled_messages;
 use super::tasks::Work;
+use super::{call_checks, scheduled_messages};
+use crate::cluster_port::NodePort;
 use crate::environment::Stamps;
 use crate::read::read_router::ReadRouter;
 use crate::write::outcome::judged;
@@ -20,6 +21,7 @@ pub(crate) struct LedgerTasks {
     pub read_router: Arc<ReadRouter>,
     pub stamps: Arc<Stamps>,
     pub ledger: Arc<dyn Ledger>,
+    pub port: Arc<NodePort>,
 }
 
 impl Work for LedgerTasks {
@@ -28,6 +30,7 @@ impl Work for LedgerTasks {
     fn describe(task: &StoredDue) -> &'static str {
         match task.scheduled {
             Some(_) => "a scheduled message",
+            None if task.call.is_some() => "the check of a call",
             None => "a payment for a red packet",
         }
     }
@@ -37,6 +40,9 @@ impl Work for LedgerTasks {
             let (router, read_router) = (&self.router, &self.read_router);
             let now_ms = self.stamps.wall_ms();
             return scheduled_messages::send(router, read_router, &task.group, send, now_ms).await;
+        }
+        if let Some(check) = task.call {
+            return call_checks::check(&self.port, &task.group, task.seq, check).await;
         }
         let Some(payment) = &task.payment else {
             return Ok(());

@@ -259,6 +259,7 @@ impl Reconciler {
             router: Arc::clone(&self.shared.router),
             stamps: Arc::clone(&self.shared.stamps),
             ledger: Arc::clone(&self.ledger),
+            port: Arc::clone(&self.sweeper.port),
         };
         let ledger_tasks = self.tasks_of(&voter, work.dues.subscribe(), ledger_tasks);
         let port = Arc::clone(&self.sweeper.port);

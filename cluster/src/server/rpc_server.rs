@@ -341,6 +341,11 @@ impl RpcServer {
                 let what = Some(media.answer(request).await?);
                 Ok(node_reply::Reply::Media(MediaReply { what }))
             }
+            node_request::Request::Call(request) => {
+                let edge_port = self.edge_port.upgrade().ok_or(Code::Unavailable)?;
+                let calls = edge_port.calls().ok_or(Code::Unavailable)?;
+                Ok(node_reply::Reply::Call(calls.answer(request).await?))
+            }
             node_request::Request::HttpSession(request) => {
                 let sessions = self.http_sessions.get().and_then(Weak::upgrade);
                 let sessions = sessions.ok_or(Code::Gone)?;

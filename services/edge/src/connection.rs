@@ -22,6 +22,7 @@ use folkmoot_wire::{Code, Fault, limits};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout, timeout_at};
 
+use crate::calls::Calls;
 use crate::frames::{encode, push};
 use crate::outbound::recipient::Recipient;
 use crate::requests::edges::other_edges;
@@ -54,14 +55,18 @@ enum End {
 }
 
 /// Serves a connection until it ends.
-pub(crate) async fn serve(core: Arc<Core>, connection: Arc<dyn Connection>) {
+pub(crate) async fn serve(
+    core: Arc<Core>,
+    calls: Option<Arc<Calls>>,
+    connection: Arc<dyn Connection>,
+) {
     let stopped = core.stopped.clone();
     tokio::select! {
         biased;
         () = stopped.cancelled() => {
             connection.close(Code::Draining as u32, Code::Draining.name());
         }
-        () = greet(core, Arc::clone(&connection)) => {}
+        () = greet(core, calls, Arc::clone(&connection)) => {}
     }
 }
 
@@ -86,7 +91,7 @@ pub(crate) async fn refuse_busy(core: Arc<Core>, connection: Arc<dyn Connection>
 }
 
 /// Waits for `Hello` until its deadline, and then runs the session.
-async fn greet(core: Arc<Core>, connection: Arc<dyn Connection>) {
+async fn greet(core: Arc<Core>, calls: Option<Arc<Calls>>, connection: Arc<dyn Connection>) {
     let deadline = Instant::now() + limits::HELLO_DEADLINE;
     let FramedStream { tx, mut rx } = match timeout_at(deadline, connection.accept()).await {
         Ok(Ok(Some(stream))) => stream,
@@ -110,7 +115,7 @@ async fn greet(core: Arc<Core>, connection: Arc<dyn Connection>) {
     match greeting {
         Ok(greeting) => {
             let greeting = Box::new(greeting.over(connection.kind()));
-            run(core, connection, greeting, tx, rx).await;
+            run(core, calls, connection, greeting, tx, rx).await;
         }
         Err((id, fault)) => Box::pin(refuse(&core, &connection, tx, id, fault)).await,
     }
@@ -152,6 +157,7 @@ fn closing(core: &Core, connection: &dyn Connection, fault: &Fault) -> Bytes {
 
 async fn run(
     core: Arc<Core>,
+    calls: Option<Arc<Calls>>,
     connection: Arc<dyn Connection>,
     greeting: Box<Greeting>,
     tx: Box<dyn FrameSend>,
@@ -161,6 +167,7 @@ async fn run(
     sessions.fetch_add(1, Ordering::Relaxed);
     let session = Arc::new(Session::new(
         Arc::clone(&core),
+        calls,
         &greeting,
         Arc::clone(&connection),
     ));

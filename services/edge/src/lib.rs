@@ -10,6 +10,7 @@
 //! - `connection`: one client's stream, from `Hello` to `Closing`
 //! - `requests`: the request handlers
 //! - `session`: one client's open requests and ordered sends
+//! - `calls`: the calls that this node forwards
 //! - `presence_sync`, `reauthorization`: background tasks that use the shared state
 //! - `state`: data that all sessions share
 //! - `fanout`: which sessions subscribe to a group, and which new entries each receives
@@ -21,6 +22,7 @@
 //!   modules that the others share
 
 pub mod auth;
+mod calls;
 mod connection;
 mod directory;
 mod fanout;
@@ -47,6 +49,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use folkmoot_ports::access::{Credential, SessionClaim, judge};
+use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::presence::States;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
@@ -58,6 +61,7 @@ use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
 pub use auth::{Auth, Grant, Identity, Key, KeySource, SigningKey, issue, public_keys};
+use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 pub use overload::admission::{Admission, Admitted};
 use state::Core;
@@ -71,6 +75,7 @@ const NOTIFY_INTERVAL: Duration = Duration::from_secs(1);
 /// sessions; dropping the edge does not.
 pub struct Edge {
     core: Arc<Core>,
+    calls: Option<Arc<Calls>>,
     sessions: TaskTracker,
     background: TaskTracker,
 }
@@ -82,6 +87,7 @@ impl Edge {
         let (core, work) = Core::new(cluster_port, auth, options);
         let edge = Arc::new(Self {
             core: Arc::clone(&core),
+            calls: Calls::of(&core),
             sessions: TaskTracker::new(),
             background: TaskTracker::new(),
         });
@@ -132,9 +138,9 @@ impl Edge {
     pub fn serve(&self, connection: Arc<dyn Connection>) {
         match self.core.admit() {
             Ok(permit) => {
-                let core = Arc::clone(&self.core);
+                let (core, calls) = (Arc::clone(&self.core), self.calls.clone());
                 self.sessions.spawn(async move {
-                    connection::serve(core, connection).await;
+                    connection::serve(core, calls, connection).await;
                     drop(permit);
                 });
             }
@@ -287,6 +293,10 @@ impl EdgePort for Edge {
 
     fn media(&self) -> Option<Arc<dyn MediaService>> {
         self.core.options.media.clone()
+    }
+
+    fn calls(&self) -> Option<Arc<dyn CallService>> {
+        Some(self.calls.clone()?)
     }
 
     fn moderation(&self) -> Option<Arc<dyn ModerationService>> {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::bots::CommandService;
+use folkmoot_ports::calls::Forwarder;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::previews::PreviewService;
@@ -60,6 +61,8 @@ pub struct EdgeOptions {
     pub ledger: Option<Arc<dyn Ledger>>,
     /// Sends push notifications. Without it, clients cannot ask for them.
     pub push: Option<Arc<dyn PushService>>,
+    /// Carries the sound and the pictures of calls. Without it, the edge refuses calls.
+    pub forwarder: Option<Arc<dyn Forwarder>>,
     /// Runs the commands of bots. Without it, they are ordinary messages.
     pub commands: Option<Arc<dyn CommandService>>,
 }
@@ -86,6 +89,7 @@ impl Default for EdgeOptions {
             search: None,
             ledger: None,
             push: None,
+            forwarder: None,
             commands: None,
         }
     }

@@ -6,6 +6,7 @@ mod applicants;
 mod arguments;
 mod bans;
 mod bots;
+mod calls;
 mod changed_since;
 mod commands;
 mod contacts;

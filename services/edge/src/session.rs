@@ -24,6 +24,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::calls::Calls;
 use crate::group_subscriptions::GroupSubscription;
 use crate::outbound::Outbound;
 use crate::outbound::recipient::{Recipient, SessionGroups};
@@ -85,6 +86,8 @@ impl Greeting {
 /// The session of a client whose `Hello` was accepted.
 pub(crate) struct Session {
     pub(crate) core: Arc<Core>,
+    /// `None`: calls are off at this node.
+    pub(crate) calls: Option<Arc<Calls>>,
     pub(crate) recipient: Arc<Recipient>,
     pub(crate) connection: Arc<dyn Connection>,
     pub(crate) user: UserId,
@@ -95,6 +98,8 @@ pub(crate) struct Session {
     pub(crate) subject: String,
     /// The nick in the token, or nothing.
     pub(crate) token_nick: String,
+    /// When the token expires, in milliseconds since 1970.
+    pub(crate) token_ends_ms: u64,
     /// Where and with which digits the user looks for people to meet.
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
@@ -119,6 +124,7 @@ impl Session {
     /// sends `Welcome`.
     pub(crate) fn new(
         core: Arc<Core>,
+        calls: Option<Arc<Calls>>,
         greeting: &Greeting,
         connection: Arc<dyn Connection>,
     ) -> Self {
@@ -152,6 +158,7 @@ impl Session {
             realm: greeting.realm.clone(),
             subject: greeting.subject.clone(),
             token_nick: greeting.nick.clone(),
+            token_ends_ms: greeting.token_ends_ms,
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
             reads_blanks: has(version::BLANKS),
@@ -167,6 +174,7 @@ impl Session {
             cancel: CancellationToken::new(),
             recipient,
             connection,
+            calls,
             core,
         }
     }

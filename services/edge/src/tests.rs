@@ -3,6 +3,7 @@
 mod access;
 mod app_data;
 mod bad_input;
+mod calls;
 mod chat;
 mod client;
 mod commands;

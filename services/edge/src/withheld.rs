@@ -106,6 +106,8 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::Pong(_)
         | Body::Sent(_)
         | Body::Ok(_)
+        | Body::CallSeat(_)
+        | Body::Call(_)
         | Body::Edges(_)
         | Body::LinkPreview(_)
         | Body::People(_)

@@ -82,7 +82,10 @@ impl Media {
         made_ms: u64,
     ) -> Result<Vec<u64>, Fault> {
         // Older voters refuse the key of such a row.
-        if !supports(self.cluster_port.placement().state(), version::APPLY_MODERATION) {
+        if !supports(
+            self.cluster_port.placement().state(),
+            version::APPLY_MODERATION,
+        ) {
             return Ok(Vec::new());
         }
         let days = days_since(made_ms, self.cluster_port.wall_ms());

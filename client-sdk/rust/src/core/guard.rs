@@ -46,6 +46,11 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         // These have only what nodes see anyway, or what a user shows to moderators.
         Request::Hello(_)
         | Request::Ping(_)
+        | Request::StartCall(_)
+        | Request::AnswerRing(_)
+        | Request::JoinCall(_)
+        | Request::LeaveCall(_)
+        | Request::GetCall(_)
         | Request::Activate(_)
         | Request::Deactivate(_)
         | Request::History(_)

@@ -188,6 +188,7 @@ fn msg_id(request: &mut Request) -> Option<&mut Bytes> {
         Request::ChangeSettings(change) => Some(&mut change.client_msg_id),
         Request::SetGroupData(set) => Some(&mut set.client_msg_id),
         Request::SendPacket(send) => Some(&mut send.client_msg_id),
+        Request::StartCall(start) => Some(&mut start.client_msg_id),
         Request::Rekey(rekey) => Some(&mut rekey.client_msg_id),
         Request::TellMember(tell) => Some(&mut tell.client_msg_id),
         _ => None,

@@ -120,6 +120,7 @@ fn read_responses(mut responses: Fields) -> Responses {
             emoji: own.get("emoji"),
             choices: own.get("choices"),
             share_cents: own.get("shareCents"),
+            ..OwnReactions::default()
         }),
         replies: message.get("replies"),
         last_reply: message.get("lastReply"),
@@ -140,6 +141,7 @@ fn read_reactions(mut reactions: Fields) -> MessageReactions {
     };
     MessageReactions {
         change: reactions.get("change"),
+        call: None,
         counts: reactions.objects("counts").into_iter().map(count).collect(),
         poll: reactions.object("poll").map(|mut poll| PollValue {
             votes: poll.get("votes"),

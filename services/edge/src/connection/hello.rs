@@ -175,6 +175,8 @@ impl Session {
             team: team::info(cluster_port.placement().state()),
             rights: greeting.access.rights.clone(),
             encryption: self.encryption_mode() as i32,
+            calls: self.calls.is_some()
+                && cluster_port.placement().state().apply_version >= version::APPLY_CALLS,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;

@@ -4,9 +4,10 @@ use std::time::Duration;
 use folkmoot_transport::{Connection, FrameSend};
 
 use super::{Core, serve, write};
+use crate::calls::Calls;
 use crate::outbound::Outbound;
 
-fn size2<A, B, F>(_: fn(A, B) -> F) -> usize {
+fn size3<A, B, C, F>(_: fn(A, B, C) -> F) -> usize {
     size_of::<F>()
 }
 
@@ -18,7 +19,7 @@ fn size4<A, B, C, D, F>(_: fn(A, B, C, D) -> F) -> usize {
 /// awaited.
 #[test]
 fn the_tasks_of_an_idle_session_are_small() {
-    let session = size2::<Arc<Core>, Arc<dyn Connection>, _>(serve);
+    let session = size3::<Arc<Core>, Option<Arc<Calls>>, Arc<dyn Connection>, _>(serve);
     let writer =
         size4::<Arc<Outbound>, Arc<dyn Connection>, Box<dyn FrameSend>, Duration, _>(write);
     assert!(session <= 1_536, "{session} bytes");

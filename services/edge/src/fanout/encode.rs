@@ -187,6 +187,7 @@ pub(crate) fn message_reactions(row: &Row) -> Option<MessageResponses> {
                     counts: value.counts.clone(),
                     poll: value.poll.clone(),
                     packet: value.packet.clone(),
+                    call: value.call,
                 }),
                 ..MessageResponses::default()
             })
@@ -206,6 +207,7 @@ pub(crate) fn own_reactions(row: &Row) -> Option<OwnReactions> {
         emoji: present.map(|reaction| reaction.emoji.clone()).collect(),
         choices: value.choices.clone(),
         share_cents: value.share_cents,
+        ring_answer: value.ring_answer,
     })
 }
 

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use folkmoot_wire::limits::calls;
 use folkmoot_wire::rate_limit::{Keys, RateLimiter};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use parking_lot::Mutex;
@@ -41,6 +42,8 @@ pub(crate) struct UserQuota {
     sessions: AtomicUsize,
     sends: Mutex<TokenBucket>,
     searches: Mutex<TokenBucket>,
+    call_starts: Mutex<TokenBucket>,
+    call_joins: Mutex<TokenBucket>,
     /// The daily amounts, as in [`DailyLimits`](crate::options::DailyLimits).
     daily_bytes: Mutex<TokenBucket>,
     daily_groups: Mutex<TokenBucket>,
@@ -81,6 +84,8 @@ impl UserQuota {
             )),
             sends: Mutex::new(TokenBucket::new(limits.sends, now)),
             searches: Mutex::new(TokenBucket::new(limits::search::USER_SEARCHES, now)),
+            call_starts: Mutex::new(TokenBucket::per_minute(calls::STARTS_PER_MINUTE, now)),
+            call_joins: Mutex::new(TokenBucket::per_minute(calls::JOINS_PER_MINUTE, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
             // The last try of a minute overdraws.
@@ -116,6 +121,16 @@ impl UserQuota {
     /// so the CPU time on this one does not limit it.
     pub(crate) fn may_search(&self, now: Instant) -> Result<(), Duration> {
         self.searches.lock().take(1, now)
+    }
+
+    /// Charges a new call, or returns how long to wait.
+    pub(crate) fn may_start_call(&self, now: Instant) -> Result<(), Duration> {
+        self.call_starts.lock().take(1, now)
+    }
+
+    /// Charges a connection to a call, or returns how long to wait.
+    pub(crate) fn may_join_call(&self, now: Instant) -> Result<(), Duration> {
+        self.call_joins.lock().take(1, now)
     }
 
     /// Uses the limits that hold if the user is new.
@@ -229,6 +244,8 @@ impl UserQuota {
     fn is_full(&self, now: Instant) -> bool {
         let buckets = [
             &self.sends,
+            &self.call_starts,
+            &self.call_joins,
             &self.daily_bytes,
             &self.daily_groups,
             &self.daily_adds,

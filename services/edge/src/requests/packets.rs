@@ -33,17 +33,7 @@ pub(super) async fn send(
     let append = append(session, &request, &payment)?;
     let ledger = &session.core.ledger;
     ledger.pay(&payment).await?;
-    let outcome = session
-        .propose_reviewed(group, command::Op::Append(append))
-        .await;
-    if let Ok(outcome) = &outcome
-        && let Some(outcome::Result::Committed(committed)) = &outcome.result
-        && committed.read_count > 0
-    {
-        // Sending a message moves the sender's cursor.
-        let read = Some(committed.read_count);
-        session.core.own_state_changed(session.user, group, read);
-    }
+    let outcome = session.post(group, append).await;
     let reply = outcome.and_then(reply_to);
     // After other errors, the message may still be committed.
     if reply

@@ -43,7 +43,10 @@ fn is_post(request: &Request) -> bool {
         Request::Send(send) => matches!(send.kind(), Kind::Message | Kind::Action | Kind::Notice),
         other => matches!(
             other,
-            Request::Schedule(_) | Request::SendPacket(_) | Request::TellMember(_)
+            Request::Schedule(_)
+                | Request::SendPacket(_)
+                | Request::StartCall(_)
+                | Request::TellMember(_)
         ),
     }
 }
@@ -110,6 +113,11 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::Reschedule(_)
         | Request::TakeShare(_)
         | Request::GetBalance(_)
+        | Request::StartCall(_)
+        | Request::AnswerRing(_)
+        | Request::JoinCall(_)
+        | Request::LeaveCall(_)
+        | Request::GetCall(_)
         | Request::GetPeople(_)
         | Request::GetDetails(_)
         | Request::FindUser(_)

@@ -20,7 +20,7 @@ use super::{
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings,
 };
-use super::{bans, directory, keys, notes, reports, scheduled, stickers, threads};
+use super::{bans, calls, directory, keys, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
@@ -94,6 +94,13 @@ requests! {
         SendPacket(r): ALL, adds(1, r), 0, Small, packets::send(session, r);
         TakeShare(r): ALL, adds(1, r), 0, Small, packets::take(session, &r);
         GetBalance(_): ALL, FREE, 0, Small, packets::balance(session);
+
+        // Calls
+        StartCall(r): ALL, adds(1, r), list(&r.ring), Small, calls::start(session, r);
+        AnswerRing(r): ALL, adds(1, r), 0, Small, calls::answer(session, &r);
+        JoinCall(r): ALL, replaces(1), 0, Large, calls::join(session, r);
+        LeaveCall(r): ALL, FREE, 0, Small, calls::leave(session, &r);
+        GetCall(r): ALL, FREE, 0, Large, calls::get(session, &r);
 
         // People and contacts
         GetPeople(r): ALL, FREE, list(&r.users), Small, people::get_people(session, &r);

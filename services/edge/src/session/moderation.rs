@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::LogRange;
 use folkmoot_ports::moderation::{self, ModerationService};
-use folkmoot_wire::proto::{LogSlice, Outcome, command};
+use folkmoot_wire::proto::{Append, LogSlice, Outcome, command, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::timeout;
 
@@ -35,6 +35,19 @@ impl Session {
     ) -> Result<Outcome, Fault> {
         let cluster_port = &*self.core.cluster_port;
         moderation::propose(cluster_port, self.moderation(), group, &self.subject, op).await
+    }
+
+    /// The same for a message, which moves the cursor of its sender.
+    pub(crate) async fn post(&self, group: GroupId, message: Append) -> Result<Outcome, Fault> {
+        let op = command::Op::Append(message);
+        let outcome = self.propose_reviewed(group, op).await?;
+        if let Some(outcome::Result::Committed(committed)) = &outcome.result
+            && committed.read_count > 0
+        {
+            let read = Some(committed.read_count);
+            self.core.own_state_changed(self.user, group, read);
+        }
+        Ok(outcome)
     }
 
     /// Whether the limits for new people hold. They do while the age of the user is unknown.

@@ -15,8 +15,9 @@ use folkmoot_storage::{
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Command, Covers, CursorBatch, GetMessages, Head, LogSlice, Messages, Outcome, ResolveUser, Row,
-    ScannedGroup, ScannedGroups, SealedEntry, Threads, Visit, Visited, command, outcome, row,
+    CallReply, CallRequest, Command, Covers, CursorBatch, GetMessages, Head, LogSlice, Messages,
+    Outcome, ResolveUser, Row, ScannedGroup, ScannedGroups, SealedEntry, Threads, Visit, Visited,
+    command, outcome, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId, entry};
@@ -398,6 +399,11 @@ impl ClusterPort for World {
             self.edge().presence(&push.states);
         }
         Ok((NodeId(1), answer))
+    }
+
+    async fn call(&self, forwarder: NodeId, request: CallRequest) -> Result<CallReply, Fault> {
+        let calls = self.edge().calls().filter(|_| forwarder == self.node());
+        calls.ok_or(Code::Unavailable)?.answer(request).await
     }
 
     async fn visit(&self, visit: Visit) -> Result<Visited, Fault> {

@@ -1,0 +1,246 @@
+//! Voice and video calls. A call begins with a message, and all that follows makes no entry.
+//!
+//! The row of the group has the running call. The row of reactions to its message has what its line
+//! says, and that of a member their answer to the ring. A recall or a cut can remove these two, and
+//! the call then goes on without them.
+
+use folkmoot_wire::entry::APPEND_CALL;
+use folkmoot_wire::limits::calls::{CHECK_EVERY_MS, MOVE_PAUSE_MS};
+use folkmoot_wire::proto::change_call::Change;
+use folkmoot_wire::proto::{
+    AnswerCall, Append, CallValue, ChangeCall, CheckCall, EntryHeader, GroupKind, GroupValue, Kind,
+    MemberAuthority, ReactionValue, ReactionsValue, RingAnswer, Role, RunningCall, StoredDue,
+};
+use folkmoot_wire::{Code, Fault, UserId, version};
+
+use super::{encrypted, posting, reactions};
+use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::{Request, Source};
+
+/// The call `seq`, if it runs in this group.
+///
+/// # Errors
+/// `target_not_found` if it does not.
+pub fn running_call(group: &GroupValue, seq: u64) -> Result<RunningCall, Fault> {
+    let call = group
+        .call
+        .filter(|call| call.seq == seq && !group.dissolved);
+    call.ok_or_else(|| Fault::new(Code::TargetNotFound, "the call has ended"))
+}
+
+/// Whether a member may send sound and pictures in a call, or only listens.
+///
+/// # Errors
+/// `forbidden` in a direct conversation, where nobody only listens: a block mutes the other member.
+pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Result<bool, Fault> {
+    let may_talk = member.role >= Role::Member as i32
+        && member.muted_until_ms <= now_ms
+        && posting::may_post(group, member.role, false);
+    match may_talk || group.kind() != GroupKind::Direct {
+        true => Ok(may_talk),
+        false => Err(Fault::new(
+            Code::Forbidden,
+            "you cannot write in this conversation, so you cannot take part in its calls",
+        )),
+    }
+}
+
+/// Makes an ordinary message out of an append that begins a call.
+pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
+    if append.kind != APPEND_CALL {
+        append.call = None;
+        return Ok(());
+    }
+    // Older builds refuse this kind too, with the same code.
+    if !group.supports(version::APPLY_CALLS) {
+        let detail = "not all nodes support calls yet: try again after the upgrade";
+        return refuse(Code::Invalid, detail);
+    }
+    append.kind = Kind::Message as i32;
+    match append.call.is_some() && *source == Source::User {
+        true => Ok(()),
+        false => refuse(Code::Invalid, "a call needs a user and a forwarder"),
+    }
+}
+
+/// Refuses a message that would begin a call where none can begin.
+pub(super) fn check_start(group: &Group, request: &Request, value: &GroupValue) -> Checked<()> {
+    if request.append.call.is_none() {
+        return Ok(());
+    }
+    encrypted::refuse_feature(group, "calls")?;
+    if value.kind() == GroupKind::Self_ {
+        return refuse(Code::Forbidden, "nobody can call themselves");
+    }
+    if value.call.is_some() {
+        return refuse(Code::AlreadyExists, "a call is running: join it");
+    }
+    Ok(())
+}
+
+/// Begins the call of a new message, if it has one.
+pub(super) fn start(
+    group: &mut Group,
+    request: &Request,
+    message: &EntryHeader,
+) -> Result<(), ApplyError> {
+    let Some(new) = request.append.call else {
+        return Ok(());
+    };
+    let call = RunningCall {
+        seq: message.seq,
+        camera: new.camera,
+        started_ms: group.proposed().millis(),
+        forwarder: new.forwarder,
+        moved_ms: 0,
+    };
+    let mut value = group.value()?.unwrap_or_default();
+    value.call = Some(call);
+    group.put_value(Age::of(message), value)?;
+    let line = ReactionsValue {
+        call: Some(CallValue {
+            camera: new.camera,
+            people: 1,
+            ..CallValue::default()
+        }),
+        ..ReactionsValue::default()
+    };
+    reactions::put_of_message(group, call.seq, line)?;
+    let caller = ReactionValue {
+        ring_answer: RingAnswer::Accepted as i32,
+        ring_device: request.append.device,
+        ..ReactionValue::default()
+    };
+    reactions::put_of_member(group, call.seq, request.sender, caller)?;
+    add_check(group, &call, call.started_ms, false);
+    Ok(())
+}
+
+/// Changes a running call. Each change can be repeated.
+pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
+    let change = op.change.ok_or_else(|| invalid("the change is missing"))?;
+    let value = group.value()?.unwrap_or_default();
+    let now_ms = group.proposed().millis();
+    match (change, running_call(&value, op.seq)) {
+        (Change::Answer(answer), _) => answer_ring(group, op.seq, &answer, value)?,
+        (Change::MoveTo(moved), Ok(call))
+            if call.forwarder == moved.from && now_ms >= call.moved_ms + MOVE_PAUSE_MS =>
+        {
+            let moved = RunningCall {
+                forwarder: moved.to,
+                moved_ms: now_ms,
+                ..call
+            };
+            put_call(group, value, Some(moved))?;
+        }
+        (Change::End(end), Ok(call)) if call.forwarder == end.forwarder => {
+            finish(group, value, call.seq, |line| line.ended_ms = now_ms)?;
+        }
+        (Change::Check(check), Ok(call)) => {
+            // A forwarder that has just taken over was not asked yet.
+            if check.has_call || check.forwarder != call.forwarder {
+                add_check(group, &call, now_ms, false);
+            } else if !check.was_missing {
+                add_check(group, &call, check.seen_ms, true);
+            } else {
+                let end =
+                    |line: &mut CallValue| line.ended_ms = check.seen_ms.max(line.answered_ms);
+                finish(group, value, call.seq, end)?;
+            }
+        }
+        (Change::MoveTo(_) | Change::End(_) | Change::Check(_), _) => {}
+    }
+    done()
+}
+
+fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupValue) -> Checked<()> {
+    let user = UserId::from_slice(&answer.user).map_err(invalid)?;
+    let member = group.active_member(user)?;
+    let now_ms = group.proposed().millis();
+    let mut own = reactions::of_member(group, seq, user)?;
+    let before = own.ring_answer();
+    let is_repeated = !answer.accept && before != RingAnswer::None;
+    if is_repeated && own.ring_device == answer.device {
+        return Ok(());
+    }
+    running_call(&value, seq)?;
+    if answer.accept {
+        may_talk(&value, &member.authority, now_ms)?;
+    }
+    if before != RingAnswer::None && own.ring_device != answer.device && !answer.joins {
+        return refuse(Code::AlreadyExists, "another device has answered");
+    }
+    if before == RingAnswer::Accepted {
+        return Ok(());
+    }
+    let mut all = reactions::of_message(group, seq)?;
+    if let Some(line) = &mut all.call {
+        own.ring_device = answer.device;
+        own.set_ring_answer(match answer.accept {
+            true => RingAnswer::Accepted,
+            false => RingAnswer::Declined,
+        });
+        reactions::put_of_member(group, seq, user, own)?;
+        if answer.accept {
+            line.people = line.people.saturating_add(1);
+            if line.answered_ms == 0 {
+                line.answered_ms = now_ms;
+            }
+            reactions::put_of_message(group, seq, all)?;
+        }
+    }
+    if !answer.accept && value.kind() == GroupKind::Direct {
+        let decline = |line: &mut CallValue| (line.declined, line.ended_ms) = (true, now_ms);
+        finish(group, value, seq, decline)?;
+    }
+    Ok(())
+}
+
+/// Ends the running call. `end` writes its line, if that is still there.
+fn finish(
+    group: &mut Group,
+    value: GroupValue,
+    seq: u64,
+    end: impl FnOnce(&mut CallValue),
+) -> Result<(), ApplyError> {
+    put_call(group, value, None)?;
+    let mut all = reactions::of_message(group, seq)?;
+    let Some(line) = &mut all.call else {
+        return Ok(());
+    };
+    end(line);
+    reactions::put_of_message(group, seq, all)
+}
+
+fn put_call(
+    group: &mut Group,
+    mut value: GroupValue,
+    call: Option<RunningCall>,
+) -> Result<(), ApplyError> {
+    value.call = call;
+    let age = group.next_age(&value)?;
+    group.put_value(age, value)
+}
+
+/// Lets the leader ask the forwarder later. The times count from the start of the call, so a check
+/// that is done twice leaves one next task.
+fn add_check(group: &mut Group, call: &RunningCall, seen_ms: u64, was_missing: bool) {
+    let age_ms = group.proposed().millis().saturating_sub(call.started_ms);
+    let number = (age_ms + CHECK_EVERY_MS / 2) / CHECK_EVERY_MS + 1;
+    let task = StoredDue {
+        group: group.id().to_bytes(),
+        seq: call.seq,
+        call: Some(CheckCall {
+            seen_ms,
+            was_missing,
+            ..CheckCall::default()
+        }),
+        ..StoredDue::default()
+    };
+    group.add_due(call.started_ms + number * CHECK_EVERY_MS, &task);
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,186 @@
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{EndCall, MoveCall, MuteBody, NewCall, row};
+use folkmoot_wire::row::RowKey;
+
+use super::*;
+use crate::dues;
+use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
+
+/// The seq of the call in a group of three.
+const CALL: u64 = 4;
+
+fn ring(home: &mut Home, caller: UserId) -> Got {
+    let append = Append {
+        kind: APPEND_CALL,
+        call: Some(NewCall {
+            forwarder: 1,
+            camera: true,
+        }),
+        ..home.fresh(caller, Kind::Message)
+    };
+    home.one(group(1), append)
+}
+
+fn new_home(apply_version: u32) -> Home {
+    let mut home = Home::new();
+    home.raise(apply_version);
+    home.open_group(group(1), user(1), &[user(2), user(3)]);
+    home
+}
+
+fn ringing() -> Home {
+    let mut home = new_home(version::APPLY_CALLS);
+    assert_eq!(ring(&mut home, user(2)), Got::Seq(CALL));
+    home
+}
+
+fn apply(home: &mut Home, change: Change) -> Got {
+    let op = Op::ChangeCall(ChangeCall {
+        seq: CALL,
+        change: Some(change),
+    });
+    got(&home.quiet(Some(group(1)), op))
+}
+
+fn answer(home: &mut Home, who: u8, device: u64, accept: bool, joins: bool) -> Got {
+    let answer = AnswerCall {
+        user: user(who).to_bytes(),
+        device,
+        accept,
+        joins,
+    };
+    apply(home, Change::Answer(answer))
+}
+
+fn line(home: &Home) -> Option<CallValue> {
+    match home.row(group(1), RowKey::Reactions(CALL)) {
+        Some(row::Value::Reactions(all)) => all.call,
+        _ => None,
+    }
+}
+
+fn running(home: &Home) -> Option<RunningCall> {
+    home.group_value(group(1)).call
+}
+
+/// Does the latest task at its time, as the leader would.
+fn check(home: &mut Home, forwarder: u32, has_call: bool) {
+    let tasks = dues(&*home.store, SHARD, (0, u64::MAX / 8), 100).expect("reads");
+    let due = tasks.last().expect("a task");
+    home.ms = due.ms;
+    let check = CheckCall {
+        forwarder,
+        has_call,
+        ..due.task.call.expect("a check")
+    };
+    assert_eq!(apply(home, Change::Check(check)), Got::Done);
+}
+
+#[test]
+fn the_first_device_answers_and_each_person_counts_once() {
+    let mut home = ringing();
+    assert_eq!(answer(&mut home, 1, 7, true, false), Got::Done);
+    let answered_ms = line(&home).unwrap().answered_ms;
+    assert!(answered_ms > 0);
+    assert_eq!(answer(&mut home, 1, 7, true, false), Got::Done);
+    for accept in [true, false] {
+        let late = answer(&mut home, 1, 8, accept, false);
+        assert_eq!(late, Got::No(Code::AlreadyExists));
+    }
+    assert_eq!(answer(&mut home, 1, 8, true, true), Got::Done);
+    assert_eq!(line(&home).unwrap().people, 2);
+
+    home.ms += 5_000;
+    assert_eq!(answer(&mut home, 3, 9, false, false), Got::Done);
+    assert!(running(&home).is_some(), "only a direct call ends so");
+    assert_eq!(answer(&mut home, 3, 9, true, true), Got::Done);
+    let line = line(&home).unwrap();
+    assert_eq!((line.people, line.answered_ms), (3, answered_ms));
+    let outsider = answer(&mut home, 9, 1, true, true);
+    assert_eq!(outsider, Got::No(Code::NotFound));
+    check_laws(&*home.store);
+}
+
+#[test]
+fn one_call_runs_at_a_time_and_only_its_forwarder_ends_it() {
+    let mut home = ringing();
+    assert_eq!(ring(&mut home, user(1)), Got::No(Code::AlreadyExists));
+    // The second edge is late, and the third one too early.
+    for (from, to) in [(1, 2), (1, 3), (2, 3)] {
+        apply(&mut home, Change::MoveTo(MoveCall { from, to }));
+    }
+    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    assert_eq!(running(&home).unwrap().forwarder, 2);
+    apply(&mut home, Change::End(EndCall { forwarder: 2 }));
+    assert_eq!(running(&home), None);
+    assert!(line(&home).unwrap().ended_ms > 0);
+    let late = answer(&mut home, 1, 7, true, true);
+    assert_eq!(late, Got::No(Code::TargetNotFound));
+
+    assert_eq!(ring(&mut home, user(1)), Got::Seq(CALL + 1));
+    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    assert!(
+        running(&home).is_some(),
+        "that was the end of the first call"
+    );
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_call_without_a_forwarder_ends_at_the_second_check() {
+    let mut home = ringing();
+    check(&mut home, 1, false);
+    apply(&mut home, Change::MoveTo(MoveCall { from: 1, to: 2 }));
+    check(&mut home, 1, false);
+    check(&mut home, 2, true);
+    let seen_ms = home.ms;
+    check(&mut home, 2, false);
+    assert!(running(&home).is_some());
+    check(&mut home, 2, false);
+    assert_eq!(running(&home), None);
+    assert!(line(&home).unwrap().ended_ms.abs_diff(seen_ms) < 100);
+}
+
+#[test]
+fn a_call_outlasts_the_recall_of_its_message_which_nobody_can_edit() {
+    let mut home = ringing();
+    let edit = home.on(group(1), Kind::Edit, user(2), CALL);
+    assert_eq!(edit, Got::No(Code::Forbidden));
+    let recall = home.on(group(1), Kind::Recall, user(2), CALL);
+    assert_eq!(recall, Got::Seq(CALL + 1));
+    assert_eq!(answer(&mut home, 1, 7, true, true), Got::Done);
+    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    assert_eq!((running(&home), line(&home)), (None, None));
+    assert_eq!(home.row(group(1), RowKey::Reaction(CALL, user(1))), None);
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_muted_member_starts_no_call_and_only_listens() {
+    let mut home = new_home(version::APPLY_CALLS);
+    let until_ms = home.ms + 60_000;
+    let mute = Append {
+        subject: user(2).to_bytes(),
+        body: prost::Message::encode_to_vec(&MuteBody {
+            until_ms,
+            ..MuteBody::default()
+        })
+        .into(),
+        ..home.fresh(user(1), Kind::Mute)
+    };
+    assert_eq!(home.one(group(1), mute), Got::Seq(CALL));
+    assert_eq!(ring(&mut home, user(2)), Got::No(Code::Muted));
+
+    let mut value = home.group_value(group(1));
+    let muted = home.member(group(1), user(2)).authority.unwrap();
+    assert_eq!(may_talk(&value, &muted, home.ms), Ok(false));
+    assert_eq!(may_talk(&value, &muted, until_ms), Ok(true));
+    value.set_kind(GroupKind::Direct);
+    assert!(may_talk(&value, &muted, home.ms).is_err());
+}
+
+#[test]
+fn the_released_rules_refuse_a_call() {
+    let mut home = new_home(version::APPLY_LAST_RELEASE);
+    assert_eq!(ring(&mut home, user(2)), Got::No(Code::Invalid));
+}

@@ -1,0 +1,91 @@
+//! The signals of voice and video calls. The sound and the pictures need a WebRTC library, whose
+//! offer and answer pass here as text.
+
+use bytes::Bytes;
+use folkmoot_wire::UserId;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    AnswerRing, CallInfo, CallSeat, GetCall, JoinCall, LeaveCall, StartCall,
+};
+
+use crate::error::{Result, unexpected_answer};
+use crate::group::Group;
+
+impl Group {
+    /// Begins a call, and returns the seq of its message, which names it. It rings up to 50
+    /// members, or the other one of a direct conversation. Then [join](Self::join_call) it.
+    ///
+    /// # Errors
+    /// `already_exists` when a call is running. Also when this user may not post, or no edge
+    /// answered in time.
+    pub async fn start_call(&self, camera: bool, ring: &[UserId]) -> Result<u64> {
+        let request = Request::StartCall(StartCall {
+            group: self.id.to_bytes(),
+            client_msg_id: Bytes::new(), // the client assigns it
+            camera,
+            ring: ring.iter().map(UserId::to_bytes).collect(),
+        });
+        match self.client.call(request).await? {
+            Body::Sent(sent) => Ok(sent.seq),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// The running call, who is in it, and how long it still rings for this user.
+    ///
+    /// # Errors
+    /// When this user is not a member, or no edge answered in time.
+    pub async fn running_call(&self) -> Result<CallInfo> {
+        let group = self.id.to_bytes();
+        match self
+            .client
+            .call(Request::GetCall(GetCall { group }))
+            .await?
+        {
+            Body::Call(info) => Ok(info),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// Ends the ringing on all devices of this user. Declining ends a direct call.
+    ///
+    /// # Errors
+    /// `already_exists` when another device was first, `target_not_found` when the call has ended.
+    pub async fn answer_ring(&self, seq: u64, accept: bool) -> Result<()> {
+        let group = self.id.to_bytes();
+        let request = Request::AnswerRing(AnswerRing { group, seq, accept });
+        self.client.call(request).await.map(drop)
+    }
+
+    /// Takes a seat in a call with an SDP offer. `seat`: that of a broken connection.
+    ///
+    /// # Errors
+    /// `target_not_found` when the call has ended, `group_full` when it has 500 seats. Also when the
+    /// offer is unusable, or this user may not take part.
+    pub async fn join_call(&self, seq: u64, offer: &str, seat: Option<u64>) -> Result<CallSeat> {
+        let request = Request::JoinCall(JoinCall {
+            group: self.id.to_bytes(),
+            seq,
+            offer: offer.to_owned(),
+            seat: seat.unwrap_or(0),
+        });
+        match self.client.call(request).await? {
+            Body::CallSeat(seat) => Ok(seat),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// Hangs up, or gives up a call in which this device has no seat yet.
+    ///
+    /// # Errors
+    /// When the node of the call does not answer. The seat is then free after 30 seconds.
+    pub async fn leave_call(&self, seq: u64, seat: Option<u64>) -> Result<()> {
+        let request = Request::LeaveCall(LeaveCall {
+            group: self.id.to_bytes(),
+            seq,
+            seat: seat.unwrap_or(0),
+        });
+        self.client.call(request).await.map(drop)
+    }
+}

@@ -1,0 +1,135 @@
+//! Voice and video calls, as the edge and the cluster see them.
+
+use std::fmt::Debug;
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use folkmoot_wire::proto::change_call::Change;
+use folkmoot_wire::proto::{
+    CallPerson, CallReply, CallRequest, CallSeat, ChangeCall, DescribeCall, GroupValue, Row,
+    SeatEnd, call_request, command, row,
+};
+use folkmoot_wire::{Fault, GroupId, UserId};
+
+/// How long a forwarder may take to give a seat, for which it reads the rights...
+const SEAT_DEADLINE: Duration = Duration::from_secs(8);
+/// ...and to answer from its memory.
+const ANSWER_DEADLINE: Duration = Duration::from_secs(2);
+
+/// A call: its group, and the seq of its message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CallId {
+    pub group: GroupId,
+    pub seq: u64,
+}
+
+impl CallId {
+    /// The command that changes this call.
+    #[must_use]
+    pub fn change(self, change: Change) -> command::Op {
+        command::Op::ChangeCall(ChangeCall {
+            seq: self.seq,
+            change: Some(change),
+        })
+    }
+
+    /// A request to its forwarder.
+    #[must_use]
+    pub fn request(self, what: call_request::What) -> CallRequest {
+        CallRequest {
+            group: self.group.to_bytes(),
+            seq: self.seq,
+            what: Some(what),
+        }
+    }
+
+    /// The request that asks who is in this call.
+    #[must_use]
+    pub fn describe(self) -> CallRequest {
+        self.request(call_request::What::Describe(DescribeCall {}))
+    }
+}
+
+/// What a seat may do.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct SeatRights {
+    /// False: it only listens.
+    pub may_send: bool,
+    /// The role of the member. Admins can mute and remove those with a lower one.
+    pub role: i32,
+}
+
+/// A device that connects to a call.
+pub struct Joining {
+    pub user: UserId,
+    pub name: String,
+    /// SDP.
+    pub offer: String,
+    /// The seat of an earlier connection; 0: none.
+    pub seat: u64,
+    pub rights: SeatRights,
+}
+
+/// Who is in a call.
+#[derive(Debug, Clone, Default)]
+pub struct Roster {
+    /// All seats, the oldest first.
+    pub people: Vec<CallPerson>,
+    pub is_ended_by_admin: bool,
+}
+
+/// Passes on the sound and the pictures of the calls of this node. It knows nothing about groups:
+/// the edge tells it who may take part.
+#[async_trait]
+pub trait Forwarder: Debug + Send + Sync + 'static {
+    /// Gives a device a seat. The first one creates the call.
+    ///
+    /// # Errors
+    /// When the offer is unusable, there is no room, or an admin has removed the user. `not_found`:
+    /// the user does not have the seat that they name.
+    async fn join(&self, call: CallId, joining: Joining) -> Result<CallSeat, Fault>;
+
+    /// Frees a seat, if it is one of this user.
+    fn leave(&self, call: CallId, user: UserId, seat: u64);
+
+    /// Replaces the rights of a seat.
+    fn set_rights(&self, call: CallId, seat: u64, rights: SeatRights);
+
+    /// Ends a seat whose user may no longer take part.
+    fn remove(&self, call: CallId, seat: u64);
+
+    /// Ends all seats, and forgets the call. Nothing else forgets one.
+    fn end(&self, call: CallId, why: SeatEnd);
+
+    /// `None`: nobody has joined the call here.
+    async fn roster(&self, call: CallId) -> Option<Roster>;
+}
+
+/// The side of a forwarder that other nodes call.
+#[async_trait]
+pub trait CallService: Send + Sync + 'static {
+    /// Answers a request about a call of this node.
+    ///
+    /// # Errors
+    /// The refusal. A temporary code if this node cannot forward calls now.
+    async fn answer(self: Arc<Self>, request: CallRequest) -> Result<CallReply, Fault>;
+}
+
+/// How long a forwarder may take to answer this request.
+#[must_use]
+pub fn deadline(request: &CallRequest) -> Duration {
+    match request.what {
+        Some(call_request::What::TakeSeat(_)) => SEAT_DEADLINE,
+        _ => ANSWER_DEADLINE,
+    }
+}
+
+/// The value in the row of a group. A group that does not exist has no call.
+#[must_use]
+pub fn group_of(row: Option<Row>) -> GroupValue {
+    match row.and_then(|row| row.value) {
+        Some(row::Value::Group(value)) => value,
+        _ => GroupValue::default(),
+    }
+}

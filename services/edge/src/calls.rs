@@ -1,0 +1,267 @@
+//! The calls that this node forwards: who gets a seat, who keeps it, and when a call ends. The
+//! [`Forwarder`] carries their sound and pictures.
+
+mod rights;
+mod supervision;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use folkmoot_chat::running_call;
+use folkmoot_ports::calls::{CallId, CallService, Forwarder, Joining, SeatRights, group_of};
+use folkmoot_wire::limits::calls::{LISTED, TEST_TIME};
+use folkmoot_wire::proto::call_request::What;
+use folkmoot_wire::proto::{
+    CallReply, CallRequest, CallSeat, GroupKind, GroupValue, LeaveSeat, SeatEnd, TakeSeat,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
+use parking_lot::Mutex;
+use tokio::sync::OnceCell;
+use tokio::time::{Duration, Instant, sleep};
+
+use crate::state::Core;
+use rights::Holder;
+
+/// How long this node answers with the same list of people. A large group can have many who look.
+const DESCRIBED_FOR: Duration = Duration::from_secs(1);
+
+/// What this node knows about a call that it forwards.
+#[derive(Default)]
+struct Forwarded {
+    /// The newest row of the group that this node has seen.
+    group: GroupValue,
+    /// The caller, if the call began here.
+    caller: Option<UserId>,
+    seats: BTreeMap<u64, Holder>,
+    /// Those who have had a seat here or have given up, as far as the end of the call depends on it.
+    arrived: BTreeSet<UserId>,
+}
+
+impl Forwarded {
+    fn learn(&mut self, group: GroupValue) {
+        if (group.seq, group.quiet) >= (self.group.seq, self.group.quiet) {
+            self.group = group;
+        }
+    }
+
+    fn is_direct(&self) -> bool {
+        self.group.kind() == GroupKind::Direct
+    }
+
+    fn arrive(&mut self, user: UserId) {
+        if self.is_direct() || self.arrived.is_empty() {
+            self.arrived.insert(user);
+        }
+    }
+}
+
+type Description = Arc<OnceCell<CallReply>>;
+
+/// The calls of this node.
+pub(crate) struct Calls {
+    core: Arc<Core>,
+    forwarder: Arc<dyn Forwarder>,
+    /// Each has a task that supervises it, and removes it at its end.
+    forwarded: Mutex<BTreeMap<CallId, Forwarded>>,
+    described: Mutex<BTreeMap<CallId, (Instant, Description)>>,
+}
+
+impl Calls {
+    /// `None` if this node has no forwarder.
+    pub(crate) fn of(core: &Arc<Core>) -> Option<Arc<Self>> {
+        Some(Arc::new(Self {
+            forwarder: core.options.forwarder.clone()?,
+            core: Arc::clone(core),
+            forwarded: Mutex::default(),
+            described: Mutex::default(),
+        }))
+    }
+
+    /// Takes over a call that `caller` has just started at this edge, so that it ends if they give up.
+    pub(crate) async fn note_start(self: &Arc<Self>, call: CallId, caller: UserId) {
+        // Otherwise the first seat does it, or the home ends the call.
+        if let Ok(group) = self.own_call(call).await {
+            self.update(call, group, |forwarded| forwarded.caller = Some(caller));
+        }
+    }
+
+    /// Who is in a call, as its forwarder said a moment ago. Empty if it does not answer.
+    pub(crate) async fn people(&self, call: CallId, forwarder: NodeId) -> CallReply {
+        let description = {
+            let mut described = self.described.lock();
+            if (described.get(&call)).is_none_or(|(at, _)| at.elapsed() >= DESCRIBED_FOR) {
+                described.retain(|_, (at, _)| at.elapsed() < DESCRIBED_FOR);
+            }
+            let new = || (Instant::now(), Description::default());
+            Arc::clone(&described.entry(call).or_insert_with(new).1)
+        };
+        let ask = || async {
+            let reply = self.core.cluster_port.call(forwarder, call.describe());
+            reply.await.unwrap_or_default()
+        };
+        description.get_or_init(ask).await.clone()
+    }
+
+    /// Gives a seat in a call of its own, with which a user finds out whether calls reach this node.
+    pub(crate) async fn test(&self, user: UserId, offer: String) -> Result<CallSeat, Fault> {
+        let call = CallId {
+            group: user.self_group(),
+            seq: self.core.random(),
+        };
+        let joining = Joining {
+            user,
+            name: String::new(),
+            offer,
+            seat: 0,
+            rights: SeatRights::default(),
+        };
+        let forwarder = Arc::clone(&self.forwarder);
+        tokio::spawn(async move {
+            sleep(TEST_TIME).await;
+            forwarder.end(call, SeatEnd::CallEnded);
+        });
+        self.forwarder.join(call, joining).await
+    }
+
+    /// The row of a group whose call this node forwards.
+    async fn own_call(&self, call: CallId) -> Result<GroupValue, Fault> {
+        let cluster_port = &self.core.cluster_port;
+        let check = |group: GroupValue| match running_call(&group, call.seq)?.forwarder
+            == cluster_port.node().0
+        {
+            true => Ok(group),
+            false => Err(Fault::new(Code::Unavailable, "the call is at another node")),
+        };
+        match check(group_of(cluster_port.row(call.group, RowKey::Group).await?)) {
+            Ok(group) => Ok(group),
+            // The nearest copy may not have the start or the move yet.
+            Err(_) => check(group_of(
+                cluster_port.row_at_home(call.group, RowKey::Group).await?,
+            )),
+        }
+    }
+
+    /// Changes what this node knows about a call, and begins to supervise a new one.
+    fn update(
+        self: &Arc<Self>,
+        call: CallId,
+        group: GroupValue,
+        change: impl FnOnce(&mut Forwarded),
+    ) {
+        let mut all = self.forwarded.lock();
+        let forwarded = all.entry(call).or_insert_with(|| {
+            tokio::spawn(Arc::clone(self).supervise(call));
+            Forwarded::default()
+        });
+        forwarded.learn(group);
+        change(forwarded);
+    }
+
+    async fn take_seat(self: Arc<Self>, call: CallId, wanted: TakeSeat) -> Result<CallSeat, Fault> {
+        let holder = Holder::of(&wanted)?;
+        let group = self.own_call(call).await?;
+        holder.check_credential(&self.core).await?;
+        if wanted.offer.is_empty() {
+            return self.renew(call, wanted.seat, holder);
+        }
+        let (rights, nick) = holder.rights(&self.core, call.group, &group).await?;
+        let joining = Joining {
+            user: holder.user,
+            name: if nick.is_empty() { wanted.name } else { nick },
+            offer: wanted.offer,
+            seat: wanted.seat,
+            rights,
+        };
+        let seat = self.forwarder.join(call, joining).await;
+        // Also after a refusal, which may have left an empty call.
+        self.update(call, group, |forwarded| {
+            if let Ok(seat) = &seat {
+                forwarded.seats.insert(seat.seat, holder);
+                forwarded.arrive(holder.user);
+            }
+        });
+        seat
+    }
+
+    /// Gives a seat the credential of a newer session of its user. Its connection stays.
+    fn renew(&self, call: CallId, seat: u64, holder: Holder) -> Result<CallSeat, Fault> {
+        let mut all = self.forwarded.lock();
+        let held = all
+            .get_mut(&call)
+            .and_then(|call| call.seats.get_mut(&seat));
+        let unknown = || Fault::new(Code::NotFound, "the call has no such seat: send an offer");
+        *held
+            .filter(|held| held.user == holder.user)
+            .ok_or_else(unknown)? = holder;
+        Ok(CallSeat {
+            seat,
+            ..CallSeat::default()
+        })
+    }
+
+    async fn leave(self: &Arc<Self>, call: CallId, leave: &LeaveSeat) -> Result<(), Fault> {
+        let user = user_of(&leave.user)?;
+        if leave.seat != 0 {
+            self.forwarder.leave(call, user, leave.seat);
+            return Ok(());
+        }
+        self.update(call, self.own_call(call).await?, |forwarded| {
+            if forwarded.is_direct() || forwarded.caller == Some(user) {
+                forwarded.arrive(user);
+            }
+        });
+        Ok(())
+    }
+
+    async fn describe(&self, call: CallId) -> Result<CallReply, Fault> {
+        if !self.forwarded.lock().contains_key(&call) {
+            return Err(Code::TargetNotFound.into());
+        }
+        let roster = self.forwarder.roster(call).await;
+        let mut people = roster.unwrap_or_default().people;
+        let seats = people.len() as u32;
+        people.truncate(LISTED);
+        Ok(CallReply {
+            seat: None,
+            people,
+            seats,
+        })
+    }
+}
+
+#[async_trait]
+impl CallService for Calls {
+    async fn answer(self: Arc<Self>, request: CallRequest) -> Result<CallReply, Fault> {
+        if self.core.draining.is_cancelled() {
+            return Err(Fault::new(
+                Code::Unavailable,
+                "the node of the call is stopping",
+            ));
+        }
+        let call = CallId {
+            group: GroupId::from_slice(&request.group).map_err(|_| Code::Invalid)?,
+            seq: request.seq,
+        };
+        match request.what.ok_or(Code::UnknownRequest)? {
+            What::TakeSeat(wanted) => {
+                // In a task: a request that is cancelled must leave no seat that nobody checks.
+                let seat = tokio::spawn(self.take_seat(call, wanted));
+                Ok(CallReply {
+                    seat: Some(seat.await.map_err(|_| Code::Internal)??),
+                    ..CallReply::default()
+                })
+            }
+            What::LeaveSeat(leave) => {
+                self.leave(call, &leave).await?;
+                Ok(CallReply::default())
+            }
+            What::Describe(_) => self.describe(call).await,
+        }
+    }
+}
+
+fn user_of(bytes: &[u8]) -> Result<UserId, Fault> {
+    UserId::from_slice(bytes).map_err(|error| Fault::new(Code::Invalid, error.to_string()))
+}

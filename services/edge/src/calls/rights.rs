@@ -1,0 +1,94 @@
+//! Whether the holder of a seat may have it, and may send from it.
+
+use std::time::Duration;
+
+use folkmoot_chat::may_talk;
+use folkmoot_ports::access::{Credential, SessionClaim, judge};
+use folkmoot_ports::calls::SeatRights;
+use folkmoot_ports::{kinds, member_of};
+use folkmoot_wire::proto::{GroupValue, TakeSeat};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use tokio::time::timeout;
+
+use super::user_of;
+use crate::state::Core;
+
+/// How long a home may take to contradict what ends a seat.
+const CONFIRM_WAIT: Duration = Duration::from_secs(1);
+
+/// How long a seat outlasts the token of an application, so that its client can show the next one.
+const RENEWAL_MS: u64 = 60_000;
+
+/// The user of a seat, with the credential of the session that took it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Holder {
+    pub(super) user: UserId,
+    session: Option<SessionClaim>,
+    signed_out_ms: u64,
+    /// The end of a guest's time with `session`, and of the token without it.
+    until_ms: u64,
+}
+
+impl Holder {
+    pub(super) fn of(wanted: &TakeSeat) -> Result<Self, Fault> {
+        Ok(Self {
+            user: user_of(&wanted.user)?,
+            session: wanted.session.map(|claim| SessionClaim {
+                id: claim.id,
+                seen: claim.seen,
+            }),
+            signed_out_ms: wanted.signed_out_ms,
+            until_ms: wanted.until_ms,
+        })
+    }
+
+    /// Judges the credential that took the seat, or has renewed it last.
+    pub(super) async fn check_credential(&self, core: &Core) -> Result<(), Fault> {
+        let now_ms = core.cluster_port.wall_ms();
+        if let Some(claim) = self.session {
+            // Only an answer can say that the time of a guest was extended.
+            if (1..=now_ms).contains(&self.until_ms) {
+                let person = kinds::person(&*core.cluster_port, self.user);
+                let person = timeout(CONFIRM_WAIT, person).await;
+                let person = person.ok().and_then(Result::ok).ok_or(Code::UserDisabled)?;
+                judge(Credential::Standing, &person, now_ms)?;
+            }
+            return core.check_session(self.user, claim).await.map(drop);
+        }
+        // An application can lock a user out by giving them no further token.
+        if now_ms >= self.until_ms.saturating_add(RENEWAL_MS) {
+            return Err(Code::TokenExpired.into());
+        }
+        // The token was valid then, so only a later end of all sessions counts.
+        let token = Credential::ApplicationToken {
+            issued_ms: self.signed_out_ms,
+        };
+        let known = core.known_person(self.user).await;
+        Ok(judge(token, &known.person, now_ms)?)
+    }
+
+    /// The rights of the member in a call of this group, and their nick there.
+    pub(super) async fn rights(
+        &self,
+        core: &Core,
+        id: GroupId,
+        group: &GroupValue,
+    ) -> Result<(SeatRights, String), Fault> {
+        let (cluster_port, key) = (&core.cluster_port, RowKey::Member(self.user));
+        let member = match member_of(cluster_port.row(id, key).await?) {
+            Ok(member) => member,
+            // The copy may lack a join of a moment ago. But its ban holds if the home is silent.
+            Err(refusal) => match timeout(CONFIRM_WAIT, cluster_port.row_at_home(id, key)).await {
+                Ok(Ok(row)) => member_of(row)?,
+                _ => return Err(refusal.into()),
+            },
+        };
+        let authority = member.authority.unwrap_or_default();
+        let rights = SeatRights {
+            may_send: may_talk(group, &authority, core.cluster_port.wall_ms())?,
+            role: authority.role,
+        };
+        Ok((rights, member.self_.unwrap_or_default().nick))
+    }
+}

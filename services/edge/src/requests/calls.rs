@@ -1,0 +1,275 @@
+//! Calls: starts them, and leads devices to their forwarder.
+
+mod ring;
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+use folkmoot_chat::running_call;
+use folkmoot_ports::calls::{CallId, group_of};
+use folkmoot_wire::entry::{APPEND_CALL, holds};
+use folkmoot_wire::limits::calls::{JOINS_PER_MINUTE, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE};
+use folkmoot_wire::proto::call_request::What;
+use folkmoot_wire::proto::change_call::Change;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    AnswerCall, AnswerRing, Append, CallInfo, ClaimedSession, Content, GetCall, GroupKind,
+    GroupValue, JoinCall, LeaveCall, LeaveSeat, MoveCall, NewCall, Ok as Done, StartCall, TakeSeat,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+use prost::Message;
+use tokio::time::Instant;
+
+use super::arguments::{check_count, group_id, too_many, user_id};
+use super::ok_or_refusal;
+use super::send::{check_id, new_append};
+use crate::calls::Calls;
+use crate::session::Session;
+use crate::session::send_queue::reply_to;
+
+/// What clients show that know no calls.
+const FALLBACK_TEXT: &str = "📞 Call";
+/// The members of a larger group do not all ask its home whether a call has just begun.
+const CROWD: u32 = 1_000;
+
+fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
+    let off = || Fault::new(Code::Forbidden, "the operator has turned calls off");
+    session.calls.clone().ok_or_else(off)
+}
+
+pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body, Fault> {
+    let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
+    check_id(&request.client_msg_id)?;
+    check_count("ring", request.ring.len(), RUNG)?;
+    if let Err(wait) = session.quota.may_start_call(Instant::now()) {
+        let what = format!("a user can start {STARTS_PER_MINUTE} calls a minute");
+        return Err(too_many(&what, wait));
+    }
+    session.member(group).await?;
+    let content = Content {
+        text: FALLBACK_TEXT.to_owned(),
+        fallback: true,
+        ..Content::default()
+    };
+    let append = Append {
+        client_msg_id: request.client_msg_id,
+        kind: APPEND_CALL,
+        body: content.encode_to_vec().into(),
+        holds: holds::CALL,
+        mentions: rung(session, group, &request.ring).await?,
+        call: Some(NewCall {
+            forwarder: session.core.cluster_port.node().0,
+            camera: request.camera,
+        }),
+        ..new_append(session)?
+    };
+    let reply = reply_to(session.post(group, append).await?)?;
+    if let Body::Sent(sent) = &reply {
+        let seq = sent.seq;
+        calls.note_start(CallId { group, seq }, session.user).await;
+    }
+    Ok(reply)
+}
+
+/// The users whom a new call rings.
+async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec<Bytes>, Fault> {
+    let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
+    if newest_group(session, group, |value| value.seq > 0)
+        .await?
+        .kind()
+        == GroupKind::Direct
+    {
+        let cluster_port = &session.core.cluster_port;
+        let members = cluster_port.rows(group, Some(RowKind::Member), Bytes::new(), 2);
+        let (members, _) = members.await?;
+        let users_of_rows = members
+            .iter()
+            .filter_map(|row| match RowKey::from_slice(&row.key) {
+                Ok(RowKey::Member(user)) => Some(user),
+                _ => None,
+            });
+        users = users_of_rows.collect();
+    }
+    users.retain(|user| *user != session.user);
+    users.sort_unstable();
+    users.dedup();
+    Ok(users.iter().map(|user| user.to_bytes()).collect())
+}
+
+/// The row of a group from the nearest copy, or from the home if that copy lacks what is expected.
+async fn newest_group(
+    session: &Session,
+    group: GroupId,
+    is_expected: impl Fn(&GroupValue) -> bool,
+) -> Result<GroupValue, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let nearest = group_of(cluster_port.row(group, RowKey::Group).await?);
+    if is_expected(&nearest) {
+        return Ok(nearest);
+    }
+    Ok(group_of(
+        cluster_port.row_at_home(group, RowKey::Group).await?,
+    ))
+}
+
+/// The node that forwards a call, for a member of its group.
+async fn forwarder_of(session: &Session, call: CallId) -> Result<NodeId, Fault> {
+    session.member(call.group).await?;
+    let is_running = |value: &GroupValue| running_call(value, call.seq).is_ok();
+    let value = newest_group(session, call.group, is_running).await?;
+    Ok(NodeId(running_call(&value, call.seq)?.forwarder))
+}
+
+async fn propose(session: &Session, call: CallId, change: Change) -> Result<Body, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    ok_or_refusal(
+        cluster_port
+            .propose(call.group, call.change(change))
+            .await?,
+    )
+}
+
+fn answer_of(session: &Session, accept: bool, joins: bool) -> Change {
+    Change::Answer(AnswerCall {
+        user: session.user.to_bytes(),
+        device: session.device.0,
+        accept,
+        joins,
+    })
+}
+
+pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Body, Fault> {
+    calls_of(session)?;
+    let call = CallId {
+        group: group_id(&request.group)?,
+        seq: request.seq,
+    };
+    propose(session, call, answer_of(session, request.accept, false)).await
+}
+
+pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, Fault> {
+    let calls = calls_of(session)?;
+    check_count("bytes of the offer", request.offer.len(), OFFER_BYTES)?;
+    if let Err(wait) = session.quota.may_join_call(Instant::now()) {
+        let what = format!("a user can connect to calls {JOINS_PER_MINUTE} times a minute");
+        return Err(too_many(&what, wait));
+    }
+    if request.group.is_empty() {
+        return Ok(Body::CallSeat(
+            calls.test(session.user, request.offer).await?,
+        ));
+    }
+    let call = CallId {
+        group: group_id(&request.group)?,
+        seq: request.seq,
+    };
+    let cluster_port = &session.core.cluster_port;
+    let former = forwarder_of(session, call).await?;
+    if request.offer.is_empty() {
+        return take_seat(session, call, former, "", request.seat).await;
+    }
+    let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
+    let mut described = cluster_port.call(former, call.describe()).await;
+    // Twice, because a move interrupts everybody.
+    if described.as_ref().is_err_and(is_silent) {
+        described = cluster_port.call(former, call.describe()).await;
+    }
+    // Without the home, so that a person can return while it is unreachable.
+    if described.is_ok() && request.seat != 0 {
+        match take_seat(session, call, former, &request.offer, request.seat).await {
+            Err(fault) if fault.code == Code::NotFound => {}
+            seat => return seat,
+        }
+    }
+    // Before the proposal, which counts the person as one of the call.
+    if described
+        .as_ref()
+        .is_ok_and(|call| call.seats as usize >= SEATS)
+    {
+        let detail = format!("a call has at most {SEATS} seats");
+        return Err(Fault::new(Code::GroupFull, detail));
+    }
+    propose(session, call, answer_of(session, true, true)).await?;
+    if described.as_ref().is_err_and(is_silent) {
+        let (from, to) = (former.0, cluster_port.node().0);
+        propose(session, call, Change::MoveTo(MoveCall { from, to })).await?;
+    }
+    let value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
+    let forwarder = NodeId(running_call(&value, call.seq)?.forwarder);
+    take_seat(session, call, forwarder, &request.offer, 0).await
+}
+
+async fn take_seat(
+    session: &Session,
+    call: CallId,
+    forwarder: NodeId,
+    offer: &str,
+    seat: u64,
+) -> Result<Body, Fault> {
+    let recipient = &session.recipient;
+    let name = recipient.name.lock().clone();
+    let wanted = TakeSeat {
+        user: session.user.to_bytes(),
+        name,
+        offer: offer.to_owned(),
+        seat,
+        signed_out_ms: recipient.signed_out_ms,
+        until_ms: match recipient.account_session {
+            Some(_) => recipient.until_ms.load(Ordering::Relaxed),
+            None => session.token_ends_ms,
+        },
+        session: recipient.account_session.map(|claim| ClaimedSession {
+            id: claim.id,
+            seen: claim.seen,
+        }),
+    };
+    let request = call.request(What::TakeSeat(wanted));
+    let reply = session.core.cluster_port.call(forwarder, request).await?;
+    Ok(Body::CallSeat(reply.seat.ok_or(Code::Internal)?))
+}
+
+pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body, Fault> {
+    let call = CallId {
+        group: group_id(&request.group)?,
+        seq: request.seq,
+    };
+    let leave = What::LeaveSeat(LeaveSeat {
+        user: session.user.to_bytes(),
+        seat: request.seat,
+    });
+    let left = async {
+        let forwarder = forwarder_of(session, call).await?;
+        let cluster_port = &session.core.cluster_port;
+        cluster_port.call(forwarder, call.request(leave)).await
+    };
+    match left.await {
+        // The other one may have hung up first.
+        Err(fault) if fault.code != Code::TargetNotFound => Err(fault),
+        _ => Ok(Body::Ok(Done {})),
+    }
+}
+
+pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fault> {
+    let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
+    let member = session.member(group).await?;
+    let is_enough = |value: &GroupValue| value.call.is_some() || value.member_count > CROWD;
+    let value = newest_group(session, group, is_enough).await?;
+    let Some(running) = value.call.filter(|_| !value.dissolved) else {
+        return Ok(Body::Call(CallInfo::default()));
+    };
+    let seq = running.seq;
+    let people = calls.people(CallId { group, seq }, NodeId(running.forwarder));
+    let ring = ring::of(session, group, &value, &member, running);
+    let (people, ring) = tokio::join!(biased; people, ring);
+    let ring = ring?.unwrap_or_default();
+    Ok(Body::Call(CallInfo {
+        call: Some(running),
+        ring_ms: ring.left_ms,
+        caller: ring.caller,
+        caller_name: ring.caller_name,
+        people: people.people,
+        seats: people.seats,
+    }))
+}
