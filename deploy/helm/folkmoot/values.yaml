@@ -39,7 +39,9 @@ checkBeforeUpgrade: true
 serviceAccountName: ""
 
 # Keys of the configuration, such as `url: https://chat.example.org`.
-config: {}
+config:
+  # A call goes to one certain pod, which people outside of Kubernetes cannot reach.
+  calls: "off"
 
 storage:
   size: 50Gi

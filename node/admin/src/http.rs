@@ -1,6 +1,7 @@
 //! The HTTP servers for clients: HTTPS on the port number of QUIC, and HTTP without TLS for this
 //! machine. Browsers refuse many functions on pages whose certificate they do not trust.
-//! [`routes`] says what both serve. Nodes of the same region connect to the HTTPS port too.
+//! [`routes`] says what both serve. Nodes of the same region connect to the HTTPS port too, and
+//! so do calls without UDP.
 
 mod api;
 mod api_audit;
@@ -10,6 +11,7 @@ mod http_sessions;
 mod idle_connections;
 mod media;
 mod own_export;
+mod relay;
 mod routes;
 
 use std::io;
@@ -21,7 +23,7 @@ use axum::extract::ConnectInfo;
 use axum::middleware::AddExtension;
 use axum_server::Handle;
 use axum_server::accept::{Accept, NoDelayAcceptor};
-use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::boot::{NodeForwarder, Running};
 use folkmoot_transport::tls::TlsAcceptor;
 use folkmoot_transport::{NodeAcceptor, ws};
 use folkmoot_wire::limits;
@@ -33,6 +35,7 @@ use tokio::task::JoinHandle;
 use crate::admin::{self, Admin};
 use crate::app::{self, App, Pages, Reach};
 use connection_gate::ConnectionGate;
+use relay::RelayAcceptor;
 
 /// The running HTTP servers.
 pub struct Servers(Vec<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>);
@@ -59,9 +62,14 @@ pub fn serve(
     let tls = TlsAcceptor::new(&running.certificate, limits::HANDSHAKE_TIME)?;
     let tls = tls.with_challenges(running.challenge_answers());
     let tls = NodeAcceptor::before(tls, Arc::clone(&running.tcp));
-    let mut servers = vec![spawn(https, tls, running, with_app(Reach::Anywhere))?];
+    let mut servers = vec![spawn(
+        https,
+        (tls, running.calls.clone()),
+        running,
+        with_app(Reach::Anywhere),
+    )?];
     if let Some(local) = local {
-        let plain = NoDelayAcceptor::new();
+        let plain = (NoDelayAcceptor::new(), None);
         servers.push(spawn(local, plain, running, with_app(Reach::Loopback))?);
     }
     Ok(Servers(servers))
@@ -71,7 +79,7 @@ type Service = AddExtension<Router, ConnectInfo<SocketAddr>>;
 
 fn spawn<A>(
     listener: TcpListener,
-    acceptor: A,
+    (acceptor, calls): (A, Option<Arc<NodeForwarder>>),
     running: &Running,
     routes: Router,
 ) -> anyhow::Result<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>
@@ -84,7 +92,7 @@ where
     let handle = Handle::new();
     let gate = ConnectionGate::before(acceptor, running.node.edge.handshakes());
     let mut server = axum_server::from_tcp(listener)?
-        .acceptor(gate)
+        .acceptor(RelayAcceptor { gate, calls })
         .handle(handle.clone());
     server
         .http_builder()
@@ -106,8 +114,12 @@ impl Servers {
         running: &Running,
         routes: Router,
     ) -> anyhow::Result<()> {
-        self.0
-            .push(spawn(listener, NoDelayAcceptor::new(), running, routes)?);
+        self.0.push(spawn(
+            listener,
+            (NoDelayAcceptor::new(), None),
+            running,
+            routes,
+        )?);
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! The names, descriptions and sources of all metrics.
 
+mod calls;
 mod cases;
 mod health;
 mod histograms;
@@ -82,6 +83,7 @@ pub async fn render(running: &Running) -> String {
             counter!(SIGN_IN_FAILURES, "reason" => reason).absolute(count);
         }
         counter!(ACCOUNTS_CREATED).absolute(running.sign_in.tally.accounts());
+        calls::observe(running);
         cases::observe(open_cases);
         health::observe(running);
         health::observe_findings(&findings);

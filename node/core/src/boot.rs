@@ -5,6 +5,7 @@
 //! can read the keys and the store.
 
 mod authority;
+mod calls;
 mod certificate;
 mod client_keys;
 mod empty_folder;
@@ -77,6 +78,7 @@ use folkmoot_edge::EdgeOptions;
 use joining::{follows_all, record};
 use sockets::{Sockets, SystemNames};
 
+pub use calls::NodeForwarder;
 pub use certificate::CertificateState;
 pub use running_file::RunningFile;
 pub use sockets::{Addresses, Advertised, HttpSockets};
@@ -97,6 +99,8 @@ pub struct Running {
     pub certificate: EdgeCertificate,
     /// Its TCP connections with other nodes.
     pub tcp: Arc<NodeTcp>,
+    /// Carries the sound and the pictures of calls, unless they are off.
+    pub calls: Option<Arc<NodeForwarder>>,
     /// Its addresses.
     pub at: Addresses,
     /// Secret for client tokens; `None` if another program signs them with a private key.
@@ -278,12 +282,16 @@ async fn open(
         token_key: sign_in::public_key(&accounts)?,
         ..record(config, &identity, &at)
     };
+    let calls = calls::start(config, &at, &quic)?;
     let options = QuicConfig {
         bind: at.listen,
         edge: Some(certificate.clone()),
         identity: Some(node_identity),
         trust: None,
-        options: QuicOptions::default(),
+        options: QuicOptions {
+            other_datagrams: calls.clone().map(|calls| calls as _),
+            ..QuicOptions::default()
+        },
     };
     let quic = QuicEndpoint::on(quic, options)?;
     let tcp = quic.tcp().context("the QUIC endpoint has no identity")?;
@@ -367,6 +375,7 @@ async fn open(
             },
             find_users: config.text("find_users") != "off",
             previews,
+            forwarder: calls.clone().map(|calls| calls as _),
             may_invite_accounts: accounts.may_invite_accounts,
             steering: Arc::clone(&steering),
             commands: Some(Arc::clone(&commands) as Arc<dyn CommandService>),
@@ -439,6 +448,7 @@ async fn open(
         identity,
         certificate,
         tcp,
+        calls,
         at,
         jwt_secret,
         issuer,

@@ -266,6 +266,9 @@ impl Config {
         )?;
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
         self.one_of("link_previews", &["on", "off"], "`on` or `off`")?;
+        self.one_of("calls", &["on", "off"], "`on` or `off`")?;
+        self.above_zero("calls_mbit")?;
+        self.calls_addresses()?;
         self.number("opening_balance")?;
         self.one_of("s3_checksums", &["on", "off"], "`on` or `off`")?;
         self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
@@ -466,6 +469,22 @@ impl Config {
                 key,
                 "networks separated by commas, for example 10.1.0.0/16,10.2.0.7",
             )
+        })
+    }
+
+    /// The addresses in `calls_address`.
+    ///
+    /// # Errors
+    /// When one of them is no address of a machine with a port.
+    pub fn calls_addresses(&self) -> Result<Vec<SocketAddr>, ConfigError> {
+        let texts = self.text("calls_address").split(',').map(str::trim);
+        let addresses = texts.filter(|text| !text.is_empty()).map(|text| {
+            let address = text.parse::<SocketAddr>().ok();
+            address.filter(|address| !address.ip().is_unspecified() && address.port() > 0)
+        });
+        addresses.collect::<Option<_>>().ok_or_else(|| {
+            let expected = "IP addresses with ports, for example 203.0.113.7:443,[2001:db8::7]:443";
+            self.invalid("calls_address", expected)
         })
     }
 

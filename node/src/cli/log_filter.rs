@@ -27,9 +27,12 @@ const MODULES: [(&str, &str); 2] = [
 
 /// Parses a filter such as `folkmoot_node=debug,info`. openraft writes a warning for each message
 /// to a dead node, which hides the one line that names the node: it is off unless the filter
-/// names it.
+/// names it. So are the libraries of calls, in which anybody can cause a line for each packet.
 pub(super) fn parse(text: &str) -> Result<EnvFilter, ParseError> {
-    EnvFilter::try_new(format!("openraft=off,{}", expand(text)))
+    EnvFilter::try_new(format!(
+        "openraft=off,str0m=off,dimpl=off,is=off,sctp_proto=off,{}",
+        expand(text)
+    ))
 }
 
 /// Adds directives for the crates that were split off. If two directives name the same

@@ -7,6 +7,7 @@ mod app;
 mod backups;
 mod bad_input;
 mod bots;
+mod calls;
 mod certificates;
 mod chatting;
 mod client_tokens;

@@ -53,6 +53,11 @@ impl<S> FirstByteTimeout<S> {
         }
     }
 
+    /// The stream without these limits, for a protocol that has its own.
+    pub(super) fn into_inner(self) -> S {
+        self.inner
+    }
+
     /// Notices the response that turns this connection into a WebSocket.
     fn watch_response(&mut self, response: &[u8]) {
         if self.idle.is_some() && response.starts_with(WEBSOCKET) {

@@ -356,6 +356,21 @@ pub const KEYS: &[Key] = &[
         "end-to-end encryption of new conversations: `offer`, `direct` (apps preselect it for direct chats) or `off`",
     ),
     key(
+        "calls",
+        "on",
+        "`off`: this node's users cannot start or join calls, and it forwards none",
+    ),
+    key(
+        "calls_address",
+        "",
+        "IP addresses with ports at which people reach the UDP port of `listen`, separated by commas; default: the address of `advertise`",
+    ),
+    key(
+        "calls_mbit",
+        "200",
+        "bandwidth that this node may send for calls, in Mbit/s",
+    ),
+    key(
         "link_previews",
         "on",
         "`off`: this node reads no pages for the previews of links that its users send",

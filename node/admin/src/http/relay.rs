@@ -1,0 +1,115 @@
+//! Takes the connections of calls out of the HTTPS port. After the handshake, TURN begins with the
+//! byte 0, and HTTP with a letter.
+
+use std::io::{self, IoSlice};
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use axum_server::accept::Accept;
+use folkmoot_node_core::boot::NodeForwarder;
+use futures_util::future::{BoxFuture, FutureExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+
+use super::first_byte_timeout::FirstByteTimeout;
+
+/// An acceptor behind the gate, whose limits hold until the first byte has arrived.
+#[derive(Clone)]
+pub(super) struct RelayAcceptor<A> {
+    pub(super) gate: A,
+    /// `None`: all connections are HTTP.
+    pub(super) calls: Option<Arc<NodeForwarder>>,
+}
+
+impl<A, T, S> Accept<TcpStream, S> for RelayAcceptor<A>
+where
+    A: Accept<TcpStream, S, Stream = FirstByteTimeout<T>> + Clone + Send + 'static,
+    A::Future: Send,
+    A::Service: Send,
+    T: AsyncRead + AsyncWrite + Unpin + Send,
+    S: Send + 'static,
+{
+    type Stream = PutBack<FirstByteTimeout<T>>;
+    type Service = A::Service;
+    type Future = BoxFuture<'static, io::Result<(Self::Stream, A::Service)>>;
+
+    fn accept(&self, socket: TcpStream, service: S) -> Self::Future {
+        let Self { gate, calls } = self.clone();
+        async move {
+            let from = socket.peer_addr()?;
+            let (mut stream, service) = gate.accept(socket, service).await?;
+            let Some(calls) = calls else {
+                return Ok((
+                    PutBack {
+                        first: None,
+                        stream,
+                    },
+                    service,
+                ));
+            };
+            let first = Some(stream.read_u8().await?);
+            if first != Some(0) {
+                return Ok((PutBack { first, stream }, service));
+            }
+            let stream = stream.into_inner();
+            // In a box, so that the task of each client does not have the size of this future.
+            Box::pin(calls.forwarder.relay(PutBack { first, stream }, from)).await;
+            // After an error, the HTTP server leaves the connection alone.
+            Err(io::Error::other("the connection belonged to a call"))
+        }
+        .boxed()
+    }
+}
+
+/// A stream whose first byte was read, and is read again.
+pub(super) struct PutBack<S> {
+    first: Option<u8>,
+    stream: S,
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for PutBack<S> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        match self.first.take_if(|_| buf.remaining() > 0) {
+            Some(first) => {
+                buf.put_slice(&[first]);
+                Poll::Ready(Ok(()))
+            }
+            None => Pin::new(&mut self.stream).poll_read(cx, buf),
+        }
+    }
+}
+
+impl<S: AsyncWrite + Unpin> AsyncWrite for PutBack<S> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.stream).poll_write(cx, buf)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bufs: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.stream).poll_write_vectored(cx, bufs)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_flush(cx)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}

@@ -1,0 +1,128 @@
+//! Starts the forwarder of calls, and connects it with the edge and with the socket of QUIC.
+
+use std::fmt;
+use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::num::NonZero;
+use std::sync::Arc;
+
+use anyhow::Context;
+use async_trait::async_trait;
+use folkmoot_calls::{Forwarder, Options, Rights};
+use folkmoot_ports::calls::{self as port, CallId, Joining, Roster, SeatRights};
+use folkmoot_transport::OtherDatagrams;
+use folkmoot_wire::proto::{CallSeat, Role, SeatEnd};
+use folkmoot_wire::{Fault, UserId};
+
+use super::sockets::Addresses;
+use crate::config::Config;
+
+/// The forwarder of this node.
+pub struct NodeForwarder {
+    pub forwarder: Arc<Forwarder>,
+    /// Where browsers reach it without UDP.
+    relay_url: String,
+}
+
+impl fmt::Debug for NodeForwarder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("NodeForwarder").finish_non_exhaustive()
+    }
+}
+
+/// `None` if calls are off.
+pub(super) fn start(
+    config: &Config,
+    at: &Addresses,
+    quic: &UdpSocket,
+) -> anyhow::Result<Option<Arc<NodeForwarder>>> {
+    if config.text("calls") == "off" {
+        return Ok(None);
+    }
+    let mut addresses = config.calls_addresses()?;
+    if addresses.is_empty() {
+        addresses.push(at.advertise.addr);
+    }
+    let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
+    let options = Options {
+        addresses,
+        mbit: config.number("calls_mbit")?,
+        threads: (cores / 2).max(1),
+    };
+    let socket = quic.try_clone()?;
+    socket.set_nonblocking(true)?;
+    let forwarder = match Forwarder::start(options, socket) {
+        // The chat works at such an address, so the node starts.
+        Err(error)
+            if error.kind() == ErrorKind::InvalidInput && !config.is_set("calls_address") =>
+        {
+            tracing::info!(%error, "calls are off: set `calls_address`");
+            return Ok(None);
+        }
+        started => started.context("cannot start the forwarder of calls")?,
+    };
+    Ok(Some(Arc::new(NodeForwarder {
+        forwarder,
+        relay_url: format!("turns:{}?transport=tcp", at.advertise),
+    })))
+}
+
+fn id_of(CallId { group, seq }: CallId) -> folkmoot_calls::CallId {
+    folkmoot_calls::CallId { group, seq }
+}
+
+fn rights_of(rights: SeatRights) -> Rights {
+    Rights {
+        may_send: rights.may_send,
+        rank: rights.role,
+        is_admin: rights.role >= Role::Admin as i32,
+    }
+}
+
+impl OtherDatagrams for NodeForwarder {
+    fn receive(&self, from: SocketAddr, to: Option<IpAddr>, datagram: &[u8]) {
+        self.forwarder.receive(from, to, datagram);
+    }
+}
+
+#[async_trait]
+impl port::Forwarder for NodeForwarder {
+    async fn join(&self, call: CallId, joining: Joining) -> Result<CallSeat, Fault> {
+        let joining = folkmoot_calls::Joining {
+            call: id_of(call),
+            user: joining.user,
+            name: joining.name,
+            offer: joining.offer,
+            seat: joining.seat,
+            rights: rights_of(joining.rights),
+        };
+        Ok(CallSeat {
+            relay_url: self.relay_url.clone(),
+            ..self.forwarder.join(joining).await?
+        })
+    }
+
+    fn leave(&self, call: CallId, user: UserId, seat: u64) {
+        self.forwarder.leave(id_of(call), user, seat);
+    }
+
+    fn set_rights(&self, call: CallId, seat: u64, rights: SeatRights) {
+        (self.forwarder).set_rights(id_of(call), seat, rights_of(rights));
+    }
+
+    fn remove(&self, call: CallId, seat: u64) {
+        self.forwarder.remove(id_of(call), seat);
+    }
+
+    fn end(&self, call: CallId, why: SeatEnd) {
+        self.forwarder.end(id_of(call), why);
+    }
+
+    async fn roster(&self, call: CallId) -> Option<Roster> {
+        let roster = self.forwarder.roster(id_of(call)).await?;
+        Some(Roster {
+            people: roster.people,
+            is_ended_by_admin: roster.is_ended_by_admin,
+        })
+    }
+}
