@@ -85,3 +85,17 @@ test("quiet hours can go past midnight, and a pause ends", async () => {
   assert.deepEqual(quietAt({ from: 7 * 60, to: 22 * 60 }), [true, false, false, false, true]);
   assert.deepEqual(quietAt({ until: times[4].getTime() }), [false, false, true, true, false]);
 });
+
+test("a crowded call shows screens, the latest speakers and raised hands, each in its place", async () => {
+  const { tilesOf, columnsFor } = await appModule("calls/layout.ts");
+  const people = [{}, { camera: true }, { hand: true }, {}, { screen: true }, {}].map((one, at) => ({
+    seat: BigInt(at),
+    ...one,
+  }));
+  const shown = (most) =>
+    tilesOf(people, [5n], most)
+      .map(({ person, screen }) => `${person.seat}${screen ? "s" : ""}`)
+      .join(" ");
+  assert.deepEqual([shown(16), shown(4), shown(2)], ["4s 0 1 2 3 4 5", "4s 1 2 5", "4s 5"]);
+  assert.deepEqual([columnsFor(2, 390, 640), columnsFor(3, 920, 300), columnsFor(9, 1200, 900)], [1, 3, 3]);
+});

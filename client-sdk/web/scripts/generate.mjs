@@ -24,7 +24,7 @@ writeFileSync(inline, template);
 const proto = join(wire, "proto");
 const run = spawnSync(
   buf,
-  ["generate", proto, "--template", inline, "--path", join(proto, "folkmoot/v1/client.proto"), "--include-imports"],
+  ["generate", proto, "--template", inline, "--include-imports", ...["client", "call_channel"].flatMap((name) => ["--path", join(proto, `folkmoot/v1/${name}.proto`)])],
   { cwd: root, stdio: "inherit" },
 );
 rmSync(inline);

@@ -3,6 +3,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
 import { Background } from "./background.ts";
 import { fullJitter } from "./backoff.ts";
+import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
 import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.ts";
 import { EdgeFinder, EdgeList } from "./edges.ts";
@@ -11,6 +12,7 @@ import { Conversations } from "./conversations.ts";
 import { Deferred } from "./deferred.ts";
 import { Emitter } from "./emitter.ts";
 import type { Encryption } from "./encryption/types.ts";
+import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
 import { Gate } from "./gate.ts";
 import {
@@ -30,7 +32,7 @@ import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
 import { mediaBase, mediaRequest } from "./media_http.ts";
-import { Meeting, type Place } from "./meetings.ts";
+import type { Meeting, Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
 import { Own } from "./own.ts";
@@ -40,7 +42,7 @@ import { browserPlatform } from "./platform/browser.ts";
 import type { FileData, Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
-import { search, type SearchOptions, type SearchPage } from "./search_pages.ts";
+import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import type { Owner, Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
@@ -294,6 +296,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
       const opened = group;
+      const rings = (entry: Entry): boolean => beginsCall(entry) && entry.mentions.includes(opened.me ?? "");
+      group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
       for (const event of ["entries", "older"] as const) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
       if (this.#session !== undefined) void group.attach(this.#session);
@@ -352,9 +356,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */
-  meet(digits: string, place: Place): Promise<Meeting> {
+  async meet(digits: string, place: Place): Promise<Meeting> {
     const host = { session: () => this.#need(), random: this.#random, open: (group: string) => this.group(group) };
-    return Meeting.begin(host, digits, place);
+    return (await import("./meetings.ts")).Meeting.begin(host, digits, place);
   }
 
   /** Joins an open group, and opens it. Existing members can call it too. */
@@ -428,8 +432,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
    * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
    * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
    */
-  search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
-    return search(this, query, options);
+  async search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
+    return (await import("./search_pages.ts")).search(this, query, options);
   }
 
   /** Counts the unread messages in all groups of this user, without fetching them. */

@@ -99,6 +99,8 @@ export type ClientEvents = {
   edges: readonly EdgeInfo[];
   /** At most one event a second for a group, but a mention of this user is reported at once. */
   bump: Bumped;
+  /** An open group has a further message whose call rang this user, at this time. `Rings` listens to this. */
+  called: { readonly group: string; readonly time: number };
   /** Notes of an open group have changed. `Notebook` listens to this. */
   notes: Notes;
   /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */

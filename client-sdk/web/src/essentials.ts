@@ -3,6 +3,7 @@ export type { AppData } from "./app_data.ts";
 export type { Attachment, Extras } from "./attachments.ts";
 export { badge } from "./badge.ts";
 export type { Bots, SlashCommand, Webhook } from "./bots.ts";
+export type { CallSummary } from "./calls/summary.ts";
 export type { Carrier } from "./carriers.ts";
 export type { ClusterName } from "./edges.ts";
 export { Folkmoot } from "./client.ts";

@@ -73,6 +73,8 @@ export interface GroupSettings {
   readonly membersPin?: boolean | undefined;
   /** What the application has turned off for members. */
   readonly off?: readonly GroupFeature[] | undefined;
+  /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
+  readonly call?: { readonly seq: number; readonly camera: boolean } | undefined;
   /** Names this state of name, topic, announcement and pins. */
   readonly version: Uint8Array;
 }
@@ -193,6 +195,7 @@ export class LiveSettings {
       membersPin: value.membersPin,
       off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
       version: profile.version,
+      ...(value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }),
     };
   }
 

@@ -1,5 +1,6 @@
-/** Keeps the reactions, the votes, the red packets and the numbers of replies of a group's newest messages for visits without a connection. */
+/** Keeps the reactions, the votes, the red packets, the calls and the numbers of replies of a group's newest messages for visits without a connection. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { answerToWire } from "./calls/summary.ts";
 import { ResponsesSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdBytes } from "./ids.ts";
 import { KEEP_RESPONSES_MS, RESPONSES_MAX } from "./limits.ts";
@@ -12,21 +13,22 @@ const OLDEST = 0n;
 
 function bytesOf(view: View): Uint8Array {
   const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message) }));
-  const answered = newest.filter(({ reactions, poll, packet, replies }) => (
-    reactions.length > 0 || poll !== undefined || packet !== undefined || replies > 0
+  const answered = newest.filter(({ reactions, poll, packet, call, replies }) => (
+    reactions.length > 0 || poll !== undefined || packet !== undefined || call !== undefined || replies > 0
   ));
   return toBinary(ResponsesSchema, create(ResponsesSchema, {
     countedTo: BigInt(newest.at(-1)?.seq ?? 0),
-    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0, repliers }) => ({
+    messages: answered.map(({ seq, reactions, poll, packet, call, replies, lastReply = 0, repliers }) => ({
       seq: BigInt(seq), replies: BigInt(replies), lastReply: BigInt(lastReply), repliers: repliers.map(userIdBytes),
       reactions: {
         change: OLDEST, counts: reactions.map(({ emoji, count }) => ({ emoji, count: BigInt(count) })),
         ...(poll && { poll: { votes: poll.options.map(({ votes }) => BigInt(votes)), voters: BigInt(poll.voters), closed: poll.closed } }),
         ...(packet && { packet: packetToWire(packet) }),
+        ...(call && { call: { ...call, answeredMs: BigInt(call.answeredAt), endedMs: BigInt(call.endedAt) } }),
       },
       own: {
         change: OLDEST, emoji: reactions.filter((one) => one.own).map((one) => one.emoji),
-        shareCents: BigInt(packet?.own ?? 0),
+        shareCents: BigInt(packet?.own ?? 0), ringAnswer: answerToWire(call),
         choices: poll?.options.flatMap(({ own }, at) => (own ? [at] : [])) ?? [],
       },
     })),

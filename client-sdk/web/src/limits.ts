@@ -154,6 +154,11 @@ export const POLL_OPTIONS_MAX = 12;
 export const HOLDS_POLL = 8;
 /** The same for messages with a red packet. */
 export const HOLDS_PACKET = 16;
+/** The same for messages that begin a call, and the text that nodes give them. */
+export const HOLDS_CALL = 32;
+export const CALL_TEXT = "📞 Call";
+/** Members whom one call can ring. */
+export const RUNG_MAX = 50;
 /** Shares of a red packet, and their largest average in cents. */
 export const PACKET_SHARES_MAX = 100;
 export const PACKET_SHARE_MAX = 20_000;

@@ -65,8 +65,8 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   author: string | undefined,
 ): Promise<{ group: Target; post: Post }[]> {
   if (message === undefined || message.recalled || message.unreadable) throw FolkmootError.of(Code.TargetNotFound);
-  if (message.packet ?? message.disappears) {
-    throw new TypeError("a red packet or a disappearing message cannot be forwarded");
+  if (message.packet ?? message.call ?? message.disappears) {
+    throw new TypeError("a red packet, a call or a disappearing message cannot be forwarded");
   }
   const { text, forwarded, poll, preview, contentKind, data } = message;
   const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;

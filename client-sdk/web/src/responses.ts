@@ -1,4 +1,5 @@
 /** What members answered to the messages of a view: reactions, votes, and replies in threads. This module does no I/O. */
+import { summaryOf, type CallSummary } from "./calls/summary.ts";
 import type { MessageReactions, OwnReactions, Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdText } from "./ids.ts";
 import { REPLIERS } from "./limits.ts";
@@ -171,6 +172,11 @@ export class Responses {
   packet(seq: number, packet: Packet | undefined): Packet | undefined {
     const told = this.#reactions.get(seq)?.packet;
     return packet === undefined || told === undefined ? packet : sharedOut(packet, told, this.#own.get(seq)?.shareCents ?? 0n);
+  }
+
+  /** Returns the state of the call that a message has begun. */
+  call(seq: number): CallSummary {
+    return summaryOf(this.#reactions.get(seq)?.call, this.#own.get(seq)?.ringAnswer);
   }
 
   /** Adds a reply of the view. */

@@ -1,6 +1,7 @@
 /** The messages of one group as users see them: with edits and recalls applied. This module does no I/O. */
 import type { AppData } from "./app_data.ts";
 import { NO_EXTRAS, type Attachment } from "./attachments.ts";
+import { beginsCall, summaryOf, type CallSummary } from "./calls/summary.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry, EntryKind } from "./entry.ts";
 import { userIdText } from "./ids.ts";
@@ -43,6 +44,8 @@ export interface Message {
   readonly poll: Poll | undefined;
   /** `group.take` takes a share. */
   readonly packet: Packet | undefined;
+  /** The call that this message has begun. Its text is only for applications that show no calls. */
+  readonly call?: CallSummary | undefined;
   /** Seq of the latest edit. */
   readonly edited: number | undefined;
   readonly recalled: boolean;
@@ -79,7 +82,7 @@ export type Change =
   | { readonly kind: "edited"; readonly seq: number }
   /** The message has no text anymore. Applications with a store of their own delete it there too. */
   | { readonly kind: "recalled"; readonly seq: number }
-  /** The message has other reactions, votes or shares, or another number of replies. */
+  /** The message has other reactions, votes or shares, another number of replies, or its call has another state. */
   | { readonly kind: "responses"; readonly seq: number }
   /** The user has deleted messages, on any device: the view no longer has them. */
   | { readonly kind: "hidden" }
@@ -101,6 +104,7 @@ const set = (seq: bigint): number | undefined => (seq === 0n ? undefined : Numbe
 const NOT_OPENED = { unreadable: undefined, proof: undefined };
 const withdrawn = (message: Message): Message => ({
   ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS, ...(opened(message) && NOT_OPENED),
+  ...(message.call && { call: undefined }),
   entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: undefined, erased: true, ...(opened(message) && NOT_OPENED) },
 });
 
@@ -119,6 +123,7 @@ export function messageOf(entry: Entry): Message {
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread), disappears: set(entry.header.eraseAtMs),
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, repliers: NO_REPLIES.repliers, entry,
     forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, mentionsAll: entry.mentionsAll, alsoInGroup: entry.header.alsoInGroup, ...opened(entry),
+    ...(beginsCall(entry) && !entry.erased && { call: summaryOf(), text: entry.text }),
   };
 }
 
@@ -313,10 +318,11 @@ export class View extends Emitter<ViewEvents> {
       const { replies, lastReply, repliers } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
       const poll = this.#responses.poll(seq, message.poll);
       const packet = this.#responses.packet(seq, message.packet);
+      const call = message.call && this.#responses.call(seq);
       const isSame = replies === message.replies && lastReply === message.lastReply && repliers.join() === message.repliers.join()
-        && samePoll(poll, message.poll) && samePacket(packet, message.packet);
+        && samePoll(poll, message.poll) && samePacket(packet, message.packet) && JSON.stringify(call) === JSON.stringify(message.call);
       if (isSame && sameReactions(reactions, message.reactions)) continue;
-      after.set(at, { ...message, reactions, poll, packet, replies, lastReply, repliers });
+      after.set(at, { ...message, reactions, poll, packet, replies, lastReply, repliers, ...(call && { call }) });
       changes.push({ kind: "responses", seq });
     }
     if (changes.length > 0) this.#messages = before.map((message, at) => after.get(at) ?? message);

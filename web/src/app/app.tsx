@@ -34,6 +34,9 @@ const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
 const KeysDialog = lazyPart(() => import("./encryption/dialog.tsx"), "KeysDialog");
 const Alerts = optionalPart(() => import("./alerts/alerts.tsx"), "Alerts");
 const NewNotices = optionalPart(() => import("./reports/notices.tsx"), "NewNotices");
+const Calls = optionalPart(() => import("./calls/calls.tsx"), "Calls");
+const loadCallButtons = () => import("./calls/buttons.tsx");
+const calls = { Buttons: optionalPart(loadCallButtons, "CallButtons"), Banner: optionalPart(loadCallButtons, "CallBanner"), Action: optionalPart(loadCallButtons, "CallAction") };
 
 export function App() {
   const route = useRoute();
@@ -53,7 +56,7 @@ export function App() {
   const page = useHost();
   const { notifications } = usePreferences();
   const host = useMemo(() => ({
-    ...page, editProfile: () => setDialog("settings"), openKeys: () => setDialog("keys"),
+    ...page, calls, editProfile: () => setDialog("settings"), openKeys: () => setDialog("keys"),
     enableNotifications: canNotify && !notifications ? () => void import("./notifications.ts").then(({ setNotifications }) => setNotifications(session, true)) : undefined,
   }), [page, session, notifications]);
   const title = useTitle(conversations.find((one) => one.group === route.group));
@@ -92,6 +95,7 @@ export function App() {
   return (
     <HostProvider value={host}><div className={`app shows-${shows}${hasMovedUp() ? " has-moved-up" : ""}`}>
       <Sidebar current={route.group} onNew={() => setDialog("new")} onSettings={() => setDialog("settings")} onFound={find} />
+      <Suspense><Calls /></Suspense>
       <div className="stage" onPointerDown={swipeBack}>
         <Connection />
         {route.page === "friends" ? <Boundary><Suspense><Friends /></Suspense></Boundary>

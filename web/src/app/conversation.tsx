@@ -59,7 +59,7 @@ export function Conversation({ group, route, target, onReached }: {
   target?: number | undefined; onReached?: () => void;
 }) {
   const { id } = group;
-  const { go, root, ownsPage } = useHost();
+  const { go, root, ownsPage, calls } = useHost();
   const conversation = useConversation(id);
   const me = useMe();
   const composer = useRef<ComposerHandle>(null);
@@ -125,6 +125,7 @@ export function Conversation({ group, route, target, onReached }: {
         {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} />}
         {isOutside ? <Outside group={group} /> : (
           <>
+            <Suspense>{calls && <calls.Banner group={group} />}</Suspense>
             <Suspense>{hit === undefined ? <Above key={id} group={group} panel={route.panel} /> : <SearchSteps group={group} hit={hit} onHit={openHit} />}</Suspense>
             <SelectionProvider value={selection}>
               <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
@@ -153,7 +154,7 @@ export function Conversation({ group, route, target, onReached }: {
 
 function Head({ group, conversation, title, route }: { group: Group; conversation: Summary | undefined; title: string; route: Route }) {
   useEvents(group, "members");
-  const { go, back, ownsPage } = useHost();
+  const { go, back, ownsPage, calls } = useHost();
   const menu = useConversationMenu(group);
   const peer = conversation?.peer;
   const isOnline = useOnline().has(peer);
@@ -182,6 +183,7 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
           {line !== "" && <small className={isOnline ? "is-online" : undefined}>{line}</small>}
         </span>
       </button>
+      <Suspense>{calls && <calls.Buttons group={group} />}</Suspense>
       {isOn("search") && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
       {isOn("threads") && <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />}
       {isOn("notes") && <IconButton icon="note" className="no-phone" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />}

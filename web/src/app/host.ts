@@ -1,7 +1,7 @@
 /** What components need from the page that shows them: the app, the demo, or another application. */
-import { createContext, useContext, type ReactNode } from "react";
+import { createContext, useContext, type ComponentType, type ReactNode } from "react";
 import type { Features } from "../components/props.ts";
-import type { Message } from "./sdk.ts";
+import type { Group, Message } from "./sdk.ts";
 
 /** What a page needs to draw a message. One that is not in the log yet has no `message`. */
 export interface Body extends Pick<Message, "contentKind" | "data" | "text" | "sender"> {
@@ -46,6 +46,12 @@ export interface Host {
   readonly openKeys?: () => void;
   /** Asks the browser for notifications. Missing if they are on, or impossible. */
   readonly enableNotifications?: (() => void) | undefined;
+  /** The ways into a call, if the page has calls: in the head of a conversation, below it, and in the line of a call. */
+  readonly calls?: {
+    readonly Buttons: ComponentType<{ group: Group }>;
+    readonly Banner: ComponentType<{ group: Group }>;
+    readonly Action: ComponentType<{ group: Group; camera: boolean; isRunning: boolean }>;
+  };
   /** What the page hides. Ask `useFeatures`, which also knows what the server forbids. */
   readonly features?: Features | undefined;
   /** Returns what stands in the place of a message's text: `usual`, unless the page draws this kind itself. */

@@ -16,10 +16,11 @@ import { optionalPart } from "./parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "./parts/popover.tsx";
 import { short, t } from "./preferences.ts";
 import { useOnline } from "./presence.ts";
-import { badge, type Conversation } from "./sdk.ts";
+import { badge, CALL_TEXT, type Conversation } from "./sdk.ts";
 import { isMarkedAsSaved, useTitle } from "./title.ts";
 
 const Ticks = optionalPart(() => import("./list_ticks.tsx"), "Ticks");
+const LastCall = optionalPart(() => import("./calls/line.tsx"), "LastCall");
 
 /** Height of a conversation in the list. */
 const ENTRY_PX = 68;
@@ -147,6 +148,7 @@ export function Entry({
               last !== undefined &&
               last.sender === me &&
               !last.recalled &&
+              last.text !== CALL_TEXT &&
               !isSaved && (
                 <Suspense>
                   <Ticks group={group} seq={last.seq} />
@@ -175,6 +177,10 @@ export function Entry({
               <em>{t.recalledShort}</em>
             ) : isBlocked ? (
               <em>{t.friends.collapsed}</em>
+            ) : last.text === CALL_TEXT ? (
+              <Suspense fallback={t.call}>
+                <LastCall key={last.seq} conversation={conversation} last={last} fallback={t.call} />
+              </Suspense>
             ) : (
               <>
                 {(peer === undefined || last.sender !== peer) && sender !== "" && !(isSaved && last.sender === me) && (

@@ -44,7 +44,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const isOnInOwnGroup = useFeatures();
   const mayCreate = useRights().may("create");
   const role = useRole(group);
-  const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet } = message;
+  const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet, call } = message;
   const hasMoney = packet !== undefined && (packet.state === "waiting" || (packet.state === "open" && packet.taken < packet.shares));
   const isOwn = sender === me;
   const isAdmin = role >= Role.ADMIN;
@@ -92,13 +92,13 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
   const isReadable = message.unreadable === undefined;
-  const mayEdit = isOwn && isReadable && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
+  const mayEdit = isOwn && call === undefined && isReadable && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
   const usual: (MenuItem | false)[] = [
     !isFrozen && (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
     openThread,
-    text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
+    text !== "" && call === undefined && { icon: "copy", text: t.copy, run: () => void copy(text) },
     mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
-    isOn("forwarding") && isReadable && packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+    isOn("forwarding") && isReadable && (packet ?? call) === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
   ];
   const others: (MenuItem | false)[] = [
     mayCreate && isOnInOwnGroup("scheduling") && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },

@@ -2,6 +2,7 @@
 import { useState } from "react";
 import { AccountSettings } from "./accounts/settings.tsx";
 import { AlertSettings } from "./alerts/settings.tsx";
+import { CallSetting } from "./calls/setting.tsx";
 import { useEncryption } from "./encryption/hooks.ts";
 import { ownWords } from "./encryption/own_texts.ts";
 import { useHost } from "./host.ts";
@@ -41,6 +42,7 @@ export function Settings({ onClose }: { onClose: () => void }) {
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}
       <AlertSettings />
       <ReceiptsSetting />
+      <CallSetting />
       <DownloadData />
       {store.problem !== undefined && <p className="problem">{t.storeProblem}: {store.problem}</p>}
       <details className="shortcuts no-phone">

@@ -11,13 +11,13 @@ import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { type GroupPreview } from "./invites.js";
 import { type LinkPreview } from "./link_preview.js";
 import { Media } from "./media.js";
-import { Meeting, type Place } from "./meetings.js";
+import type { Meeting, Place } from "./meetings.js";
 import { type MemberPage, type MemberQuery } from "./members.js";
 import { People } from "./people.js";
 import type { FileData } from "./platform/platform.js";
 import { Push } from "./push.js";
 import { Reports } from "./reports.js";
-import { type SearchOptions, type SearchPage } from "./search_pages.js";
+import type { SearchOptions, SearchPage } from "./search_pages.js";
 import { type Reply, type ReplyCase, type Request } from "./session.js";
 import type { Store } from "./store/store.js";
 export declare class Folkmoot extends Emitter<ClientEvents> {

@@ -3,6 +3,7 @@ export type { AppData } from "./app_data.js";
 export type { Attachment, Extras } from "./attachments.js";
 export { badge } from "./badge.js";
 export type { Bots, SlashCommand, Webhook } from "./bots.js";
+export type { CallSummary } from "./calls/summary.js";
 export type { Carrier } from "./carriers.js";
 export type { ClusterName } from "./edges.js";
 export { Folkmoot } from "./client.js";

@@ -59,6 +59,11 @@ export interface GroupSettings {
     readonly membersPin?: boolean | undefined;
     /** What the application has turned off for members. */
     readonly off?: readonly GroupFeature[] | undefined;
+    /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
+    readonly call?: {
+        readonly seq: number;
+        readonly camera: boolean;
+    } | undefined;
     /** Names this state of name, topic, announcement and pins. */
     readonly version: Uint8Array;
 }

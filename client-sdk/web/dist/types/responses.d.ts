@@ -1,4 +1,5 @@
 /** What members answered to the messages of a view: reactions, votes, and replies in threads. This module does no I/O. */
+import { type CallSummary } from "./calls/summary.js";
 import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
@@ -41,6 +42,8 @@ export declare class Responses {
     poll(seq: number, poll: Poll | undefined): Poll | undefined;
     /** Returns the red packet of a message with what was taken. */
     packet(seq: number, packet: Packet | undefined): Packet | undefined;
+    /** Returns the state of the call that a message has begun. */
+    call(seq: number): CallSummary;
     /** Adds a reply of the view. */
     reply(thread: number, seq: number, sender: string): void;
     /**

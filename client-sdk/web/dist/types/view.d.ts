@@ -1,6 +1,7 @@
 /** The messages of one group as users see them: with edits and recalls applied. This module does no I/O. */
 import type { AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
+import { type CallSummary } from "./calls/summary.js";
 import { Emitter } from "./emitter.js";
 import type { Entry, EntryKind } from "./entry.js";
 import type { LinkPreview } from "./link_preview.js";
@@ -40,6 +41,8 @@ export interface Message {
     readonly poll: Poll | undefined;
     /** `group.take` takes a share. */
     readonly packet: Packet | undefined;
+    /** The call that this message has begun. Its text is only for applications that show no calls. */
+    readonly call?: CallSummary | undefined;
     /** Seq of the latest edit. */
     readonly edited: number | undefined;
     readonly recalled: boolean;
@@ -82,7 +85,7 @@ export type Change =
     readonly kind: "recalled";
     readonly seq: number;
 }
-/** The message has other reactions, votes or shares, or another number of replies. */
+/** The message has other reactions, votes or shares, another number of replies, or its call has another state. */
  | {
     readonly kind: "responses";
     readonly seq: number;

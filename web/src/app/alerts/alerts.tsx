@@ -1,5 +1,6 @@
 /** Tells the user about new messages while the app is open: with a sound, a banner, or a notification of the page. */
 import { useEffect, useRef, useState } from "react";
+import { readCall } from "../../../../client-sdk/web/src/calls/read.ts";
 import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/src/notify.ts";
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
@@ -11,7 +12,7 @@ import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { preferencesNow, t } from "../preferences.ts";
 import { go, routeNow, useRoute } from "../route.ts";
-import { type Conversation, hlcMillis } from "../sdk.ts";
+import { CALL_TEXT, type Conversation, hlcMillis } from "../sdk.ts";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { isMarkedAsSaved, useTitle } from "../title.ts";
 import { type Alert, currentLine, onPossibleChange, watchEditMentions, withMessage } from "./messages.ts";
@@ -29,10 +30,17 @@ const CATCH_UP_MS = 3_000;
 /** An open group can count a reply so long before the list has its entry. It must not alert twice. */
 const SAME_REPLY_MS = 2_000;
 
+async function isRinging(client: Chat["client"], group: string): Promise<boolean> {
+  const call = await readCall(client, group).catch(() => undefined);
+  return call !== undefined && call.ringMs > 0 && "RTCPeerConnection" in globalThis;
+}
+
 /** Whether the user's settings for the conversation want a notification. */
 async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
   const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
+  // A ring needs no banner. A user who is away gets a notification, which outlasts the ring.
+  if (message?.text === CALL_TEXT && (muted || (!client.away && (await isRinging(client, group))))) return false;
   const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
   // An unread message among the saved ones is a reminder.
   const isOwn = message !== undefined && message.sender === me && !isMarkedAsSaved(conversation);

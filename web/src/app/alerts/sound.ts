@@ -22,9 +22,23 @@ export function prepareSound(): void {
     .catch(() => {});
 }
 
+let users = 0;
+
+/** Lets the output run during this work. Does nothing on a page that the user has not touched. */
+export async function withOutput(work: (output: AudioContext) => Promise<unknown>): Promise<void> {
+  const output = audio;
+  if (output === undefined) return;
+  users++;
+  void output.resume().catch(() => {});
+  try {
+    await work(output);
+  } finally {
+    if (--users === 0) await output.suspend(); // a running output costs battery
+  }
+}
+
 async function play(output: AudioContext): Promise<void> {
   const pause = new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-  void output.resume().catch(() => {});
   for (const [frequency, delay] of TONES) {
     const start = output.currentTime + delay;
     const [tone, volume] = [new OscillatorNode(output, { frequency }), new GainNode(output, { gain: 0 })];
@@ -35,18 +49,16 @@ async function play(output: AudioContext): Promise<void> {
     tone.stop(start + TONE_SECONDS);
   }
   await pause;
-  await output.suspend(); // a running output costs battery
 }
 
 let isPlaying = false;
 
 export async function playSound(): Promise<void> {
-  const output = audio;
-  if (output === undefined || isPlaying) return;
+  if (audio === undefined || isPlaying) return;
   isPlaying = true;
   try {
-    if (navigator.locks === undefined) await play(output);
-    else await navigator.locks.request("folkmoot sound", { ifAvailable: true }, (lock) => lock && play(output));
+    if (navigator.locks === undefined) await withOutput(play);
+    else await navigator.locks.request("folkmoot sound", { ifAvailable: true }, (lock) => lock && withOutput(play));
   } finally {
     isPlaying = false;
   }

@@ -299,7 +299,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       endAbout();
     } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();
-      if (message === undefined || message.unreadable !== undefined || message.poll !== undefined || message.packet !== undefined) return;
+      if (message === undefined || (message.unreadable ?? message.poll ?? message.packet ?? message.call) !== undefined) return;
       event.preventDefault();
       onAbout({ kind: "edit", message });
     }

@@ -2,7 +2,7 @@
 import { plain } from "../markup.ts";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { isEncrypted, type Attachment, type Group, type LastLine, type Message } from "../sdk.ts";
+import { CALL_TEXT, isEncrypted, type Attachment, type Group, type LastLine, type Message } from "../sdk.ts";
 
 /** Downloads a file, under its own name. */
 export async function download(group: Group, { object, name }: Attachment): Promise<void> {
@@ -19,6 +19,7 @@ const WORDS = /^\[(?:(?:(\d+) )?photos?|(video)|(voice message)|file: (.+))\]$/;
 
 /** The newest line of a conversation, with these words in the user's language. */
 export function lineOf(text: string): string {
+  if (text === CALL_TEXT) return t.call;
   const found = WORDS.exec(text);
   if (found === null) return plain(text);
   const [, count = "1", video, voice, file] = found;
@@ -45,6 +46,7 @@ export function inWords(message: Contents & Pick<Message, "unreadable" | "signer
 /** What a message without text contains, in words. */
 function contentsInWords({ text, attachments, poll, packet }: Contents): string {
   const [first] = attachments;
+  if (text === CALL_TEXT) return t.call;
   if (text === "" && packet !== undefined) return `🧧 ${packet.greeting}`;
   if (text === "" && poll !== undefined) return `📊 ${poll.question}`;
   if (text !== "" || first === undefined) return text;

@@ -205,6 +205,7 @@ export const en = {
   onlyPreview: (why: string) => `This is only the preview. ${why}`,
   video: "Video",
   voice: "Voice message",
+  call: "📞 Call",
   play: "Play",
   pause: "Pause",
   speed: "Speed",

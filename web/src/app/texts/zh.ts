@@ -196,6 +196,7 @@ export const zh: Texts = {
   onlyPreview: (why) => `这只是预览图。${why}`,
   video: "视频",
   voice: "语音消息",
+  call: "📞 通话",
   play: "播放",
   pause: "暂停",
   speed: "速度",

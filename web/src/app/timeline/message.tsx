@@ -19,12 +19,13 @@ import { MessageBody } from "./body.ts";
 import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
-import { PACKET_PX } from "./rows.ts";
+import { CALL_PX, PACKET_PX } from "./rows.ts";
 import { ThreadDraft } from "./thread_drafts.tsx";
 import { threadTargets } from "./thread_target.ts";
 import { useTouches } from "./touch.ts";
 
 const PacketCard = optionalPart(() => import("../packets/packet.tsx"), "PacketCard");
+const CallLine = optionalPart(() => import("../calls/line.tsx"), "CallLine");
 const LinkCard = optionalPart(() => import("../links/card.tsx"), "LinkCard");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
@@ -56,7 +57,7 @@ export const MessageRow = memo(function MessageRow(props: MessageProps) {
 
 function ShownMessage(props: MessageProps) {
   const { group, message, isContinued, isMarked = false, quoted, hasReceipt = false, isOnline = false, inThread = false } = props;
-  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, mentions, thread, alsoInGroup, attachments, forwarded, poll, packet, entry, unreadable, signer } = message;
+  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, mentions, thread, alsoInGroup, attachments, forwarded, poll, packet, call, entry, unreadable, signer } = message;
   // An edit that only adds or removes the preview of a link has not changed what the sender said.
   const edited = text === entry.text && text.includes("://") ? undefined : message.edited;
   const me = useMe();
@@ -65,7 +66,7 @@ function ShownMessage(props: MessageProps) {
   const [isPointed, setPointed] = useState(false);
   const nick = useNamesIn(group)(sender, message.nick);
   const isOwn = sender === me;
-  const isForMe = !recalled && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
+  const isForMe = !recalled && call === undefined && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
   const [firstReactions] = useState(reactions);
   const touches = useTouches(message);
@@ -107,7 +108,9 @@ function ShownMessage(props: MessageProps) {
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <Suspense fallback={<CardOutline height={PACKET_PX} />}><PacketCard group={group} packet={packet} message={message} /></Suspense>}
-        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? <UnreadableLine unreadable={unreadable} isOwn={isOwn} /> : (
+        {recalled ? <p className="is-recalled">{t.recalled}</p> : unreadable !== undefined ? <UnreadableLine unreadable={unreadable} isOwn={isOwn} /> : call !== undefined ? (
+          <Suspense fallback={<CardOutline height={CALL_PX} />}><CallLine group={group} message={message} call={call} fallback={text} /></Suspense>
+        ) : (
           <MessageBody group={group.id} message={message} sender={sender} text={text} contentKind={message.contentKind} data={message.data}>
             {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
               <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>

@@ -186,11 +186,13 @@ export function firstUnread(rows: readonly Row[], read: number, head: number, me
 }
 
 export const PACKET_PX = 90;
+export const CALL_PX = 48;
 export const pollHeight = ({ options }: { readonly options: readonly unknown[] }): number => 90 + 44 * options.length;
 
 export const sizeOf = (row: Row | undefined): number => {
   if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line" || row.kind === "deleted" || row.kind === "keys") return 30;
   if (row.kind === "waiting") return 100;
+  if (row.kind === "message" && row.message.call !== undefined) return 30 + CALL_PX;
   const isPacket = row.kind === "message" && row.message.packet !== undefined;
   const { text, attachments, poll } = row.kind === "outgoing" ? row.outgoing : row.kind === "tentative" ? row.entry : row.message;
   const pictures = attachments.filter(isPicture);

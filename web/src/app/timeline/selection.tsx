@@ -57,7 +57,8 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
     attempt(work);
     onEnd();
   };
-  const asText = (): string => present.map((message) => `${senderName(message)}, ${dayAndTime(message.time)}\n${inWords(message)}`).join("\n\n");
+  const copied = present.filter(({ call }) => call === undefined);
+  const asText = (): string => copied.map((message) => `${senderName(message)}, ${dayAndTime(message.time)}\n${inWords(message)}`).join("\n\n");
   const recall = async (): Promise<void> => {
     for (const { seq } of present) await group.moderation.recall(seq);
   };
@@ -65,8 +66,8 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
     <div className="selection-bar" role="toolbar" aria-label={t.actions}>
       <IconButton icon="close" label={t.cancel} onClick={onEnd} />
       <strong className="grow" role="status">{words.selected(all.length)}</strong>
-      <IconButton icon="copy" label={t.copy} disabled={present.length === 0} onClick={finish(() => copy(asText()))} />
-      {isOn("forwarding") && <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears, unreadable }) => (disappears ?? unreadable) !== undefined)} onClick={() => setAsks("forward")} />}
+      <IconButton icon="copy" label={t.copy} disabled={copied.length === 0} onClick={finish(() => copy(asText()))} />
+      {isOn("forwarding") && <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears, unreadable, call }) => (disappears ?? unreadable ?? call) !== undefined)} onClick={() => setAsks("forward")} />}
       <IconButton icon="trash" label={words.remove} onClick={() => setAsks("delete")} />
       {asks === "forward" && <Forward group={group} messages={present} onClose={() => setAsks(undefined)} onSent={onEnd} />}
       {asks === "delete" && (

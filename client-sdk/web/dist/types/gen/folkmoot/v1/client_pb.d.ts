@@ -1,5 +1,6 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook } from "./bots_pb.js";
+import type { AnswerRing, CallInfo, CallSeat, GetCall, JoinCall, LeaveCall, StartCall } from "./calls_pb.js";
 import type { Contacts, GetContacts, SetCard, UpdateContact } from "./contacts_pb.js";
 import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PollRules, QuietTime, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
@@ -556,6 +557,36 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         value: ReportUnreadable;
         case: "reportUnreadable";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.StartCall start_call = 190;
+         */
+        value: StartCall;
+        case: "startCall";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AnswerRing answer_ring = 191;
+         */
+        value: AnswerRing;
+        case: "answerRing";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.JoinCall join_call = 192;
+         */
+        value: JoinCall;
+        case: "joinCall";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.LeaveCall leave_call = 193;
+         */
+        value: LeaveCall;
+        case: "leaveCall";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetCall get_call = 194;
+         */
+        value: GetCall;
+        case: "getCall";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -860,6 +891,18 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: OwnKeys;
         case: "ownKeys";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.CallSeat call_seat = 190;
+         */
+        value: CallSeat;
+        case: "callSeat";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.CallInfo call = 191;
+         */
+        value: CallInfo;
+        case: "call";
     } | {
         /**
          * With the feature "deflate": the ServerFrame of a large answer, compressed in the format of
@@ -1197,6 +1240,12 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: folkmoot.v1.EncryptionMode encryption = 180;
      */
     encryption: EncryptionMode;
+    /**
+     * this edge takes the requests of calls
+     *
+     * @generated from field: bool calls = 190;
+     */
+    calls: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.

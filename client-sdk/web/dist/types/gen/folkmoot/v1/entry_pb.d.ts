@@ -1463,6 +1463,12 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     membersPin: boolean;
     /**
+     * missing: none is running
+     *
+     * @generated from field: folkmoot.v1.RunningCall call = 190;
+     */
+    call?: RunningCall;
+    /**
      * what members cannot use, ascending; only applications set it
      *
      * @generated from field: repeated folkmoot.v1.GroupFeature off = 260;
@@ -2093,6 +2099,25 @@ export type LateImportValue = Message<"folkmoot.v1.LateImportValue"> & {};
  */
 export declare const LateImportValueSchema: GenMessage<LateImportValue>;
 /**
+ * A file that an entry has named on one of the last days. The key of the row has the day and the
+ * file. It outlasts a recall or a cut of the entry, and so tells a removed file from an unsent one.
+ *
+ * @generated from message folkmoot.v1.SentFileValue
+ */
+export type SentFileValue = Message<"folkmoot.v1.SentFileValue"> & {
+    /**
+     * of the day's last entry with the file
+     *
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.SentFileValue.
+ * Use `create(SentFileValueSchema)` to create a new message.
+ */
+export declare const SentFileValueSchema: GenMessage<SentFileValue>;
+/**
  * What a user keeps for themselves about a group. In the user's self group.
  *
  * @generated from message folkmoot.v1.OwnValue
@@ -2301,12 +2326,96 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
      * @generated from field: uint64 replaced_by = 260;
      */
     replacedBy: bigint;
+    /**
+     * only of a message that has begun a call; the same
+     *
+     * @generated from field: folkmoot.v1.CallValue call = 190;
+     */
+    call?: CallValue;
 };
 /**
  * Describes the message folkmoot.v1.ReactionsValue.
  * Use `create(ReactionsValueSchema)` to create a new message.
  */
 export declare const ReactionsValueSchema: GenMessage<ReactionsValue>;
+/**
+ * What the line of a call says. Times are in milliseconds since 1970.
+ *
+ * @generated from message folkmoot.v1.CallValue
+ */
+export type CallValue = Message<"folkmoot.v1.CallValue"> & {
+    /**
+     * @generated from field: bool camera = 1;
+     */
+    camera: boolean;
+    /**
+     * when the first other member accepted; 0: nobody has
+     *
+     * @generated from field: uint64 answered_ms = 2;
+     */
+    answeredMs: bigint;
+    /**
+     * 0: it is running
+     *
+     * @generated from field: uint64 ended_ms = 3;
+     */
+    endedMs: bigint;
+    /**
+     * the caller, and all who have accepted
+     *
+     * @generated from field: uint32 people = 4;
+     */
+    people: number;
+    /**
+     * a direct call that the other one has ended in this way
+     *
+     * @generated from field: bool declined = 5;
+     */
+    declined: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.CallValue.
+ * Use `create(CallValueSchema)` to create a new message.
+ */
+export declare const CallValueSchema: GenMessage<CallValue>;
+/**
+ * The call of a group. It goes on if its message is recalled or expires.
+ *
+ * @generated from message folkmoot.v1.RunningCall
+ */
+export type RunningCall = Message<"folkmoot.v1.RunningCall"> & {
+    /**
+     * of its message
+     *
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * @generated from field: bool camera = 2;
+     */
+    camera: boolean;
+    /**
+     * @generated from field: uint64 started_ms = 3;
+     */
+    startedMs: bigint;
+    /**
+     * the node to which everybody connects
+     *
+     * @generated from field: uint32 forwarder = 4;
+     */
+    forwarder: number;
+    /**
+     * when that node took the call over; 0: it began there
+     *
+     * @generated from field: uint64 moved_ms = 5;
+     */
+    movedMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.RunningCall.
+ * Use `create(RunningCallSchema)` to create a new message.
+ */
+export declare const RunningCallSchema: GenMessage<RunningCall>;
 /**
  * What the members have taken out of a red packet.
  *
@@ -2456,6 +2565,18 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
      * @generated from field: uint64 share_at_ms = 6;
      */
     shareAtMs: bigint;
+    /**
+     * these two: of a call, from apply version 16 on
+     *
+     * @generated from field: folkmoot.v1.RingAnswer ring_answer = 190;
+     */
+    ringAnswer: RingAnswer;
+    /**
+     * the device that answered first
+     *
+     * @generated from field: fixed64 ring_device = 191;
+     */
+    ringDevice: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ReactionValue.
@@ -2667,6 +2788,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: LateImportValue;
         case: "lateImport";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SentFileValue sent_file = 405;
+         */
+        value: SentFileValue;
+        case: "sentFile";
     } | {
         /**
          * @generated from field: folkmoot.v1.AccountValue account = 12;
@@ -3164,6 +3291,31 @@ export declare enum GroupFeature {
  * Describes the enum folkmoot.v1.GroupFeature.
  */
 export declare const GroupFeatureSchema: GenEnum<GroupFeature>;
+/**
+ * How a member has met a call.
+ *
+ * @generated from enum folkmoot.v1.RingAnswer
+ */
+export declare enum RingAnswer {
+    /**
+     * @generated from enum value: RING_ANSWER_NONE = 0;
+     */
+    NONE = 0,
+    /**
+     * also the caller, and a member who joins without a ring
+     *
+     * @generated from enum value: RING_ANSWER_ACCEPTED = 1;
+     */
+    ACCEPTED = 1,
+    /**
+     * @generated from enum value: RING_ANSWER_DECLINED = 2;
+     */
+    DECLINED = 2
+}
+/**
+ * Describes the enum folkmoot.v1.RingAnswer.
+ */
+export declare const RingAnswerSchema: GenEnum<RingAnswer>;
 /**
  * @generated from enum folkmoot.v1.PacketState
  */

@@ -1,5 +1,5 @@
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import type { PacketValue, PollValue, ReactionCount } from "./entry_pb.js";
+import type { CallValue, PacketValue, PollValue, ReactionCount, RingAnswer } from "./entry_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/responses.proto.
@@ -299,6 +299,10 @@ export type MessageReactions = Message<"folkmoot.v1.MessageReactions"> & {
      * @generated from field: folkmoot.v1.PacketValue packet = 4;
      */
     packet?: PacketValue;
+    /**
+     * @generated from field: folkmoot.v1.CallValue call = 190;
+     */
+    call?: CallValue;
 };
 /**
  * Describes the message folkmoot.v1.MessageReactions.
@@ -329,6 +333,10 @@ export type OwnReactions = Message<"folkmoot.v1.OwnReactions"> & {
      * @generated from field: uint64 share_cents = 4;
      */
     shareCents: bigint;
+    /**
+     * @generated from field: folkmoot.v1.RingAnswer ring_answer = 190;
+     */
+    ringAnswer: RingAnswer;
 };
 /**
  * Describes the message folkmoot.v1.OwnReactions.

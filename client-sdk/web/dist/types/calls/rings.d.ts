@@ -1,0 +1,35 @@
+/** Finds the calls for which this device rings, and ends each ring as soon as it has no reason any more. */
+import type { Folkmoot } from "../client.js";
+import { Emitter } from "../emitter.js";
+import type { Group } from "../group.js";
+import { type CallInfo } from "./read.js";
+export interface RingsOptions {
+    /**
+     * Opens a group. Only open groups learn that another device has answered. Default: `client.group`, and the group then
+     * stays open.
+     */
+    readonly open?: ((group: string) => Group) | undefined;
+}
+export type RingsEvents = {
+    /** A ring has begun or ended: `list` is a new array. */
+    change: readonly CallInfo[];
+};
+/** Make one for each client. It ends with the client, or with `close`. */
+export declare class Rings extends Emitter<RingsEvents> {
+    #private;
+    constructor(client: Folkmoot, { open }?: RingsOptions);
+    /** The calls that ring now, the oldest first. */
+    get list(): readonly CallInfo[];
+    /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
+    check(group: string): void;
+    /**
+     * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
+     * with false if the call has ended, or another device was first.
+     */
+    accept(call: CallInfo): Promise<boolean>;
+    /** Ends the ring on all devices of the user, and a direct call with it. */
+    decline(call: CallInfo): Promise<void>;
+    /** Ends the ring only here. The caller does not notice. */
+    ignore({ group, seq }: Pick<CallInfo, "group" | "seq">): void;
+    close(): void;
+}

@@ -1,0 +1,22 @@
+/** What the message of a call says about it. This module does no I/O. */
+import type { Entry } from "../entry.js";
+import type { CallValue } from "../gen/folkmoot/v1/entry_pb.js";
+/** The call that a message has begun. Times are in milliseconds since 1970. */
+export interface CallSummary {
+    /** A video call. */
+    readonly camera: boolean;
+    /** When the first other member accepted; 0: nobody has. */
+    readonly answeredAt: number;
+    /** 0: it is running. */
+    readonly endedAt: number;
+    /** The caller, and all who have accepted. 0: no server has told the state of this call yet. */
+    readonly people: number;
+    /** A direct call that the other person has declined. */
+    readonly declined: boolean;
+    /** What this user has done, on any device. The caller has accepted. */
+    readonly own: "accepted" | "declined" | undefined;
+}
+export declare const beginsCall: ({ header }: Entry) => boolean;
+/** `own` is a `RingAnswer`. */
+export declare const summaryOf: (told?: CallValue, own?: number) => CallSummary;
+export declare const answerToWire: (call: CallSummary | undefined) => number;

@@ -1,0 +1,353 @@
+/** This device in a voice or video call. */
+import { create } from "@bufbuild/protobuf";
+import { fullJitter } from "../backoff.ts";
+import type { Folkmoot } from "../client.ts";
+import { Emitter } from "../emitter.ts";
+import { asError, Code, type FolkmootError } from "../errors.ts";
+import {
+  CallActionKind,
+  type CallPlace,
+  type CallView,
+  type FromForwarder,
+  SeatEnd,
+} from "../gen/folkmoot/v1/call_channel_pb.ts";
+import { type CallSeat, JoinCallSchema, LeaveCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
+import { groupIdBytes } from "../ids.ts";
+import { Link } from "./link.ts";
+import { personOf } from "./read.ts";
+import { type NewCall, startCall } from "./requests.ts";
+import type {
+  CallEnd,
+  CallOptions,
+  CallPerson,
+  CallSource,
+  CallState,
+  CallTrack,
+  CallTracks,
+  JoinOptions,
+  WantedPicture,
+} from "./types.ts";
+
+/** Longest time for one attempt to connect, from the node's answer on. */
+const CONNECT_MS = 15_000;
+/** No further attempt begins after this time without a first connection... */
+const FIRST_MS = 20_000;
+/** ...or after this time without the one that has broken. */
+const RECONNECT_MS = 60_000;
+/** The waits between attempts stop growing here. A user may join 30 times in a minute. */
+const BACKOFF_STEPS = 5;
+/** A connected call notes the time this often, and so notices that the device has slept. */
+const PULSE_MS = 1_000;
+/** Time between two attempts to renew the seat. */
+const RENEW_MS = 5_000;
+/** The goodbye gets this time to leave the device. */
+const GOODBYE_MS = 500;
+
+export type CallEvents = {
+  /** Any field of the call has changed. */
+  change: Call;
+  /** An admin has turned the microphone off. `send` turns it on again. */
+  muted: undefined;
+};
+
+/**
+ * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session.
+ * It never stops your tracks: do that when `state` is `ended`.
+ */
+export class Call extends Emitter<CallEvents> {
+  /** Text of the group's id. */
+  readonly group: string;
+  /** Seq of the call's message. */
+  readonly seq: number;
+  state: CallState = "connecting";
+  end: CallEnd | undefined;
+  /** Why a node has refused this device, or why the last attempt to connect has failed. */
+  error: FolkmootError | undefined;
+  /** Names this device among `people`; 0 until a node has answered. */
+  seat = 0n;
+  /** At most 100, in the order in which they came: this device, all who send or have raised a hand, and then others. */
+  people: readonly CallPerson[] = [];
+  /** Number of devices in the call. */
+  seats = 0;
+  /** The seats that speak, the loudest first. */
+  speaking: readonly bigint[] = [];
+  /**
+   * False: this device only listens, by the rights of the user or because 50 others talk. Your tracks pass again
+   * afterwards, unless you have removed them.
+   */
+  maySend = true;
+  isAdmin = false;
+  /** A wanted picture has stopped, so that the voices stay. */
+  lacksBandwidth = false;
+  hand = false;
+  /** The voices of the others, and the sound of their screens. Play all of them. Each connection has new ones. */
+  sounds: readonly CallTrack[] = [];
+  readonly #client: Folkmoot;
+  readonly #options: JoinOptions;
+  readonly #listeners: (() => void)[];
+  #tracks: CallTracks;
+  #link: Link | undefined;
+  #places: readonly CallPlace[] = [];
+  #wanted: readonly WantedPicture[] | undefined;
+  /** How often an admin has muted this seat. */
+  #mutes = 0;
+  /** When the call was last known to be connected. */
+  #connectedAt = Date.now();
+  /** When to show the node the token of a new session: a seat ends a minute after an application's token. */
+  #renewAt = Infinity;
+  #wake = (): void => {};
+
+  private constructor(client: Folkmoot, group: string, seq: number, options: JoinOptions) {
+    super();
+    this.group = group;
+    this.seq = seq;
+    this.#client = client;
+    this.#options = options;
+    this.#tracks = options.tracks ?? {};
+    const leave = (): void => this.leave();
+    const pulse = setInterval(() => this.#pulse(), PULSE_MS);
+    globalThis.addEventListener?.("pagehide", leave);
+    this.#listeners = [
+      client.on("state", (state) => state === "closed" && leave()),
+      client.on("welcome", () => {
+        this.#renewAt = 0;
+        this.#wake();
+      }),
+      () => globalThis.removeEventListener?.("pagehide", leave),
+      () => clearInterval(pulse),
+    ];
+    // The application first adds its listeners.
+    queueMicrotask(() => void this.#run());
+  }
+
+  /**
+   * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
+   * is rung by a caller who cannot talk. Rejects like a message, and with `forbidden` in an encrypted conversation.
+   */
+  static async start(client: Folkmoot, group: string, options: NewCall & CallOptions = {}): Promise<Call> {
+    const seq = await startCall(client, group, options, options.random);
+    return new Call(client, group, seq, { ...options, hasAccepted: true });
+  }
+
+  /** Joins the call of this message. If that fails, the call ends, and `end` says why. */
+  static join(client: Folkmoot, { group, seq }: { group: string; seq: number }, options: JoinOptions = {}): Call {
+    return new Call(client, group, seq, options);
+  }
+
+  /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
+  picture(seat: bigint, screen = false): CallTrack | undefined {
+    return this.#places
+      .filter((place) => place.seat === seat && place.screen === screen)
+      .map(({ mid }) => this.#link?.track(mid))
+      .find((track) => track?.kind === "video");
+  }
+
+  /** Sends another track. Without one, the source is off, and the others see that. */
+  send(source: CallSource, track: CallTrack | undefined): void {
+    if (this.#tracks[source] === track) return;
+    this.#tracks = { ...this.#tracks, [source]: track };
+    this.#sendOwn();
+  }
+
+  raiseHand(isRaised: boolean): void {
+    this.hand = isRaised;
+    this.#sendOwn();
+    this.emit("change", this);
+  }
+
+  /** Says which pictures you show, the most important one first. Others do not arrive. Until then, the node chooses. */
+  want(pictures: readonly WantedPicture[]): void {
+    const text = (list: readonly WantedPicture[] | undefined) =>
+      list?.map((one) => [one.seat, one.screen, one.height]).join();
+    const wanted = pictures.map(({ seat, screen, height }) => ({ seat, screen, height: Math.round(height) }));
+    if (text(wanted) === text(this.#wanted)) return;
+    this.#wanted = wanted;
+    this.#sendWanted();
+  }
+
+  /** Turns a microphone off. This and the next two are for admins, against lower roles, and need the state `connected`. */
+  mute(seat: bigint): void {
+    this.#act(CallActionKind.MUTE, seat);
+  }
+
+  /** Removes a person with all devices. They cannot return to this call. */
+  remove(seat: bigint): void {
+    this.#act(CallActionKind.REMOVE, seat);
+  }
+
+  endForAll(): void {
+    this.#act(CallActionKind.END);
+  }
+
+  /** Hangs up. A direct call then ends, and another one with its last person. */
+  leave(): void {
+    this.#giveUp("left");
+  }
+
+  #act(kind: CallActionKind, seat = 0n): boolean {
+    return this.#link?.say({ case: "action", value: { kind, seat } }) ?? false;
+  }
+
+  #sendOwn(): void {
+    if (this.end !== undefined) return;
+    const { microphone, camera, screen } = this.#tracks;
+    this.#link?.send(this.maySend ? this.#tracks : {});
+    const value = { microphone: !!microphone, camera: !!camera, screen: !!screen, hand: this.hand };
+    this.#link?.say({ case: "signals", value });
+  }
+
+  #sendWanted(): void {
+    if (this.#wanted !== undefined) this.#link?.say({ case: "pictures", value: { pictures: [...this.#wanted] } });
+  }
+
+  /** Who opens a laptop after an hour must not return to the call of before. So after a sleep, only a message counts. */
+  #pulse(): void {
+    if (this.state === "connected" && Date.now() - this.#connectedAt < RECONNECT_MS) this.#connectedAt = Date.now();
+    if (this.state === "connected" && Date.now() >= this.#renewAt) this.#renew();
+  }
+
+  #renew(): void {
+    this.#renewAt = Infinity;
+    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat });
+    this.#client.request({ case: "joinCall", value }, "callSeat").catch((error: unknown) => {
+      if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
+    });
+  }
+
+  async #run(): Promise<void> {
+    for (let failures = 0; this.end === undefined; failures++) {
+      await this.#attempt();
+      if (this.state === "connected") {
+        failures = 0;
+        this.#places = [];
+        this.speaking = [];
+        this.#set("reconnecting");
+      }
+      if (this.end !== undefined || this.#endsByError()) return;
+      const backoff = fullJitter(Math.min(failures, BACKOFF_STEPS), this.#options.random);
+      await this.#sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_MS));
+      const isFirst = this.state === "connecting";
+      if (Date.now() - this.#connectedAt < (isFirst ? FIRST_MS : RECONNECT_MS)) continue;
+      this.#giveUp(!isFirst ? "lost" : this.error === undefined ? "unreachable" : "refused");
+    }
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  /** Connects, and resolves when that connection has ended. */
+  async #attempt(): Promise<void> {
+    this.error = undefined;
+    this.#link = undefined;
+    try {
+      const link: Link = new Link(this.#options, {
+        opened: () => this.#opened(link),
+        heard: (what) => this.#hear(what),
+      });
+      this.#link = link;
+      await link.connect((offer) => this.#join(offer), CONNECT_MS);
+      await link.closed;
+    } catch (error) {
+      this.error = asError(error);
+      this.#link?.close();
+    }
+  }
+
+  #endsByError(): boolean {
+    if (this.error === undefined || this.error.temporary) return false;
+    const isShutOut = ([Code.Forbidden, Code.Banned, Code.NotFound] as number[]).includes(this.error.code);
+    if (this.error.code === Code.TargetNotFound) this.#finish("over");
+    else this.#giveUp(isShutOut && this.state === "reconnecting" ? "removed" : "refused");
+    return true;
+  }
+
+  async #join(offer: string): Promise<CallSeat> {
+    this.#renewAt = Infinity;
+    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat });
+    const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
+    if (given.seat !== this.seat) this.#mutes = 0;
+    this.seat = given.seat;
+    if (this.end !== undefined) this.#freeSeat(); // the user has hung up meanwhile
+    return given;
+  }
+
+  #name(): { group: Uint8Array; seq: bigint } {
+    return { group: groupIdBytes(this.group), seq: BigInt(this.seq) };
+  }
+
+  #opened(link: Link): void {
+    // An attempt can outlast a sleep of the device.
+    if (Date.now() - this.#connectedAt > RECONNECT_MS + 2 * CONNECT_MS) this.#giveUp("lost");
+    if (this.end !== undefined) return;
+    this.#connectedAt = Date.now();
+    this.sounds = link.sounds;
+    this.#sendOwn();
+    this.#sendWanted();
+    this.#set("connected");
+  }
+
+  #hear(what: FromForwarder["what"]): void {
+    if (this.end !== undefined) return;
+    this.#connectedAt = Date.now();
+    if (what.case === "view") this.#takeView(what.value);
+    if (what.case === "places") {
+      this.#places = what.value.places;
+      this.speaking = what.value.speaking;
+      this.lacksBandwidth = what.value.lacksBandwidth;
+    }
+    if (what.case !== "end") this.emit("change", this);
+    else if (what.value === SeatEnd.CALL_ENDED) this.#finish("over");
+    else if (what.value === SeatEnd.REMOVED) this.#finish("removed");
+    else this.#link?.close(); // another node forwards the call
+  }
+
+  #takeView({ people, seats, maySend, isAdmin, muted }: CallView): void {
+    const [isMuted, hasOtherRight] = [muted > this.#mutes, maySend !== this.maySend];
+    this.people = people.map(personOf);
+    this.seats = seats;
+    this.maySend = maySend;
+    this.isAdmin = isAdmin;
+    this.#mutes = muted;
+    if (isMuted) this.#tracks = { ...this.#tracks, microphone: undefined };
+    if (isMuted || hasOtherRight) this.#sendOwn();
+    if (isMuted) this.emit("muted", undefined);
+  }
+
+  /** Says goodbye in both ways: either may be broken, and only the data channel works while a page closes. */
+  #giveUp(why: CallEnd): void {
+    if (this.end !== undefined) return;
+    this.#finish(why, this.#act(CallActionKind.LEAVE));
+    if (this.seat !== 0n || this.#options.hasAccepted) this.#freeSeat();
+  }
+
+  #freeSeat(): void {
+    const value = create(LeaveCallSchema, { ...this.#name(), seat: this.seat });
+    this.#client.request({ case: "leaveCall", value }, "ok").catch(() => {}); // the node frees it after 30 seconds
+  }
+
+  #finish(why: CallEnd, hasGoodbye = false): void {
+    if (this.end !== undefined) return;
+    const link = this.#link;
+    link?.send({});
+    if (hasGoodbye) setTimeout(() => link?.close(), GOODBYE_MS);
+    else link?.close();
+    for (const remove of this.#listeners) remove();
+    this.end = why;
+    this.sounds = [];
+    this.#places = [];
+    this.#wake();
+    this.#set("ended");
+  }
+
+  #set(state: CallState): void {
+    this.state = state;
+    this.emit("change", this);
+  }
+}

@@ -1,0 +1,142 @@
+/** One WebRTC connection to a forwarder. It is never negotiated again: a new one replaces it. */
+import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { type FromForwarder, FromForwarderSchema, ToForwarderSchema } from "../gen/folkmoot/v1/call_channel_pb.ts";
+import type { CallSeat } from "../gen/folkmoot/v1/calls_pb.ts";
+import { shortOffer } from "./offer.ts";
+import type { CallOptions, CallSource, CallTracks } from "./types.ts";
+
+/** The receiving tracks. */
+const VOICES = 4;
+const PICTURES_MAX = 16;
+/** A connection that is interrupted for this long is broken. */
+const DISCONNECTED_MS = 3_000;
+
+/** In the order of the offer. Together they stay below the 4 Mbit/s that a forwarder takes. */
+const SOURCES: readonly (readonly [CallSource, "audio" | "video", RTCRtpEncodingParameters[]?])[] = [
+  ["microphone", "audio"],
+  [
+    "camera",
+    "video",
+    [
+      { rid: "l", scaleResolutionDownBy: 4, maxBitrate: 150_000 },
+      { rid: "m", scaleResolutionDownBy: 2, maxBitrate: 500_000 },
+      { rid: "h", scaleResolutionDownBy: 1, maxBitrate: 1_300_000 },
+    ],
+  ],
+  ["screen", "video", [{ maxBitrate: 1_500_000 }]],
+  ["screenSound", "audio"],
+];
+
+export type Said = NonNullable<MessageInitShape<typeof ToForwarderSchema>["what"]>;
+
+export interface LinkHooks {
+  /** Sound and pictures pass, and `say` works. */
+  opened(): void;
+  heard(what: FromForwarder["what"]): void;
+}
+
+export class Link {
+  /** Resolves when the connection is broken or closed. */
+  readonly closed: Promise<void>;
+  readonly #peer: RTCPeerConnection;
+  readonly #channel: RTCDataChannel;
+  readonly #senders = new Map<CallSource, RTCRtpSender>();
+  readonly #places: RTCRtpTransceiver[] = [];
+  #finish = (): void => {};
+  #isClosed = false;
+  #deadline: ReturnType<typeof setTimeout> | undefined;
+  #interrupted: ReturnType<typeof setTimeout> | undefined;
+
+  /** Throws if the platform has no WebRTC. */
+  constructor(options: CallOptions, hooks: LinkHooks) {
+    const Peer = (options.RTCPeerConnection ?? globalThis.RTCPeerConnection) as typeof RTCPeerConnection | undefined;
+    if (Peer === undefined) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
+    this.closed = new Promise((resolve) => {
+      this.#finish = resolve;
+    });
+    const peer = new Peer({ bundlePolicy: "max-bundle" });
+    this.#peer = peer;
+    for (const [source, kind, sendEncodings] of SOURCES) {
+      const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...(sendEncodings && { sendEncodings }) });
+      this.#senders.set(source, sender);
+    }
+    const pictures = Math.min(options.pictures ?? PICTURES_MAX, PICTURES_MAX);
+    for (let at = 0; at < VOICES + pictures; at++) {
+      this.#places.push(peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" }));
+    }
+    this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
+    this.#channel.binaryType = "arraybuffer";
+    this.#channel.addEventListener("open", () => {
+      clearTimeout(this.#deadline);
+      if (!this.#isClosed) hooks.opened();
+    });
+    this.#channel.addEventListener("message", ({ data }: MessageEvent<ArrayBuffer>) => {
+      if (!this.#isClosed) hooks.heard(fromBinary(FromForwarderSchema, new Uint8Array(data)).what);
+    });
+    this.#channel.addEventListener("close", () => this.close());
+    peer.addEventListener("connectionstatechange", () => {
+      clearTimeout(this.#interrupted);
+      if (peer.connectionState === "failed" || peer.connectionState === "closed") this.close();
+      if (peer.connectionState === "disconnected") this.#interrupted = setTimeout(() => this.close(), DISCONNECTED_MS);
+    });
+  }
+
+  /** The tracks in which the voices arrive. */
+  get sounds(): MediaStreamTrack[] {
+    return this.#places.slice(0, VOICES).map(({ receiver }) => receiver.track);
+  }
+
+  /** The receiving track with this mid. */
+  track(mid: string): MediaStreamTrack | undefined {
+    return this.#places.find((place) => place.mid === mid)?.receiver.track;
+  }
+
+  /**
+   * Gives `join` the offer, and begins to connect to its seat. The connection closes unless it is open `withinMs` later.
+   * `only` restricts the way: UDP, or the relay on the port of HTTPS.
+   */
+  async connect(join: (offer: string) => Promise<CallSeat>, withinMs: number, only?: "udp" | "relay"): Promise<void> {
+    const peer = this.#peer;
+    const offer = await this.#unlessClosed(peer.createOffer());
+    if (offer === undefined || this.#isClosed) return;
+    const { answer, relayUrl, relayUser, relayPassword } = await join(shortOffer(offer.sdp ?? ""));
+    if (this.#isClosed) return;
+    this.#deadline = setTimeout(() => this.close(), withinMs);
+    // The search for ways begins with the local description, and must know the relay by then.
+    const hasRelay = relayUrl !== "" && only !== "udp";
+    peer.setConfiguration({
+      bundlePolicy: "max-bundle",
+      iceServers: hasRelay ? [{ urls: relayUrl, username: relayUser, credential: relayPassword }] : [],
+      iceTransportPolicy: only === "relay" ? "relay" : "all",
+    });
+    await this.#unlessClosed(peer.setLocalDescription(offer));
+    if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp: answer }));
+  }
+
+  /** The promises of a closed connection never settle. */
+  #unlessClosed<T>(step: Promise<T>): Promise<T | undefined> {
+    return Promise.race([step, this.closed.then(() => undefined)]);
+  }
+
+  send(tracks: CallTracks): void {
+    if (this.#isClosed) return;
+    // Also if the sender seems to have that track: an earlier change may still be under way.
+    for (const [source, sender] of this.#senders) sender.replaceTrack(tracks[source] ?? null).catch(() => this.close());
+  }
+
+  /** Returns whether the message is on its way. */
+  say(what: Said): boolean {
+    if (this.#isClosed || this.#channel.readyState !== "open") return false;
+    this.#channel.send(toBinary(ToForwarderSchema, create(ToForwarderSchema, { what })) as Uint8Array<ArrayBuffer>);
+    return true;
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    clearTimeout(this.#deadline);
+    clearTimeout(this.#interrupted);
+    this.#peer.close();
+    this.#finish();
+  }
+}

@@ -1,0 +1,38 @@
+/** Finds out how calls pass the network of this device. */
+import { create } from "@bufbuild/protobuf";
+import type { Folkmoot } from "../client.ts";
+import { CallActionKind } from "../gen/folkmoot/v1/call_channel_pb.ts";
+import { JoinCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
+import { Link } from "./link.ts";
+import type { CallOptions } from "./types.ts";
+
+/** A way that takes longer is closed. */
+const WITHIN_MS = 8_000;
+
+/** `udp`: the best way. `relay`: UDP is closed, and calls use the port of HTTPS. `closed`: neither works. */
+export type CallWay = "udp" | "relay" | "closed";
+
+async function isOpen(client: Folkmoot, options: CallOptions, only: "udp" | "relay"): Promise<boolean> {
+  let hasOpened = false;
+  const opened = (): void => {
+    hasOpened = true;
+    link.say({ case: "action", value: { kind: CallActionKind.LEAVE } });
+    link.close();
+  };
+  const link: Link = new Link({ ...options, pictures: 0 }, { opened, heard: () => {} });
+  const join = (offer: string) =>
+    client.request({ case: "joinCall", value: create(JoinCallSchema, { offer }) }, "callSeat");
+  try {
+    await link.connect(join, WITHIN_MS, only);
+    await link.closed;
+    return hasOpened;
+  } finally {
+    link.close();
+  }
+}
+
+/** Connects to the node as a call does, without other people and without a microphone. Takes up to 16 seconds. */
+export async function testCalls(client: Folkmoot, options: CallOptions = {}): Promise<CallWay> {
+  if (await isOpen(client, options, "udp")) return "udp";
+  return (await isOpen(client, options, "relay")) ? "relay" : "closed";
+}

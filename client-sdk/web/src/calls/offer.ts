@@ -1,0 +1,32 @@
+/** Shortens the offer of a browser to what a forwarder needs. This module does no I/O. */
+
+const CODEC = /^a=rtpmap:(\d+) (?:opus|VP8)\//i;
+const REPEATS = /^a=fmtp:(\d+) apt=(\d+)/;
+const ABOUT_CODEC = /^a=(?:rtpmap|fmtp|rtcp-fb):(\d+) /;
+
+function withOurCodecs(lines: readonly string[]): string[] {
+  const [head = "", ...rest] = lines;
+  if (!/^m=(audio|video) /.test(head)) return [...lines];
+  const kept = new Set(rest.flatMap((line) => CODEC.exec(line)?.[1] ?? []));
+  for (const line of rest) {
+    const [, repeats, original = ""] = REPEATS.exec(line) ?? [];
+    if (repeats !== undefined && kept.has(original)) kept.add(repeats);
+  }
+  const isKept = (line: string): boolean => {
+    const codec = ABOUT_CODEC.exec(line)?.[1];
+    return codec === undefined || kept.has(codec);
+  };
+  // Kind, port and protocol stand before the codecs.
+  const words = head.split(" ").filter((word, at) => at < 3 || kept.has(word));
+  return [words.join(" "), ...rest.filter(isKept)];
+}
+
+/**
+ * Leaves out the addresses of this device, and all codecs but Opus and VP8 with its repetitions: with them, an offer is
+ * too large. Not all WebRTC libraries have `setCodecPreferences`.
+ */
+export function shortOffer(sdp: string): string {
+  const sections = sdp.split(/^(?=m=)/m).map((section) => section.split(/\r?\n/).filter((line) => line !== ""));
+  const lines = sections.flatMap(withOurCodecs).filter((line) => !/^a=(candidate:|end-of-candidates)/.test(line));
+  return `${lines.join("\r\n")}\r\n`;
+}

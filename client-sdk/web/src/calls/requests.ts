@@ -1,0 +1,78 @@
+/** The requests that begin and answer calls. */
+import { create } from "@bufbuild/protobuf";
+import { fullJitter } from "../backoff.ts";
+import type { Folkmoot } from "../client.ts";
+import { asError, Code, closedError, FolkmootError, LocalCode } from "../errors.ts";
+import { AnswerRingSchema, StartCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
+import { groupIdBytes, newClientMsgId, userIdBytes } from "../ids.ts";
+import { readCall } from "./read.ts";
+
+/** A person waits for these requests, so they give up soon. */
+const ATTEMPTS = 5;
+/** Other temporary errors, such as a mute or slow mode, last too long for that. */
+const BRIEF: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
+
+async function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (attempt === ATTEMPTS || !BRIEF.includes(asError(error).code)) throw error;
+      await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt, random)));
+    }
+  }
+}
+
+/** Resolves with false if the call has ended, or another device of this user has answered first. */
+export async function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean): Promise<boolean> {
+  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept });
+  try {
+    await insist(() => client.request({ case: "answerRing", value }, "ok"));
+    return true;
+  } catch (error) {
+    const { code } = asError(error);
+    if (code === Code.AlreadyExists || code === Code.TargetNotFound) return false;
+    throw error;
+  }
+}
+
+export interface NewCall {
+  /** A video call. The tracks decide what this device sends. */
+  readonly camera?: boolean | undefined;
+  /** Ids of at most 50 members. A direct conversation always rings the other person. */
+  readonly ring?: readonly string[] | undefined;
+  /** An `AbortSignal`. After it, no further attempt leaves this device. One that is under way can still succeed. */
+  readonly signal?: { readonly aborted: boolean } | undefined;
+}
+
+/** Begins a call, or accepts the one that is running: two people may call each other at once. Resolves with its seq. */
+export async function startCall(
+  client: Folkmoot,
+  group: string,
+  { camera = false, ring = [], signal }: NewCall,
+  random?: () => number,
+): Promise<number> {
+  const checkWanted = (): void => {
+    if (signal?.aborted) throw closedError("the caller has hung up");
+  };
+  const ping = { $typeName: "folkmoot.v1.Ping" } as const;
+  const { stamp } = await insist(() => client.request({ case: "ping", value: ping }, "pong"), random);
+  const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
+  let clientMsgId = newClientMsgId(stamp);
+  return insist(async () => {
+    checkWanted();
+    try {
+      const value = create(StartCallSchema, { ...wanted, clientMsgId });
+      return Number((await client.request({ case: "startCall", value }, "sent")).seq);
+    } catch (error) {
+      if (asError(error).code !== Code.AlreadyExists) throw error;
+    }
+    clientMsgId = newClientMsgId(stamp); // a node remembers its refusal of the first id
+    const running = await readCall(client, group);
+    // That call has just ended, or this node does not know it yet.
+    if (running === undefined) throw FolkmootError.of(Code.Unavailable);
+    checkWanted();
+    await answerRing(client, group, running.seq, true);
+    return running.seq;
+  }, random);
+}

@@ -1,0 +1,192 @@
+/** Finds the calls for which this device rings, and ends each ring as soon as it has no reason any more. */
+import type { Folkmoot } from "../client.ts";
+import { Emitter } from "../emitter.ts";
+import { asError } from "../errors.ts";
+import type { Group } from "../group.ts";
+import { isDirect, isEncrypted } from "../ids.ts";
+import { type CallInfo, readCall } from "./read.ts";
+import { answerRing } from "./requests.ts";
+
+/** An older message rings no more: a ring lasts 45 seconds, and clocks differ. */
+const FRESH_MS = 60_000;
+/** Timers stand still while a laptop sleeps, so a ring looks at the clock this often. */
+const LOOK_MS = 500;
+/** The waits between the questions about one group. */
+const RETRY_MS = [500, 2_000, 5_000];
+
+export interface RingsOptions {
+  /**
+   * Opens a group. Only open groups learn that another device has answered. Default: `client.group`, and the group then
+   * stays open.
+   */
+  readonly open?: ((group: string) => Group) | undefined;
+}
+
+export type RingsEvents = {
+  /** A ring has begun or ended: `list` is a new array. */
+  change: readonly CallInfo[];
+};
+
+interface Ringing {
+  readonly call: CallInfo;
+  /** Removes its listeners and its timer. */
+  readonly stop: () => void;
+}
+
+/** Make one for each client. It ends with the client, or with `close`. */
+export class Rings extends Emitter<RingsEvents> {
+  readonly #client: Folkmoot;
+  readonly #open: (group: string) => Group;
+  readonly #ringing = new Map<string, Ringing>();
+  /** By group: the last call whose ring has ended. A slow answer of a node must not begin it again. */
+  readonly #ended = new Map<string, number>();
+  /** The groups about which this session was asked since their last mention. */
+  readonly #asked = new Set<string>();
+  /** The groups with a mention that the list of conversations does not show yet, with the head that it has for them. */
+  readonly #bumped = new Map<string, number>();
+  readonly #listeners: (() => void)[];
+  #list: readonly CallInfo[] = [];
+  #isClosed = false;
+
+  constructor(client: Folkmoot, { open = (group) => client.group(group) }: RingsOptions = {}) {
+    super();
+    this.#client = client;
+    this.#open = open;
+    this.#listeners = [
+      client.on("bump", ({ group, mentioned }) => mentioned && this.#takeMention(group)),
+      client.on("called", ({ group, time }) => this.#isFresh(time) && this.check(group)),
+      client.on("welcome", () => {
+        this.#asked.clear();
+        for (const group of this.#ringing.keys()) this.check(group);
+        this.#checkMentioned();
+      }),
+      client.on("state", (state) => (state === "closed" || state === "refused") && this.close()),
+      client.conversations.on("change", () => this.#checkMentioned()),
+    ];
+    this.#checkMentioned();
+  }
+
+  /** The calls that ring now, the oldest first. */
+  get list(): readonly CallInfo[] {
+    return this.#list;
+  }
+
+  /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
+  check(group: string): void {
+    if (!isEncrypted(group)) void this.#ask(group);
+  }
+
+  /**
+   * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
+   * with false if the call has ended, or another device was first.
+   */
+  accept(call: CallInfo): Promise<boolean> {
+    return this.#answer(call, true);
+  }
+
+  /** Ends the ring on all devices of the user, and a direct call with it. */
+  async decline(call: CallInfo): Promise<void> {
+    await this.#answer(call, false);
+  }
+
+  /** Ends the ring only here. The caller does not notice. */
+  ignore({ group, seq }: Pick<CallInfo, "group" | "seq">): void {
+    const ringing = this.#ringing.get(group);
+    if (ringing !== undefined && ringing.call.seq !== seq) return;
+    this.#ended.set(group, seq);
+    if (ringing === undefined) return;
+    ringing.stop();
+    this.#ringing.delete(group);
+    this.#tell();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const remove of this.#listeners) remove();
+    for (const call of this.#list) this.ignore(call);
+  }
+
+  /** If the answer fails, the caller still waits: so the ring returns. */
+  async #answer(call: CallInfo, accept: boolean): Promise<boolean> {
+    this.ignore(call);
+    try {
+      return await answerRing(this.#client, call.group, call.seq, accept);
+    } catch (error) {
+      if (asError(error).temporary) {
+        this.#ended.delete(call.group);
+        this.check(call.group);
+      }
+      throw error;
+    }
+  }
+
+  #isFresh(time: number): boolean {
+    return this.#client.now() - time < FRESH_MS;
+  }
+
+  /** A mention of all in a huge group must not make all members ask. Only the list tells it from one by name. */
+  #takeMention(group: string): void {
+    if (isDirect(group)) {
+      this.check(group);
+      return;
+    }
+    this.#asked.delete(group);
+    this.#bumped.set(group, this.#client.conversations.list.find((one) => one.group === group)?.headSeq ?? 0);
+  }
+
+  /** Also finds the calls that began before this session, which no push reports. */
+  #checkMentioned(): void {
+    for (const { group, mentions, mentionsAll, headSeq = 0, changedAt = 0 } of this.#client.conversations.list) {
+      const isBumped = headSeq > (this.#bumped.get(group) ?? headSeq);
+      if (isBumped) this.#bumped.delete(group);
+      // Without any unread mention, the user has just read it on another device.
+      const mayRing = mentions > 0 || (isBumped && !mentionsAll);
+      if (mayRing && !this.#asked.has(group) && this.#isFresh(changedAt)) this.check(group);
+    }
+  }
+
+  async #ask(group: string): Promise<void> {
+    for (const wait of [...RETRY_MS, undefined]) {
+      if (this.#isClosed || this.#client.welcome?.calls !== true) return;
+      this.#asked.add(group);
+      // From the question on: the device may sleep before it reads the answer.
+      const [askedAt, before] = [Date.now(), this.#ringing.get(group)?.call];
+      try {
+        const call = await readCall(this.#client, group);
+        if (before !== undefined && (call?.seq !== before.seq || call.ringMs === 0)) this.ignore(before);
+        if (call !== undefined) this.#ring(call, askedAt + call.ringMs);
+        return;
+      } catch (error) {
+        if (wait === undefined || !asError(error).temporary) return; // the user sees a missed call
+        await new Promise((resolve) => setTimeout(resolve, wait));
+      }
+    }
+  }
+
+  #ring(call: CallInfo, until: number): void {
+    const known = this.#ringing.get(call.group)?.call;
+    const isOld = this.#ended.get(call.group) === call.seq || call.seq <= (known?.seq ?? 0);
+    if (this.#isClosed || isOld || Date.now() >= until) return;
+    if (known !== undefined) this.ignore(known);
+    const group = this.#open(call.group);
+    const isOver = (): boolean => {
+      const { recalled, call: summary } = group.view.get(call.seq) ?? {};
+      return Date.now() >= until || Boolean(recalled || summary?.endedAt || summary?.own);
+    };
+    if (isOver()) return;
+    const look = (): void => void (isOver() && this.ignore(call));
+    const timer = setInterval(look, LOOK_MS);
+    const listeners = [group.view.on("change", look), group.on("lost", (why) => why && this.ignore(call))];
+    const stop = (): void => {
+      clearInterval(timer);
+      for (const remove of listeners) remove();
+    };
+    this.#ringing.set(call.group, { call, stop });
+    this.#tell();
+  }
+
+  #tell(): void {
+    this.#list = [...this.#ringing.values()].map(({ call }) => call);
+    this.emit("change", this.#list);
+  }
+}

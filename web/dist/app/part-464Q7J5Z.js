@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SA5CIQE6.js";import"./part-IHWB7KN6.js";import"./part-3MSYEVN2.js";import"./part-JMQCWEIK.js";import"./part-HCWUVXUK.js";import"./part-6SFCOIBB.js";export{r as ApproveLink,o as PasteLink};

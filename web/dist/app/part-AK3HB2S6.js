@@ -1,0 +1,1 @@
+var r=e=>e!==void 0&&e.from!==e.to;function s(e,n=new Date){if(e===void 0)return!1;let{from:i,to:o,until:u}=e,t=60*n.getHours()+n.getMinutes();return n.getTime()<u||(i<=o?i<=t&&t<o:i<=t||t<o)}export{r as a,s as b};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-QOR7FJNR.js";import"./part-YWAVKPUL.js";import"./part-2ATYLO73.js";import"./part-7ZSTOML2.js";import"./part-6SFCOIBB.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

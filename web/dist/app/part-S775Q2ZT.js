@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-G3U67PHS.js";import"./part-XMTM6WDX.js";import"./part-EYU4NWRU.js";import"./part-ERFJ5Y5N.js";import"./part-Q6BMWWI7.js";import"./part-PIQX5UDW.js";import"./part-CTRDOUNE.js";import"./part-RBDZHPNQ.js";import"./part-JWFGIWUO.js";import"./part-7ZSTOML2.js";import"./part-6SFCOIBB.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-SFL3WUCB.js";import"./part-CWSZGAEW.js";import"./part-MDL3LCQT.js";import"./part-VJZ5ODH3.js";import"./part-6SFCOIBB.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

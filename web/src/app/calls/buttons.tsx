@@ -1,0 +1,99 @@
+/** The ways from a conversation into a call: the buttons in its head, its banner, and the link in the line of a call. */
+import { useState } from "react";
+import { isSelfGroup } from "../../../../client-sdk/web/src/moderator_notice.ts";
+import { useConversation } from "../chat.ts";
+import { useContact } from "../friends/contacts.ts";
+import { isOnlyForOwner, useSettings } from "../group/live.ts";
+import { useMayWrite } from "../group/may_write.ts";
+import { useMute } from "../group/muted.ts";
+import { PHONE, useMedia } from "../hooks.ts";
+import { attempt } from "../parts/attempt.ts";
+import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
+import { type Group, isEncrypted } from "../sdk.ts";
+import { CallButton, CallIcon } from "./icon.tsx";
+import { useHasCalls, usePhone } from "./phone.ts";
+import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
+import { words } from "./texts.ts";
+
+/** Who may post may call. */
+function useMayCall(group: Group): boolean {
+  const conversation = useConversation(group.id);
+  const { blocked } = useContact(conversation?.peer ?? "");
+  const [hasCalls, mayWrite, mute, settings] = [useHasCalls(), useMayWrite(group), useMute(group), useSettings(group)];
+  const isAlone = isSelfGroup(group.id) || isOnlyForOwner(settings);
+  const isAllowed = conversation !== undefined && mayWrite && mute === undefined && !blocked;
+  return hasCalls && isAllowed && !isAlone && !isEncrypted(group.id);
+}
+
+export function CallButtons({ group }: { group: Group }) {
+  const phone = usePhone();
+  const isDirect = useConversation(group.id)?.peer !== undefined;
+  const isNarrow = useMedia(PHONE);
+  const [anchor, setAnchor] = useState<Anchor>();
+  const w = words();
+  if (!useMayCall(group)) return null;
+  const open = (camera: boolean) => (): void => {
+    setAnchor(undefined);
+    attempt(() => phone.open(group, camera));
+  };
+  if (!isNarrow) {
+    return (
+      <>
+        <CallButton icon="phone" label={w.voiceCall} onClick={open(false)} />
+        <CallButton icon="video" label={w.videoCall} onClick={open(true)} />
+      </>
+    );
+  }
+  // The head of a phone has room for one button. In a group, the preview has the choice of the camera.
+  return (
+    <>
+      <CallButton
+        icon="phone"
+        label={w.call}
+        onClick={isDirect ? (event) => setAnchor(anchorOf(event.currentTarget)) : open(false)}
+      />
+      {anchor !== undefined && (
+        <Popover anchor={anchor} className="menu" label={w.call} onClose={() => setAnchor(undefined)}>
+          {[false, true].map((camera) => (
+            <button key={String(camera)} type="button" className="menu-item" onClick={open(camera)}>
+              <CallIcon name={camera ? "video" : "phone"} />
+              {camera ? w.videoCall : w.voiceCall}
+            </button>
+          ))}
+        </Popover>
+      )}
+    </>
+  );
+}
+
+export function CallBanner({ group }: { group: Group }) {
+  const phone = usePhone();
+  const running = useCallIn(group);
+  const isShown = useHasCalls() && group.lost === undefined && phone.current?.group.id !== group.id;
+  const text = useWhoIsIn(group, useRunningCall(group, isShown ? running?.seq : undefined));
+  if (!isShown || running === undefined) return null;
+  return (
+    <div className="above call-banner">
+      <CallIcon name={running.camera ? "video" : "phone"} size={18} />
+      <strong className="above-line grow">{text}</strong>
+      <button type="button" className="button" onClick={() => attempt(() => phone.open(group, running.camera))}>
+        {words().join}
+      </button>
+    </div>
+  );
+}
+
+export function CallAction({ group, camera, isRunning }: { group: Group; camera: boolean; isRunning: boolean }) {
+  const phone = usePhone();
+  const [hasCalls, mayCall] = [useHasCalls(), useMayCall(group)];
+  const isOffered = isRunning ? hasCalls && group.lost === undefined : mayCall;
+  if (!isOffered || phone.current?.group.id === group.id) return null;
+  // The other person has chosen the camera, so the user sees their picture first.
+  const open = (): void =>
+    camera || isRunning ? phone.setPreview({ group: group.id, camera }) : attempt(() => phone.open(group, false));
+  return (
+    <button type="button" className="link-button" onClick={open}>
+      {isRunning ? words().join : words().callBack}
+    </button>
+  );
+}

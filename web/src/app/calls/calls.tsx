@@ -1,0 +1,53 @@
+/** Waits for calls. What shows and carries them loads at the first ring or click. */
+import { Component, type ReactNode, Suspense } from "react";
+import { lazyPart } from "../parts/lazy.ts";
+import { tell } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import { useHasCalls, usePhone } from "./phone.ts";
+
+const Incoming = lazyPart(() => import("./incoming.tsx"), "Incoming");
+const Preview = lazyPart(() => import("./preview.tsx"), "Preview");
+const CallScreen = lazyPart(() => import("./screen.tsx"), "CallScreen");
+
+/** A part that fails ends what it shows: no microphone may stay on without its buttons. */
+class Part extends Component<{ onFailed: () => void; children: ReactNode }, { hasFailed: boolean }> {
+  override state = { hasFailed: false };
+
+  static getDerivedStateFromError(): { hasFailed: boolean } {
+    return { hasFailed: true };
+  }
+
+  override componentDidCatch(): void {
+    this.props.onFailed();
+    tell(t.broken, { text: t.reload, run: () => location.reload() }, t.close);
+  }
+
+  override render(): ReactNode {
+    return this.state.hasFailed ? null : <Suspense>{this.props.children}</Suspense>;
+  }
+}
+
+export function Calls() {
+  const phone = usePhone();
+  const { ringing, preview, current } = phone;
+  const hasCalls = useHasCalls();
+  return (
+    <>
+      {current && (
+        <Part key={`in ${current.group.id}`} onFailed={() => current.hangUp()}>
+          <CallScreen own={current} />
+        </Part>
+      )}
+      {preview && (
+        <Part key={`before ${preview.group}`} onFailed={() => phone.setPreview(undefined)}>
+          <Preview id={preview.group} camera={preview.camera} />
+        </Part>
+      )}
+      {hasCalls && ringing && (
+        <Part key={`ring ${ringing.group} ${ringing.seq}`} onFailed={() => phone.rings.ignore(ringing)}>
+          <Incoming call={ringing} />
+        </Part>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,92 @@
+/** The line of a call: among the messages, and in the list of conversations. */
+import { type ReactNode, Suspense, useEffect, useState } from "react";
+import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
+import { useChat } from "../chat.ts";
+import { useEvents, useLooking } from "../hooks.ts";
+import { useHost } from "../host.ts";
+import { useMe } from "../names.ts";
+import { type CallSummary, type Conversation, type Group, isDirect, type LastLine, type Message } from "../sdk.ts";
+import { CallIcon } from "./icon.tsx";
+import { outcomeOf } from "./outcome.ts";
+
+/** No server reports the end of a call in a group that is not open. Its row in the list asks this often. */
+const AGAIN_MS = 5_000;
+
+export function CallLine({ group, message, call }: { group: Group; message: Message; call: CallSummary }) {
+  const me = useMe() ?? "";
+  const Action = useHost().calls?.Action;
+  const reader = {
+    isCaller: message.sender === me,
+    isDirect: isDirect(group.id),
+    wasRung: message.mentions.includes(me),
+  };
+  const { kind, text } = outcomeOf(call, reader);
+  return (
+    <div className={`call-line is-${kind}`}>
+      <span className="call-line-icon">
+        <CallIcon name={call.camera ? "video" : "phone"} />
+      </span>
+      <span>
+        <strong>{text}</strong>
+        {Action !== undefined && (kind === "running" || kind === "missed") && (
+          <Suspense>
+            <Action group={group} camera={call.camera} isRunning={kind === "running"} />
+          </Suspense>
+        )}
+      </span>
+    </div>
+  );
+}
+
+/** Undefined until a server has answered, and if the message only has the text of a call. */
+function useSummary(id: string, seq: number): CallSummary | undefined {
+  const chat = useChat();
+  const { client } = chat;
+  const view = chat.openGroups.find((one) => one.id === id)?.view;
+  useEvents(view, "change");
+  useEvents(client, "state");
+  const [read, setRead] = useState<{ call: CallSummary | undefined }>();
+  const live = view?.get(seq)?.call;
+  const isSettled = read !== undefined && read.call?.endedAt !== 0;
+  const asks = useLooking(client) && client.state === "online" && !live?.people && !isSettled;
+  useEffect(() => {
+    if (!asks) return;
+    const ask = (): void => {
+      readCallSummary(client, id, seq).then(
+        (call) => setRead({ call }),
+        () => {}, // the timer asks again
+      );
+    };
+    ask();
+    const timer = setInterval(ask, AGAIN_MS);
+    return () => clearInterval(timer);
+  }, [client, id, seq, asks]);
+  return live?.people ? live : read?.call;
+}
+
+/** `fallback`: the last line as that of any other message. */
+export function LastCall({
+  conversation,
+  last,
+  fallback,
+}: {
+  conversation: Conversation;
+  last: LastLine;
+  fallback?: ReactNode;
+}) {
+  const me = useMe();
+  const call = useSummary(conversation.group, last.seq);
+  if (call === undefined) return fallback;
+  const reader = {
+    isCaller: last.sender === me,
+    isDirect: conversation.peer !== undefined,
+    wasRung: conversation.mentions > 0,
+  };
+  const { kind, text } = outcomeOf(call, reader);
+  return (
+    <span className={`last-call is-${kind}`}>
+      <CallIcon name={call.camera ? "video" : "phone"} size={15} />
+      {text}
+    </span>
+  );
+}

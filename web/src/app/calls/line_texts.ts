@@ -1,0 +1,32 @@
+/** The texts of a call's line. Other applications show these too. */
+import { translated } from "../preferences.ts";
+
+const en = {
+  call: "Call",
+  video: "Video call",
+  running: "Going on now",
+  missed: "Missed call",
+  declined: "Declined",
+  noAnswer: "No answer",
+  seconds: (count: number) => (count === 1 ? "1 second" : `${count} seconds`),
+  minutes: (count: number) => (count === 1 ? "1 minute" : `${count} minutes`),
+  hours: (hours: number, minutes: number) => `${hours} h ${minutes} min`,
+  people: (count: number) => `${count} people`,
+  comma: ", ",
+};
+
+const zh: typeof en = {
+  call: "通话",
+  video: "视频通话",
+  running: "正在进行",
+  missed: "未接来电",
+  declined: "已拒绝",
+  noAnswer: "无人接听",
+  seconds: (count) => `${count} 秒`,
+  minutes: (count) => `${count} 分钟`,
+  hours: (hours, minutes) => `${hours} 小时 ${minutes} 分钟`,
+  people: (count) => `${count} 人`,
+  comma: "，",
+};
+
+export const lineWords = (): typeof en => translated("callLine", en, zh);

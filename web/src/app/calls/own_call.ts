@@ -1,0 +1,179 @@
+/** The call that this page is in, with its devices and its sound. It outlasts the components that show it. */
+import { Call } from "../../../../client-sdk/web/src/calls/call.ts";
+import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
+import type { Chat } from "../chat.ts";
+import { PHONE, TOUCH } from "../hooks.ts";
+import { tell } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import { type CallSummary, Code, Emitter, type Group, isDirect } from "../sdk.ts";
+import { Devices } from "./devices.ts";
+import { Speakers } from "./speakers.ts";
+import { words } from "./texts.ts";
+import { playRinging } from "./tones.ts";
+
+export interface Plan {
+  readonly group: string;
+  /** The call to join. Without it, one begins. */
+  readonly seq?: number | undefined;
+  readonly camera: boolean;
+  readonly ring?: readonly string[] | undefined;
+  /** If the user has accepted a ring: whether that was in time. */
+  readonly accepted?: Promise<boolean> | undefined;
+  readonly isMuted?: boolean | undefined;
+  readonly isSilent?: boolean | undefined;
+  /** Those of the preview, as the user has set them there. The call closes them. */
+  readonly devices?: Devices | undefined;
+}
+
+/** `half` leaves room for the conversation, except on phones. */
+export type Size = "bar" | "half" | "full";
+
+export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
+  readonly group: Group;
+  readonly isDirect: boolean;
+  readonly devices: Devices;
+  /** How many pictures of others can arrive. */
+  readonly pictures = matchMedia(`${PHONE}, ${TOUCH}`).matches ? 8 : 16;
+  /** Undefined until the call has begun at the server. */
+  call: Call | undefined;
+  size: Size = "half";
+  isSilent: boolean;
+  /** Since when the user can talk to somebody, in milliseconds since 1970. */
+  since: number | undefined;
+  isOver = false;
+  readonly #chat: Chat;
+  readonly #isCaller: boolean;
+  readonly #speakers = new Speakers(() => this.setSilent(true));
+  readonly #listeners: (() => void)[];
+  readonly #hungUp = new AbortController();
+  #maySend = true;
+  #endRinging: (() => void) | undefined;
+
+  constructor(chat: Chat, plan: Plan) {
+    super();
+    this.#chat = chat;
+    this.#isCaller = plan.seq === undefined;
+    this.group = chat.open(plan.group);
+    this.isDirect = isDirect(plan.group);
+    this.isSilent = plan.isSilent ?? false;
+    this.devices = plan.devices ?? new Devices();
+    this.#listeners = [
+      this.devices.on("change", () => this.#follow()),
+      this.group.view.on("change", () => this.#follow()),
+      chat.client.on("state", (state) => state === "closed" && this.hangUp()),
+    ];
+    this.#begin(plan).catch((error: unknown) => {
+      if (!this.isOver) tell(t.somethingFailed(reason(error)));
+      this.hangUp();
+    });
+  }
+
+  /** The other person of a direct call has not answered yet. */
+  get isRinging(): boolean {
+    const isAnswered = this.#summary?.answeredAt || this.call?.people.some(({ user }) => user !== this.#chat.me);
+    return this.isDirect && this.#isCaller && this.call !== undefined && this.since === undefined && !isAnswered;
+  }
+
+  get #summary(): CallSummary | undefined {
+    return this.call && this.group.view.get(this.call.seq)?.call;
+  }
+
+  setSize(size: Size): void {
+    this.size = size;
+    this.emit("change", undefined);
+  }
+
+  setSilent(isSilent: boolean): void {
+    this.isSilent = isSilent;
+    this.#follow();
+  }
+
+  hangUp(): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    this.#hungUp.abort();
+    for (const remove of this.#listeners) remove();
+    this.call?.leave();
+    this.#endRinging?.();
+    this.#speakers.play([], "");
+    this.devices.close();
+    this.emit("ended", undefined);
+  }
+
+  async #begin({ group, seq, camera, ring, accepted, isMuted = false, devices: previewed }: Plan): Promise<void> {
+    const { devices } = this;
+    const { client } = this.#chat;
+    const hasAccepted = accepted !== undefined;
+    if (hasAccepted && !(await accepted)) {
+      tell(words().tooLate);
+      return this.hangUp();
+    }
+    // The caller must not wait for somebody who has accepted, and hung up at once.
+    if (this.isOver && seq !== undefined) return Call.join(client, { group, seq }, { hasAccepted }).leave();
+    if (previewed === undefined) {
+      devices.isMuted = isMuted;
+      const asked = devices.turnOn("microphone");
+      if (camera) void devices.turnOn("camera");
+      // Who joins can listen while the browser asks.
+      if (seq === undefined) await asked;
+    }
+    if (this.isOver) return;
+    if (seq === undefined && devices.problems.microphone !== undefined) {
+      tell(words().microphoneProblem[devices.problems.microphone], undefined, t.close);
+      return this.hangUp();
+    }
+    const options = { pictures: this.pictures, camera, ring, hasAccepted, signal: this.#hungUp.signal };
+    const call =
+      seq === undefined ? await Call.start(client, group, options) : Call.join(client, { group, seq }, options);
+    if (this.isOver) return call.leave();
+    this.call = call;
+    this.#listeners.push(
+      call.on("change", () => this.#follow()),
+      call.on("muted", () => {
+        devices.setMuted(true);
+        tell(words().mutedByAdmin);
+      }),
+    );
+    this.#follow();
+  }
+
+  /** Passes each change on: from the devices to the call, and from the call to the speakers. */
+  #follow(): void {
+    const { call, devices } = this;
+    if (this.isOver) return;
+    // The line knows of the end also while the connection is not there.
+    if (call !== undefined && (call.end !== undefined || this.#summary?.endedAt)) {
+      void this.#explainEnd(call).then((text) => text !== undefined && tell(text));
+      this.hangUp();
+      return;
+    }
+    if (call !== undefined && call.maySend !== this.#maySend) {
+      this.#maySend = call.maySend;
+      if (!call.maySend) this.#stopSending();
+    }
+    call?.send("microphone", devices.isMuted ? undefined : devices.tracks.microphone);
+    for (const source of ["camera", "screen", "screenSound"] as const) call?.send(source, devices.tracks[source]);
+    this.#speakers.play(this.isSilent ? [] : (call?.sounds ?? []), devices.chosen("speaker"));
+    if (this.isRinging) this.#endRinging ??= playRinging();
+    else this.#endRinging?.();
+    if (call?.state === "connected" && !this.isRinging) this.since ??= Date.now();
+    this.emit("change", undefined);
+  }
+
+  /** Otherwise the others would hear and see the user again, without a click, when the right to send returns. */
+  #stopSending(): void {
+    this.devices.setMuted(true);
+    this.devices.turnOff("camera");
+    this.devices.stopSharing();
+  }
+
+  async #explainEnd({ end = "over", error, group, seq }: Call): Promise<string | undefined> {
+    const w = words();
+    if (end === "left") return undefined;
+    if (end === "refused") return error?.code === Code.GroupFull ? w.full : t.somethingFailed(reason(error));
+    if (end !== "over" || !this.isRinging) return w[end];
+    const known = this.#summary;
+    const summary = known?.endedAt ? known : await readCallSummary(this.#chat.client, group, seq).catch(() => known);
+    return summary?.declined ? w.declined : w.noAnswer;
+  }
+}

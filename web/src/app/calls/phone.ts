@@ -1,0 +1,118 @@
+/** What a page knows about calls: those that ring, the one that the user is about to join, and the one that they are in. */
+import type { CallInfo } from "../../../../client-sdk/web/src/calls/read.ts";
+import { Rings } from "../../../../client-sdk/web/src/calls/rings.ts";
+import { ignorable } from "../../../../client-sdk/web/src/errors.ts";
+import { type Chat, useChat } from "../chat.ts";
+import { useEvents } from "../hooks.ts";
+import { go } from "../route.ts";
+import { Emitter, type Group, isDirect } from "../sdk.ts";
+import type { OwnCall, Plan } from "./own_call.ts";
+import { callIn } from "./running.ts";
+
+/** With more people in a call, one joins muted. */
+export const TALKING_MOST = 4;
+
+export class Phone extends Emitter<{ change: undefined }> {
+  readonly rings: Rings;
+  /** The user checks their devices, and chooses whom to ring. */
+  preview: { readonly group: string; readonly camera: boolean } | undefined;
+  current: OwnCall | undefined;
+  readonly #chat: Chat;
+
+  constructor(chat: Chat) {
+    super();
+    this.#chat = chat;
+    this.rings = new Rings(chat.client, { open: (group) => chat.open(group) });
+    this.rings.on("change", () => this.#tell());
+    this.#shareRings();
+  }
+
+  /** The call about which to ask the user. Two people who call each other at once need no question. */
+  get ringing(): CallInfo | undefined {
+    return this.rings.list.find(({ group, seq }) => {
+      const isSameGroup = group === this.current?.group.id;
+      return !isSameGroup || (this.current?.call?.seq ?? seq) !== seq;
+    });
+  }
+
+  /** What the buttons do. Only a new call to one person begins without a preview. */
+  async open(group: Group, camera: boolean): Promise<void> {
+    const isNew = callIn(group) === undefined;
+    if (this.current?.group.id === group.id) this.current.setSize("half");
+    else if (isDirect(group.id) && isNew && this.current === undefined) await this.enter({ group: group.id, camera });
+    else this.setPreview({ group: group.id, camera });
+  }
+
+  setPreview(preview: Phone["preview"]): void {
+    this.preview = preview;
+    this.#tell();
+  }
+
+  async accept(call: CallInfo, camera: boolean): Promise<void> {
+    const { group, seq, seats } = call;
+    const accepted = ignorable(this.rings.accept(call));
+    go({ group });
+    await this.enter({ group, seq, camera, accepted, isMuted: seats > TALKING_MOST });
+  }
+
+  /** Leaves the current call for another one. */
+  async enter(plan: Plan): Promise<void> {
+    // No call begins without the screen that can end it.
+    const [{ OwnCall }] = await Promise.all([import("./own_call.ts"), import("./screen.tsx")]).catch(
+      (error: unknown) => {
+        plan.devices?.close();
+        throw error;
+      },
+    );
+    // A double click must not end the call that its first half has begun.
+    if (plan.seq === undefined && this.current?.group.id === plan.group) return plan.devices?.close();
+    this.current?.hangUp();
+    const entered = new OwnCall(this.#chat, plan);
+    entered.on("ended", () => {
+      this.current = undefined;
+      this.#tell();
+    });
+    this.current = entered.isOver ? undefined : entered;
+    this.setPreview(undefined);
+  }
+
+  /** Tabs share a session, so only those that have a group open hear of its calls. They tell the others. */
+  #shareRings(): void {
+    const { client } = this.#chat;
+    const tabs = new BroadcastChannel(`rings of ${client.store?.channel}`);
+    let known: readonly CallInfo[] = [];
+    tabs.onmessage = ({ data: group }: MessageEvent<string>) => {
+      if (!known.some((call) => call.group === group)) this.rings.check(group);
+    };
+    this.rings.on("change", (list) => {
+      for (const call of list) if (!known.includes(call)) tabs.postMessage(call.group);
+      known = list;
+    });
+    client.on("state", (state) => state === "closed" && tabs.close());
+  }
+
+  #tell(): void {
+    this.emit("change", undefined);
+  }
+}
+
+const phones = new WeakMap<Chat, Phone>();
+
+export function usePhone(): Phone {
+  const chat = useChat();
+  const phone = phones.get(chat) ?? new Phone(chat);
+  phones.set(chat, phone);
+  useEvents(phone, "change");
+  return phone;
+}
+
+/** Whether the node has calls. It stays so while the connection is lost, so that the buttons stay in their places. */
+const hadCalls = new WeakMap<Chat, boolean>();
+
+export function useHasCalls(): boolean {
+  const chat = useChat();
+  useEvents(chat.client, "welcome");
+  const { welcome } = chat.client;
+  if (welcome !== undefined) hadCalls.set(chat, welcome.calls);
+  return hadCalls.get(chat) === true && "RTCPeerConnection" in globalThis;
+}

@@ -1,0 +1,79 @@
+/** The choice of the members whom a call in a group rings. */
+import { useState } from "react";
+import { RUNG_MAX } from "../../../../client-sdk/web/src/limits.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
+import { contains } from "../matching.ts";
+import { useAllNames, useMe, useNames } from "../names.ts";
+import { moveInList, PeopleList } from "../people/list.tsx";
+import type { Group } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+/** A call in a group of up to this size rings everybody, unless the caller chooses otherwise. */
+const SMALL_MOST = 10;
+
+export interface Rung {
+  readonly users: readonly string[];
+  readonly others: readonly string[];
+  readonly choose: (users: readonly string[]) => void;
+}
+
+export function useRung(group: Group): Rung {
+  useEvents(group, "members");
+  const me = useMe();
+  const [chosen, choose] = useState<readonly string[]>();
+  const others = [...group.members.keys()].filter((user) => user !== me);
+  const isSmall = (group.memberCount ?? Number.POSITIVE_INFINITY) <= SMALL_MOST;
+  return { users: chosen ?? (isSmall ? others : []), others, choose };
+}
+
+export function Whom({ group, rung: { users, others, choose } }: { group: Group; rung: Rung }) {
+  const w = words();
+  const me = useMe();
+  const names = useNames();
+  const namesOf = useAllNames(group);
+  const [wanted, setWanted] = useState("");
+  // Of a very large group, the page knows only some members.
+  const prefix = (group.memberCount ?? 0) > group.members.size ? wanted.trim() : "";
+  const { value: found = [] } = useLoaded(
+    async () => (prefix ? (await group.findMembers({ prefix })).members : []),
+    prefix,
+  );
+  const known = [...group.members.values()].filter((member) => namesOf(member).some((name) => contains(name, wanted)));
+  const people = [...new Map([...known, ...found].map(({ user, nick }) => [user, names.known(user) || nick]))]
+    .filter(([user]) => user !== me)
+    .map(([user, name]) => ({ user, name, isFriend: false, group: undefined }))
+    .sort((a, b) => a.name.localeCompare(b.name));
+  const toggle = ({ user }: { user: string }): void =>
+    choose(users.includes(user) ? users.filter((one) => one !== user) : [...users, user].slice(0, RUNG_MAX));
+  return (
+    <fieldset className="call-whom" onKeyDown={moveInList}>
+      <legend>{w.whom}</legend>
+      <p className="line quiet">
+        <span className="grow" role="status">
+          {w.rung(users.length, RUNG_MAX)}
+        </span>
+        {others.length <= RUNG_MAX && (
+          <button type="button" className="link-button" onClick={() => choose(others)}>
+            {w.everybody}
+          </button>
+        )}
+        <button type="button" className="link-button" onClick={() => choose([])}>
+          {w.nobody}
+        </button>
+      </p>
+      {others.length >= SMALL_MOST && (
+        <input
+          className="field"
+          type="search"
+          data-filter
+          aria-label={w.findMember}
+          placeholder={w.findMember}
+          value={wanted}
+          onChange={({ target }) => setWanted(target.value)}
+        />
+      )}
+      <PeopleList people={people} chosen={new Map(users.map((user) => [user, true]))} onPick={toggle} />
+      <small className="quiet">{w.whomHelp}</small>
+    </fieldset>
+  );
+}

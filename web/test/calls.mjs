@@ -1,0 +1,212 @@
+// Calls in the app, with a real node and three browsers. FOLKMOOT is the path of the program. If SCREENSHOTS is set,
+// screenshots are written to that folder.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Browser } from "./browser.mjs";
+import { office, step, User } from "./user.mjs";
+
+/** A slow camera, which `watchMedia` also makes small: the browsers encode and decode on the same few cores. */
+const WithCamera = {
+  async withView(width, height, dark) {
+    const browser = await Browser.start(
+      "--use-fake-device-for-media-stream=fps=5",
+      "--use-fake-ui-for-media-stream",
+      "--autoplay-policy=no-user-gesture-required",
+      "--allow-loopback-in-peer-connection",
+      "--force-prefers-reduced-motion",
+    );
+    await browser.view(width, height, dark);
+    await browser.call("Page.addScriptToEvaluateOnNewDocument", { source: `(${watchMedia})()` });
+    return browser;
+  },
+};
+
+/** Runs in the page, before the app. */
+function watchMedia() {
+  window.RTCPeerConnection = class extends RTCPeerConnection {
+    constructor(configuration) {
+      super(configuration);
+      window.peer = this;
+    }
+  };
+  window.stats = async (type) => [...(await window.peer.getStats()).values()].filter((one) => one.type === type);
+  const open = navigator.mediaDevices?.getUserMedia.bind(navigator.mediaDevices);
+  window.tracks = [];
+  if (open === undefined) return;
+  navigator.mediaDevices.getUserMedia = async (wanted) => {
+    if (window.refusesDevices) throw new DOMException("Permission denied", "NotAllowedError");
+    const stream = await open(wanted.video ? { video: { width: 640, height: 360 } } : wanted);
+    window.tracks.push(...stream.getTracks());
+    return stream;
+  };
+}
+
+/** Waits until this counter grows in so many of the tracks that arrive. */
+async function receives(user, counter, tracks = 1) {
+  await user.sees("window.peer?.connectionState === 'connected'", "a connection to the call");
+  const read = () =>
+    user.browser.value(`stats("inbound-rtp").then((all) => all.map((one) => [one.id, one.${counter}]))`);
+  const before = new Map(await read());
+  for (let turn = 0; turn < 150; turn++) {
+    if ((await read()).filter(([id, count]) => count > (before.get(id) ?? 0)).length >= tracks) return;
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
+  assert.fail(`${counter} does not grow in ${tracks} tracks: ${JSON.stringify(await read())}`);
+}
+
+const hears = (user, voices) => receives(user, "totalAudioEnergy", voices);
+const watches = (user, pictures) => receives(user, "framesDecoded", pictures);
+const portsOf = (user, side) =>
+  user.browser.value(`stats("${side}-candidate").then((all) => all.map(({ port }) => port))`);
+
+async function isOut(user) {
+  await user.lacks(".call");
+  await user.sees("tracks.every((track) => track.readyState === 'ended')", "that microphone and camera are off");
+  await user.sees("peer.connectionState === 'closed'", "the end of the connection");
+}
+
+test("people call each other", { timeout: 300_000 }, async (t) => {
+  const { server, api, group, post } = await office(t, { cem: "Cem" });
+  const { id: direct } = await api("POST", "direct-chats", { members: ["sub:ann", "sub:bob"] });
+  // A call rings only those who have written in the conversation, friends and colleagues.
+  await post("Call me", {}, direct);
+  await api("POST", `groups/${group}/messages?as=sub:ann`, { text: "Good morning" });
+  const [ann, bob, third] = await Promise.all([
+    User.start(t, WithCamera, `${server.url}#name=ann`, 1280, 800),
+    User.start(t, WithCamera, `${server.url}#name=bob`, 390, 844, true),
+    User.start(t, WithCamera, `${server.url}#name=bob`, 1280, 800),
+  ]);
+  for (const user of [ann, bob, third]) await user.reads("Office", ".entry");
+
+  await step("both devices of Bob ring, and one answers", async () => {
+    await ann.choose(".entry", "Bob");
+    await ann.press("Video call", ".conversation-head");
+    for (const device of [bob, third]) await device.reads("Ann is calling", ".incoming");
+    await ann.reads("Ringing…", ".call");
+    await third.sees("document.title.includes('Ann is calling')", "the ring in the title");
+    await bob.audit("a ring");
+    await Promise.all([ann.shot("call-ringing"), bob.shot("call-ring-phone"), third.shot("call-ring")]);
+    await bob.press("With video", ".incoming");
+    await third.lacks(".incoming");
+    await third.sees("!document.title.includes('calling')", "the usual title");
+  });
+
+  await step("sound and pictures arrive, and only from the node", async () => {
+    await Promise.all([ann, bob].flatMap((user) => [hears(user), watches(user)]));
+    await Promise.all([ann.shot("call-direct"), bob.shot("call-direct-phone")]);
+    // All are on one machine, so ports tell them apart.
+    const node = Number(new URL(server.node.url).port);
+    for (const user of [ann, bob]) {
+      const answer = await user.browser.value("peer.remoteDescription.sdp");
+      const offered = [...answer.matchAll(/^a=candidate:(?:\S+ ){5}(\d+)/gm)].map(([, port]) => Number(port));
+      assert.deepEqual([...new Set([...offered, ...(await portsOf(user, "remote"))])], [node]);
+    }
+    for (const user of [ann, bob]) await user.press("Turn the camera off", ".call");
+    await ann.lacks(".call video");
+    await bob.audit("a call on a phone");
+  });
+
+  await step("the chat goes on, and the call survives a broken connection", async () => {
+    await bob.press("Mute", ".call");
+    await ann.sees(`document.querySelector(".call-tile:not(.is-own) [aria-label=Muted]")`, "that Bob is muted");
+    await bob.press("Minimize the call", ".call");
+    await bob.say("Can you read this?");
+    await ann.reads("Can you read this?", ".timeline");
+    await bob.shot("call-bar-phone");
+    await bob.browser.value(`(window.broken = peer).close(); broken.dispatchEvent(new Event("connectionstatechange"))`);
+    await bob.sees("peer !== broken && peer.connectionState === 'connected'", "a new connection");
+    await hears(bob);
+  });
+
+  await step("Bob hangs up, and the line has the length", async () => {
+    await bob.press("Hang up", ".call");
+    await Promise.all([isOut(ann), isOut(bob)]);
+    await ann.reads("Video call, ", ".call-line");
+    await ann.menu(".message", "Video call, ");
+    await ann.reads("Reply", ".menu");
+    assert.doesNotMatch(await ann.browser.value("document.querySelector('.menu').innerText"), /Edit|Forward|Copy text/);
+    await ann.browser.press("Escape");
+  });
+
+  await step("Bob declines a call, and misses another", async () => {
+    await ann.press("Voice call", ".conversation-head");
+    await bob.reads("Ann is calling", ".incoming");
+    await third.press("Decline", ".incoming");
+    await bob.lacks(".incoming");
+    await ann.reads("The call was declined.", ".notes");
+    await ann.reads("Declined", ".call-line");
+    await isOut(ann);
+    await ann.press("Voice call", ".conversation-head");
+    await bob.reads("Ann is calling", ".incoming");
+    await ann.press("Hang up", ".call");
+    await bob.lacks(".incoming");
+    await bob.reads("Call back", ".call-line.is-missed");
+    await third.reads("Missed call", ".entry");
+    await ann.reads("No answer", ".call-line");
+    await Promise.all([ann.shot("call-lines"), bob.shot("call-lines-phone")]);
+  });
+
+  const cem = third;
+  await step("Bob calls the group, Ann accepts, and Cem joins without a microphone", async () => {
+    // Another origin has another user.
+    await cem.browser.go(`${server.url.replace("127.0.0.1", "localhost")}#name=cem`);
+    await bob.browser.value(`void (location.hash = "#/${group}")`);
+    await bob.reads("Good morning", ".timeline");
+    await bob.press("Call", ".conversation-head");
+    await bob.reads("2 chosen", "dialog");
+    await bob.choose(".known-person", "Cem");
+    await bob.reads("1 chosen", "dialog");
+    await bob.audit("the preview");
+    await bob.shot("call-preview-phone");
+    await bob.press("Start the call", "dialog");
+    await ann.reads("Bob is calling in Office", ".incoming");
+    await ann.press("Accept", ".incoming");
+    await hears(ann);
+    await cem.choose(".entry", "Office");
+    await cem.reads("Call: Bob and Ann", ".call-banner");
+    await cem.shot("call-banner");
+    await cem.browser.value("window.refusesDevices = true");
+    await cem.press("Join", ".call-banner");
+    await cem.reads("The microphone is not allowed.", "dialog");
+    await cem.shot("call-preview");
+    await cem.press("Join and listen", "dialog");
+    await hears(cem, 2);
+    await cem.browser.value("window.refusesDevices = false");
+    await cem.press("Unmute", ".call");
+    await cem.press("Raise your hand", ".call");
+    await hears(bob, 2);
+    await ann.sees("document.querySelector('.call-hand')", "the hand of Cem");
+    await ann.audit("a call in a group");
+    await Promise.all([ann.shot("call-group"), bob.shot("call-group-phone")]);
+    await Promise.all([ann, bob].map((user) => user.press("Show who speaks", ".call")));
+    await Promise.all([ann, bob].map((user) => user.sees("document.querySelector('.is-speaker')", "the speaker")));
+    await Promise.all([ann.shot("call-speaker"), bob.shot("call-speaker-phone")]);
+  });
+
+  await step("a ban ends the call for Cem, and the owner mutes Ann and ends it for all", async () => {
+    await api("PUT", `groups/${group}/bans/sub:cem`, {});
+    await isOut(cem);
+    await bob.press("In the call: 2", ".call");
+    await hears(bob);
+    await bob.press("Mute Ann", "dialog");
+    await ann.reads("An admin has turned your microphone off.", ".notes");
+    await bob.shot("call-people-phone");
+    await ann.press("Unmute", ".call");
+    await bob.sees(`document.querySelector('dialog [aria-label="Mute Ann"]')`, "that Ann talks again");
+    await bob.press("End for everybody", "dialog");
+    await bob.reads("End the call for everybody?", "dialog");
+    await bob.press("End for everybody", "dialog");
+    await Promise.all([isOut(ann), isOut(bob)]);
+    await ann.reads("3 people", ".call-line");
+    await ann.lacks(".call-banner");
+  });
+
+  await step("Ann tests calls", async () => {
+    await ann.press("Settings", ".sidebar");
+    await ann.press("Test calls", "dialog");
+    await ann.reads("Calls work: direct.", "dialog");
+    await ann.shot("call-test");
+  });
+
+  assert.deepEqual([...ann.faults, ...bob.faults, ...cem.faults], []);
+});
