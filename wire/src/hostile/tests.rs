@@ -143,6 +143,9 @@ fn every_message_of_the_schema_is_in_the_list() {
     let schema: usize = [
         include_str!("../../proto/folkmoot/v1/accounts.proto"),
         include_str!("../../proto/folkmoot/v1/bots.proto"),
+        include_str!("../../proto/folkmoot/v1/call_channel.proto"),
+        include_str!("../../proto/folkmoot/v1/call_nodes.proto"),
+        include_str!("../../proto/folkmoot/v1/calls.proto"),
         include_str!("../../proto/folkmoot/v1/entry.proto"),
         include_str!("../../proto/folkmoot/v1/command.proto"),
         include_str!("../../proto/folkmoot/v1/client.proto"),
