@@ -60,6 +60,9 @@ impl Group {
 
     /// Takes a seat in a call with an SDP offer. `seat`: that of a broken connection.
     ///
+    /// After each new session, call it with the seat and an empty offer. That renews the seat, which
+    /// otherwise ends a minute after the token of an application.
+    ///
     /// # Errors
     /// `target_not_found` when the call has ended, `group_full` when it has 500 seats. Also when the
     /// offer is unusable, or this user may not take part.

@@ -106,7 +106,7 @@ export type JoinCall = Message<"folkmoot.v1.JoinCall"> & {
   seq: bigint;
 
   /**
-   * SDP, at most 64 KiB
+   * SDP, at most 64 KiB; empty: renews `seat` for a new session
    *
    * @generated from field: string offer = 3;
    */
