@@ -158,7 +158,7 @@ async function connected(t: TestContext, options: JoinOptions = {}) {
 
 test("a new session renews the seat until that succeeds, and the connection stays", async (t) => {
   const { fake, pass } = await connected(t);
-  fake.refuse.joinCall = [disconnected()];
+  fake.refuse.joinCall = [disconnected("no answer")];
   fake.reconnect();
   await pass(20_000);
   const renewals = fake.sent("joinCall").slice(1);
