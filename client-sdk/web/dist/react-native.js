@@ -19635,7 +19635,8 @@ var Call = class _Call extends Emitter {
     this.#listeners = [
       client.on("state", (state) => state === "closed" && leave()),
       client.on("welcome", () => {
-        this.#renewAt = 0;
+        if (this.state === "connected") this.#renew();
+        else this.#renewAt = 0;
         this.#wake();
       }),
       () => globalThis.removeEventListener?.("pagehide", leave),

@@ -51,8 +51,8 @@ export type CallEvents = {
 };
 
 /**
- * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session.
- * It never stops your tracks: do that when `state` is `ended`.
+ * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session,
+ * until a minute after the end of an application's token. It never stops your tracks: do that when `state` is `ended`.
  */
 export class Call extends Emitter<CallEvents> {
   /** Text of the group's id. */
@@ -110,7 +110,8 @@ export class Call extends Emitter<CallEvents> {
     this.#listeners = [
       client.on("state", (state) => state === "closed" && leave()),
       client.on("welcome", () => {
-        this.#renewAt = 0;
+        if (this.state === "connected") this.#renew();
+        else this.#renewAt = 0;
         this.#wake();
       }),
       () => globalThis.removeEventListener?.("pagehide", leave),

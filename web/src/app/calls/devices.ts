@@ -30,7 +30,7 @@ async function open(input: Input, id: string): Promise<MediaStreamTrack | undefi
       await navigator.mediaDevices.getUserMedia({ [input === "camera" ? "video" : "audio"]: wanted })
     ).getTracks()[0];
   } catch (error) {
-    // Another camera could show what the user does not expect.
+    // A busy camera is still there, so its user does not expect the picture of another one.
     const isChosenCamera = input === "camera" && problemOf(error) === "busy";
     if (id === "" || isChosenCamera || problemOf(error) === "refused") throw error;
     return open(input, "");

@@ -10,8 +10,8 @@ export type CallEvents = {
     muted: undefined;
 };
 /**
- * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session.
- * It never stops your tracks: do that when `state` is `ended`.
+ * The call connects again by itself when the network changes or a node stops, and goes on while the chat has no session,
+ * until a minute after the end of an application's token. It never stops your tracks: do that when `state` is `ended`.
  */
 export declare class Call extends Emitter<CallEvents> {
     #private;

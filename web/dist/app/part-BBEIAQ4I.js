@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ULUMBMJL.js";import"./part-7CNXZWFD.js";import"./part-F5MPYDXR.js";import"./part-U4QBLBTR.js";import"./part-OS4UYFBC.js";import"./part-EZZYQZ6Q.js";import"./part-BPGEFBLL.js";import"./part-WEDDUDN4.js";import"./part-QZYVREQU.js";import"./part-4SOLH3L3.js";export{m as Departure,o as banInWords,r as useBan};

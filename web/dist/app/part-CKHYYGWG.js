@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-CKCVP6EC.js";import"./part-5QORW6ZL.js";import"./part-ZMFIZKPM.js";import"./part-WO3WMDOB.js";import"./part-4SOLH3L3.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-MMLNNHS5.js";import"./part-LNPVL3TX.js";import"./part-D3MZZV6R.js";import"./part-ZI37AIMU.js";import"./part-F5MPYDXR.js";import"./part-U4QBLBTR.js";import"./part-OS4UYFBC.js";import"./part-EZZYQZ6Q.js";import"./part-BPGEFBLL.js";import"./part-WEDDUDN4.js";import"./part-QZYVREQU.js";import"./part-4SOLH3L3.js";export{o as Forward};

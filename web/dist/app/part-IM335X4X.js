@@ -1,1 +1,0 @@
-import{a as o}from"./part-KW5DBZPR.js";import"./part-F5MPYDXR.js";import"./part-U4QBLBTR.js";import"./part-OS4UYFBC.js";import"./part-EZZYQZ6Q.js";import"./part-BPGEFBLL.js";import"./part-WEDDUDN4.js";import"./part-QZYVREQU.js";import"./part-4SOLH3L3.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WBAZJS6Z.js";import"./part-J23RPDWI.js";import"./part-3MSYEVN2.js";import"./part-DSSLLCGB.js";import"./part-HC4O4YYN.js";import"./part-4SOLH3L3.js";export{r as ApproveLink,o as PasteLink};
