@@ -71,7 +71,7 @@ pub struct Joining {
     pub rights: SeatRights,
 }
 
-/// Who is in a call.
+/// The participants of a call.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// All seats, the oldest first.

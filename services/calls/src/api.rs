@@ -41,7 +41,7 @@ pub struct Rights {
 pub struct Joining {
     /// The call.
     pub call: CallId,
-    /// Whose device it is.
+    /// The user of the device.
     pub user: UserId,
     /// The name that the others see.
     pub name: String,
@@ -53,7 +53,7 @@ pub struct Joining {
     pub rights: Rights,
 }
 
-/// Who is in a call.
+/// The participants of a call.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Roster {
     /// All seats, in the order of their arrival.

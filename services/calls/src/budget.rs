@@ -31,7 +31,7 @@ impl Wish {
     }
 }
 
-/// What may get more than it has.
+/// The pictures that may get more bandwidth than they have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Growth {
     Nothing,

@@ -30,7 +30,7 @@ const PLAN_SOON: Duration = Duration::from_millis(40);
 pub struct Call {
     /// In the order of their arrival.
     seats: Vec<Seat>,
-    /// Who gets a source: indexes of a seat and of its place.
+    /// The receivers of each source: indexes of a seat and of its place.
     receivers: HashMap<Source, Vec<(usize, usize)>>,
     users: Users,
     speakers: Speakers,

@@ -215,7 +215,7 @@ impl Forwarder {
         }
     }
 
-    /// Who is in a call, after all earlier commands. `None` if there is no such call.
+    /// Lists the participants after all earlier commands. `None` if there is no such call.
     pub async fn roster(&self, call: CallId) -> Option<Roster> {
         let (reply, roster) = oneshot::channel();
         self.command(call, Command::Roster(reply));

@@ -1,4 +1,4 @@
-//! Who is in which receiving track of a seat.
+//! Assigns sources to the receiving tracks of a seat.
 
 use crate::media::Source;
 use crate::stream::Stream;
