@@ -10,6 +10,7 @@
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
+# make calls        calls with closed UDP, on weak lines, with Firefox and with aiortc; CALLS='https weak' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
 # make wasm         compiles client-sdk/keys for the TypeScript SDK, with a second Rust
 # make package      the optimised program in artifacts/, as a Debian package and as an archive
@@ -21,7 +22,7 @@
 
 SHELL := /bin/bash
 
-.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench phones monitoring
+.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench phones calls monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-build
@@ -58,6 +59,9 @@ api-fuzz: deps
 
 phones: deps
 	@scripts/phones.sh $(PHONES)
+
+calls: deps-npm deps-web deps-chaos $(if $(FOLKMOOT),,program)
+	@scripts/calls.sh $(CALLS)
 
 monitoring:
 	@scripts/monitoring.sh

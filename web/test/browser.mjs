@@ -88,7 +88,7 @@ export class Browser extends Driver {
   #heard = new Map();
 
   static async start(...flags) {
-    const browser = new Browser();
+    const browser = new this();
     const address = await browser.launch(process.env.CHROMIUM ?? "chromium", [
       "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--ignore-certificate-errors",
       "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",

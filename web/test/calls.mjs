@@ -3,59 +3,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
+import { hears, watches, withCamera } from "./calls/media.mjs";
 import { office, step, User } from "./user.mjs";
 
-/** A slow camera, which `watchMedia` also makes small: the browsers encode and decode on the same few cores. */
-const WithCamera = {
-  async withView(width, height, dark) {
-    const browser = await Browser.start(
-      "--use-fake-device-for-media-stream=fps=5",
-      "--use-fake-ui-for-media-stream",
-      "--autoplay-policy=no-user-gesture-required",
-      "--allow-loopback-in-peer-connection",
-      "--force-prefers-reduced-motion",
-    );
-    await browser.view(width, height, dark);
-    await browser.call("Page.addScriptToEvaluateOnNewDocument", { source: `(${watchMedia})()` });
-    return browser;
-  },
-};
+const WithCamera = withCamera(Browser);
 
-/** Runs in the page, before the app. */
-function watchMedia() {
-  window.RTCPeerConnection = class extends RTCPeerConnection {
-    constructor(configuration) {
-      super(configuration);
-      window.peer = this;
-    }
-  };
-  window.stats = async (type) => [...(await window.peer.getStats()).values()].filter((one) => one.type === type);
-  const open = navigator.mediaDevices?.getUserMedia.bind(navigator.mediaDevices);
-  window.tracks = [];
-  if (open === undefined) return;
-  navigator.mediaDevices.getUserMedia = async (wanted) => {
-    if (window.refusesDevices) throw new DOMException("Permission denied", "NotAllowedError");
-    const stream = await open(wanted.video ? { video: { width: 640, height: 360 } } : wanted);
-    window.tracks.push(...stream.getTracks());
-    return stream;
-  };
-}
-
-/** Waits until this counter grows in so many of the tracks that arrive. */
-async function receives(user, counter, tracks = 1) {
-  await user.sees("window.peer?.connectionState === 'connected'", "a connection to the call");
-  const read = () =>
-    user.browser.value(`stats("inbound-rtp").then((all) => all.map((one) => [one.id, one.${counter}]))`);
-  const before = new Map(await read());
-  for (let turn = 0; turn < 150; turn++) {
-    if ((await read()).filter(([id, count]) => count > (before.get(id) ?? 0)).length >= tracks) return;
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
-  assert.fail(`${counter} does not grow in ${tracks} tracks: ${JSON.stringify(await read())}`);
-}
-
-const hears = (user, voices) => receives(user, "totalAudioEnergy", voices);
-const watches = (user, pictures) => receives(user, "framesDecoded", pictures);
 const portsOf = (user, side) =>
   user.browser.value(`stats("${side}-candidate").then((all) => all.map(({ port }) => port))`);
 
@@ -176,6 +128,8 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await cem.press("Raise your hand", ".call");
     await hears(bob, 2);
     await ann.sees("document.querySelector('.call-hand')", "the hand of Cem");
+    await cem.press("Turn the camera on", ".call");
+    await watches(ann);
     await ann.audit("a call in a group");
     await Promise.all([ann.shot("call-group"), bob.shot("call-group-phone")]);
     await Promise.all([ann, bob].map((user) => user.press("Show who speaks", ".call")));

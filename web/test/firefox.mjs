@@ -48,7 +48,7 @@ export class Firefox extends Driver {
   #context;
 
   static async start(preferences = {}) {
-    const browser = new Firefox();
+    const browser = new this();
     const lines = Object.entries({ ...PREFERENCES, ...preferences }).map((one) => `user_pref(${one.map((part) => JSON.stringify(part)).join(", ")});\n`);
     writeFileSync(join(browser.profile, "user.js"), lines.join(""));
     const flags = ["--headless", "--no-remote", "--profile", browser.profile, "--remote-debugging-port", "0", "--remote-allow-system-access", "about:blank"];
@@ -62,7 +62,7 @@ export class Firefox extends Driver {
 
   /** Starts a browser with this view, and with a microphone that beeps. */
   static async withView(width, height, dark, preferences = {}) {
-    const browser = await Firefox.start({
+    const browser = await this.start({
       "layout.css.prefers-color-scheme.content-override": dark ? 0 : 1,
       "media.navigator.streams.fake": true, "media.navigator.permission.disabled": true, "media.autoplay.default": 0,
       ...preferences,
