@@ -256,6 +256,11 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// The home of the group, as far as this node knows.
     fn home_of(&self, group: &GroupId) -> Option<Shard>;
 
+    /// An apply version that the home of the group has reached; 0 if it does not tell one.
+    async fn apply_version_of(&self, _: GroupId) -> u32 {
+        0
+    }
+
     /// Changes the state of the meta shard. Without a cluster, this always fails.
     ///
     /// # Errors

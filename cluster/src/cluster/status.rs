@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, OnceLock, Weak};
 
+use folkmoot_chat::applied;
 use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_ports::EdgePort;
 use folkmoot_replication::placement::Shard;
@@ -93,6 +94,8 @@ impl StatusReporter {
             status.term = raft.term;
             status.last_log = raft.last_log;
             status.last_applied = raft.last_applied;
+            let applied = applied(&*self.shared.store, shard.id).ok().flatten();
+            status.apply_version = applied.map_or(0, |applied| applied.apply_version);
         } else {
             let leader = self.shared.view.leader(shard.id);
             let leader =

@@ -113,6 +113,12 @@ impl Media {
             let detail = format!("{} of {} bytes have arrived", state.offset, state.size);
             return Err(Fault::new(Code::Invalid, detail));
         }
+        // After a crash, an upload can outlast its end. A message may name the file by now.
+        match self.records.read(&file).await {
+            Ok(record) => return open.delete().await.map(|()| (*record).clone()),
+            Err(fault) if fault.code == Code::Unavailable => return Err(fault),
+            Err(_) => {}
+        }
         let upload = &open.record;
         let (kind, ready) = prepare(&open).await?;
         let picture = self.picture(&ready, &kind).await?.unwrap_or_default();
@@ -133,21 +139,24 @@ impl Media {
         if let Some(preview) = picture.preview {
             attachment.thumbnail = self.store_preview(upload, preview).await?.to_bytes();
         }
-        let record = self.record_of(upload, attachment);
+        let record = self.record_of(upload, attachment).await;
         self.records.write(&file, record.clone()).await?;
         open.delete().await?;
         Ok(record)
     }
 
-    fn record_of(&self, upload: &StoredUpload, attachment: Attachment) -> StoredObject {
+    async fn record_of(&self, upload: &StoredUpload, attachment: Attachment) -> StoredObject {
+        let start = match GroupId::from_slice(&upload.group) {
+            Ok(group) => self.new_record(group).await,
+            Err(_) => StoredObject::default(),
+        };
         StoredObject {
             group: upload.group.clone(),
             user: upload.user.clone(),
             made_ms: self.cluster_port.wall_ms(),
             attachment: Some(attachment),
-            seqs: Vec::new(),
-            searched: upload.head,
-            ..StoredObject::default()
+            searched: upload.head.max(start.searched),
+            ..start
         }
     }
 
@@ -183,7 +192,7 @@ impl Media {
         let stored = self.records.objects.put(&name, bytes).await;
         stored.map_err(|error| failed(&error))?;
         self.records
-            .write(&id, self.record_of(upload, attachment))
+            .write(&id, self.record_of(upload, attachment).await)
             .await?;
         Ok(id)
     }

@@ -7,22 +7,24 @@ use std::time::{Duration, Instant};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
-use folkmoot_replication::meta::supports;
 use folkmoot_wire::entry::files::days_since;
-use folkmoot_wire::proto::{SealedEntry, StoredObject, row};
+use folkmoot_wire::proto::{Head, SealedEntry, StoredObject, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, version};
 use futures_util::future::try_join_all;
 use moka::Expiry;
 use moka::future::Cache;
+use tokio::time::timeout;
 
 use crate::Media;
-use crate::objects::{FRESH, RECORDS};
+use crate::objects::{FRESH, RECORDS, missing};
 
 /// After a search that did not reach the end of the log, this many of the newest entries are searched.
 const NEWEST_ENTRIES: u64 = 10_000;
 /// After the log could not tell, readers start no further search for this long.
 const AFTER_FAILURE: Duration = Duration::from_secs(1);
+/// How long a new record waits for the newest entry of its group.
+const HEAD_WAIT: Duration = Duration::from_secs(2);
 
 /// Whether the file has ended.
 type Answer = Result<bool, Fault>;
@@ -41,11 +43,29 @@ pub(crate) fn log_answers() -> LogAnswers {
     answers.expire_after(Lifetimes).build()
 }
 
+fn generation_of(head: &Head) -> u32 {
+    head.epoch.as_ref().map_or(0, |epoch| epoch.generation)
+}
+
 impl Media {
+    /// What the record of a new file notes about its group. No entry names the file yet.
+    pub(crate) async fn new_record(&self, group: GroupId) -> StoredObject {
+        // First, because it finds a home that this node does not know yet.
+        let Ok(Ok(Some(head))) = timeout(HEAD_WAIT, self.cluster_port.head(group)).await else {
+            return StoredObject::default();
+        };
+        StoredObject {
+            searched: head.seq,
+            generation: generation_of(&head),
+            apply_version: self.cluster_port.apply_version_of(group).await,
+            ..StoredObject::default()
+        }
+    }
+
     /// Whether nobody may read or send this file any longer.
     ///
     /// # Errors
-    /// When the log cannot tell.
+    /// When the log cannot tell; `not_found` if the file may have been removed.
     pub(crate) async fn has_ended(
         &self,
         group: GroupId,
@@ -56,6 +76,16 @@ impl Media {
             let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
             if !record.seqs.is_empty() || age_ms > limits::MEDIA_UNUSED.as_millis() as u64 {
                 return self.ask_log(group, file, record).await;
+            }
+            let head = self.cluster_port.head(group).await?.unwrap_or_default();
+            // The group may have moved to a shard with older rules.
+            let rules = match generation_of(&head) == record.generation {
+                true => record.apply_version,
+                false => 0,
+            };
+            if rules < version::APPLY_MODERATION {
+                let checked = self.check_without_rows(group, file, record, head.seq, rules);
+                return checked.await.map(|()| false);
             }
             let seqs = self.missed_entries(group, file, record.made_ms).await?;
             let Some(&newest) = seqs.last() else {
@@ -81,13 +111,6 @@ impl Media {
         file: ObjectId,
         made_ms: u64,
     ) -> Result<Vec<u64>, Fault> {
-        // Older voters refuse the key of such a row.
-        if !supports(
-            self.cluster_port.placement().state(),
-            version::APPLY_MODERATION,
-        ) {
-            return Ok(Vec::new());
-        }
         let days = days_since(made_ms, self.cluster_port.wall_ms());
         let reads = days.map(|day| self.cluster_port.row(group, RowKey::SentFile(day, file)));
         let rows = try_join_all(reads).await?.into_iter().flatten();
@@ -96,6 +119,41 @@ impl Media {
             _ => None,
         });
         Ok(Vec::from_iter(seqs.collect::<BTreeSet<u64>>()))
+    }
+
+    /// Decides about a new file whose entries may have no rows `SentFile`. Any message with files that
+    /// has ended since the upload can have been its own. Then the file is refused, but not deleted,
+    /// because a message that is on its way may still name it.
+    async fn check_without_rows(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &Arc<StoredObject>,
+        last: u64,
+        apply_version: u32,
+    ) -> Result<(), Fault> {
+        let wanted = BTreeSet::from([file]);
+        let found = match record.searched <= last {
+            true => {
+                let _turn = self.log_searches.acquire().await;
+                self.search_log(group, record.searched, last, &wanted)
+                    .await?
+            }
+            // This copy is behind, or a backup was restored.
+            false => self.naming_entries(group, record.searched, &wanted).await?,
+        };
+        if let Some(&seq) = found.seqs.values().flatten().last() {
+            self.named(seq, vec![file]);
+            return Ok(());
+        }
+        // Evidence and the entries of the oldest rules do not say whether they had files.
+        let has_holds = apply_version >= version::APPLY_CHAT && !group.keeps_evidence();
+        let is_unsent =
+            found.is_complete && !found.lacks_files && (has_holds || !found.lacks_bodies);
+        let is_readable = is_unsent
+            || self.has_nearby_use(group, file, record).await?
+            || self.has_other_use(group, file, record).await?;
+        is_readable.then_some(()).ok_or_else(missing)
     }
 
     /// For a file whose newest message lives, this reads only that message and the head.
@@ -109,11 +167,7 @@ impl Media {
             true => Ok(true),
             false => self.have_entries_ended(group, &record.seqs).await,
         };
-        let names_file = |entry: &SealedEntry| files_of(entry).contains(&file);
-        if may_have_ended == Ok(false)
-            || self.cluster_port.tentative(&group).iter().any(names_file)
-            || self.is_in_nearest_rows(group, file, record).await?
-        {
+        if may_have_ended == Ok(false) || self.has_nearby_use(group, file, record).await? {
             return Ok(false);
         }
         if !may_have_ended? || self.has_other_use(group, file, record).await? {
@@ -135,6 +189,18 @@ impl Media {
             }
         }
         Ok(true)
+    }
+
+    /// Whether a tentative message or a row of the nearest copy has the file.
+    async fn has_nearby_use(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &Arc<StoredObject>,
+    ) -> Result<bool, Fault> {
+        let names_file = |entry: &SealedEntry| files_of(entry).contains(&file);
+        Ok(self.cluster_port.tentative(&group).iter().any(names_file)
+            || self.is_in_nearest_rows(group, file, record).await?)
     }
 
     /// Whether the home has a row with the file, or an entry that the record has missed.

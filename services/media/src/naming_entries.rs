@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_ports::media::files_of;
+use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{Content, Head, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
@@ -30,6 +31,10 @@ pub(crate) struct NamingEntries {
     pub(crate) searched: u64,
     /// Whether the search has reached the end of the log.
     pub(crate) is_complete: bool,
+    /// The search has met a cut, or a recalled message that says that it had files.
+    pub(crate) lacks_files: bool,
+    /// It has met any recalled message.
+    pub(crate) lacks_bodies: bool,
 }
 
 fn unreadable(detail: &str) -> Fault {
@@ -47,8 +52,16 @@ impl NamingEntries {
         wanted: &BTreeSet<ObjectId>,
     ) -> Result<(), Fault> {
         let seq = self.searched + 1;
-        if !entry.decode_header().is_ok_and(|header| header.seq == seq) {
-            return Err(unreadable("an entry of the log is missing or damaged"));
+        let header = entry
+            .decode_header()
+            .ok()
+            .filter(|header| header.seq == seq);
+        let header =
+            header.ok_or_else(|| unreadable("an entry of the log is missing or damaged"))?;
+        if entry.is_erased() {
+            self.lacks_bodies = true;
+            self.lacks_files |=
+                header.holds & (holds::MEDIA | holds::FILE) != 0 || !header.files.is_empty();
         }
         let mut files = files_of(entry);
         if files.is_empty() && Content::decode(entry.body.clone()).is_err() {
@@ -81,13 +94,29 @@ impl Media {
         let _turn = self.log_searches.acquire().await;
         let head = self.cluster_port.home_head(group).await?;
         let head = head.ok_or_else(|| unreadable("the home does not know the group"))?;
+        // After a restored backup, the log can be shorter than it was.
+        let after = if after > head.seq { 0 } else { after };
+        self.search_log(group, after, head.seq, wanted).await
+    }
+
+    /// Searches the entries behind `after` in the nearest copy, at least up to `last`. The caller
+    /// holds a permit of `log_searches`.
+    ///
+    /// # Errors
+    /// When a part of the log cannot be read.
+    pub(crate) async fn search_log(
+        &self,
+        group: GroupId,
+        after: u64,
+        last: u64,
+        wanted: &BTreeSet<ObjectId>,
+    ) -> Result<NamingEntries, Fault> {
         let mut found = NamingEntries {
-            // After a restored backup, the log can be shorter than it was.
-            searched: if after > head.seq { 0 } else { after },
+            searched: after,
             ..NamingEntries::default()
         };
         let (mut pages, mut tries) = (0, 0);
-        while found.searched < head.seq && pages < PAGES {
+        while found.searched < last && pages < PAGES {
             let range = LogRange {
                 after: found.searched,
                 before: 0,
@@ -98,6 +127,7 @@ impl Media {
             };
             let page = self.cluster_port.stored_log(group, range).await?;
             let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
+            found.lacks_files |= floor > found.searched;
             found.searched = found.searched.max(floor);
             for entry in page.entries() {
                 found.add(entry, wanted)?;
@@ -111,7 +141,7 @@ impl Media {
                 return Err(unreadable("this copy of the log is behind the home"));
             }
         }
-        found.is_complete = found.searched >= head.seq;
+        found.is_complete = found.searched >= last;
         Ok(found)
     }
 }

@@ -234,12 +234,14 @@ impl Media {
     }
 
     async fn copy_here(&self, file: ObjectId, wanted: CopyObject) -> Result<StoredObject, Fault> {
+        let group = GroupId::from_slice(&wanted.group).map_err(|e| invalid(e.to_string()))?;
         let before = self.records.read(&file).await?;
         let id = self.new_id();
         let (from, to) = (object_name(&file), object_name(&id));
         let attachment = before.attachment.clone().unwrap_or_default();
         let copied = self.records.objects.copy(&from, &to, attachment.size);
         copied.await.map_err(|error| failed(&error))?;
+        let start = self.new_record(group).await;
         let record = StoredObject {
             group: wanted.group,
             user: wanted.user,
@@ -248,9 +250,8 @@ impl Media {
                 object: id.to_bytes(),
                 ..attachment
             }),
-            seqs: Vec::new(),
-            searched: wanted.head,
-            ..StoredObject::default()
+            searched: wanted.head.max(start.searched),
+            ..start
         };
         self.records.write(&id, record.clone()).await?;
         Ok(record)

@@ -14,7 +14,7 @@ use folkmoot_ports::{
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Floor, GetMessages, Head, LogSlice, Messages, MetaState, Outcome, RegionRecord, Row,
+    Epoch, Floor, GetMessages, Head, LogSlice, Messages, MetaState, Outcome, RegionRecord, Row,
     SealedEntry, ShardRecord, Threads, command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -31,6 +31,8 @@ pub(super) struct State {
     pub(super) tentative: Vec<SealedEntry>,
     /// The entries up to this one are cut.
     pub(super) floor: u64,
+    /// Rises when the group moves.
+    pub(super) generation: u32,
     pub(super) rows: BTreeMap<(GroupId, Bytes), Row>,
     /// Whether the nearest copy has none of the rows yet.
     pub(super) lacks_rows: bool,
@@ -94,6 +96,10 @@ impl ClusterPort for Cluster {
         };
         Ok(Some(Head {
             floor: Some(floor),
+            epoch: Some(Epoch {
+                generation: state.generation,
+                term: 1,
+            }),
             ..head_of(state.nearest_log())
         }))
     }

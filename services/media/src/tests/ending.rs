@@ -7,13 +7,14 @@ use std::sync::Arc;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
 use folkmoot_wire::entry::files::day_of;
+use folkmoot_wire::entry::holds;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
 use folkmoot_wire::proto::{
     Attachment, Content, EntryHeader, Kind, Row, SealedEntry, SentFileValue, Sticker,
-    StickersValue, StoredObject, row,
+    StickersValue, StoredObject, StoredUpload, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId, limits};
+use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId, limits, version};
 use parking_lot::MutexGuard;
 use prost::Message;
 
@@ -93,6 +94,10 @@ impl Node {
     }
 
     async fn upload(&self, number: u8) -> ObjectId {
+        self.upload_under(version::APPLY, number).await
+    }
+
+    async fn upload_under(&self, apply_version: u32, number: u8) -> ObjectId {
         let file = ObjectId::new(NodeId(1), [number; 16]);
         let now_ms = self.state().now_ms;
         let searched = self.state().log.len() as u64;
@@ -101,6 +106,7 @@ impl Node {
             user: uploader().to_bytes(),
             made_ms: now_ms,
             searched,
+            apply_version,
             attachment: Some(Attachment::default()),
             ..StoredObject::default()
         };
@@ -116,6 +122,7 @@ impl Node {
         let header = EntryHeader {
             seq: state.log.len() as u64 + 1,
             kind: Kind::Message as i32,
+            holds: holds::FILE,
             ..EntryHeader::default()
         };
         let content = Content {
@@ -368,6 +375,71 @@ async fn the_end_of_other_messages_leaves_an_unsent_file_readable() {
     node.recall(node.post(other).await);
     let seq = node.post_texts(1);
     node.state().floor = seq;
+    node.state().silent.insert(group());
+    assert_eq!(node.read(draft).await, Ok(()));
+}
+
+#[tokio::test]
+async fn under_released_rules_a_file_that_may_have_been_removed_is_refused_but_kept() {
+    let node = Node::start();
+    let recalled = node.upload_under(0, 1).await;
+    let sent = node.upload_under(0, 2).await;
+    node.recall(node.post_unnoticed(recalled));
+    let seq = node.post_unnoticed(sent);
+    node.state().rows.clear();
+    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
+    node.state().silent.insert(group());
+    assert_eq!(node.read(recalled).await, Err(Code::Unavailable));
+    assert_eq!(node.read(sent).await, Ok(()));
+    node.wait_for_news().await;
+    assert_eq!(node.media.records.read(&sent).await.unwrap().seqs, [seq]);
+    node.post_unnoticed(recalled);
+    assert_eq!(node.read(recalled).await, Ok(()));
+
+    node.state().silent.clear();
+    let expired = node.upload_under(version::APPLY_LAST_RELEASE, 3).await;
+    let seq = node.post_unnoticed(expired);
+    node.state().rows.clear();
+    node.state().floor = seq;
+    assert_eq!(node.read(expired).await, Err(Code::NotFound));
+}
+
+#[tokio::test]
+async fn a_file_ends_with_its_message_after_a_move_to_a_shard_with_released_rules() {
+    let node = Node::start();
+    let (recalled, sent) = (node.upload(1).await, node.upload(2).await);
+    node.state().generation = 1;
+    node.recall(node.post_unnoticed(recalled));
+    node.post_unnoticed(sent);
+    node.state().rows.clear();
+    assert_eq!(node.read(recalled).await, Err(Code::NotFound));
+    assert_eq!(node.read(sent).await, Ok(()));
+}
+
+#[tokio::test]
+async fn an_upload_that_outlasts_its_end_does_not_replace_the_record() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let seq = node.post(file).await;
+    let upload = StoredUpload {
+        group: group().to_bytes(),
+        user: uploader().to_bytes(),
+        ..StoredUpload::default()
+    };
+    node.media.uploads.create(&file, &upload).unwrap();
+    let record = node.media.finish_upload(file, uploader()).await.unwrap();
+    assert_eq!(record.seqs, [seq]);
+    assert!(node.media.uploads.take(&file, uploader()).await.is_err());
+}
+
+#[tokio::test]
+async fn under_released_rules_the_recall_of_a_text_leaves_an_unsent_file_readable() {
+    let node = Node::start();
+    node.recall(node.post(node.upload(1).await).await);
+    let draft = node.upload_under(version::APPLY_LAST_RELEASE, 2).await;
+    let without_holds = node.upload_under(0, 3).await;
+    node.recall(node.post_texts(1));
+    assert_eq!(node.read(without_holds).await, Err(Code::NotFound));
     node.state().silent.insert(group());
     assert_eq!(node.read(draft).await, Ok(()));
 }
