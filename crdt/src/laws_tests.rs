@@ -19,7 +19,7 @@ fn member() -> impl Strategy<Value = Member> {
         0u64..3,
         0i32..4,
         0i32..5,
-        [0u64..3, 0u64..3, 0u64..3, 0u64..3, 0u64..3, 0u64..3],
+        proptest::array::uniform7(0u64..3),
         any::<bool>(),
     )
         .prop_map(|(seq, quiet, status, role, rest, only_added)| {
@@ -30,6 +30,7 @@ fn member() -> impl Strategy<Value = Member> {
                 posted_ms,
                 changed_seq,
                 banned_until_ms,
+                removed_from_call,
             ] = rest;
             Authority {
                 seq,
@@ -43,6 +44,7 @@ fn member() -> impl Strategy<Value = Member> {
                 changed_seq,
                 only_added,
                 banned_until_ms,
+                removed_from_call,
             }
         });
     let own = (0u64..3, 0u32..3, "[ab]{0,2}", any::<[bool; 3]>(), 0..4i32).prop_map(

@@ -68,7 +68,7 @@ impl Role {
 /// The part that only the group's log decides.
 ///
 /// **Merge law**: the maximum in the order of the fields, beginning with `seq` and
-/// `quiet`. Two correct values with the same `(seq, quiet)` are equal.
+/// `quiet`. Two correct values with the same `(seq, quiet)` differ at most in `removed_from_call`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Authority {
     /// The entry that wrote the value, or the last entry before the value was written; 0
@@ -98,6 +98,8 @@ pub struct Authority {
     pub only_added: bool,
     /// When the ban of a banned user ends, in milliseconds since 1970; 0 if it never does.
     pub banned_until_ms: u64,
+    /// The seq of the last call from which an admin has removed the member; 0 if there is none.
+    pub removed_from_call: u64,
 }
 
 impl Authority {

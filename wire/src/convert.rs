@@ -179,6 +179,7 @@ impl TryFrom<&proto::MemberAuthority> for Authority {
             changed_seq: value.changed_seq,
             only_added: value.only_added,
             banned_until_ms: value.banned_until_ms,
+            removed_from_call: value.removed_from_call,
         })
     }
 }
@@ -197,6 +198,7 @@ impl From<&Authority> for proto::MemberAuthority {
             changed_seq: authority.changed_seq,
             only_added: authority.only_added,
             banned_until_ms: authority.banned_until_ms,
+            removed_from_call: authority.removed_from_call,
         }
     }
 }

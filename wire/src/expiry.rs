@@ -195,7 +195,7 @@ impl SettingsChange {
     #[must_use]
     pub fn append_kind(&self) -> i32 {
         let bit = |is_set, bit| if is_set { bit } else { 0 };
-        let is_new = self.threads_apart || self.members_pin.is_some();
+        let is_new = self.threads_apart || self.members_pin.is_some() || self.callers.is_some();
         APPEND_SETTINGS
             | bit(self.sets_period(), APPEND_EXPIRING)
             | bit(is_new, APPEND_NEW_SETTINGS)

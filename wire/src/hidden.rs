@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::proto::{
-    BotRecord, CallSeat, ChangeSignIn, CredentialsValue, Door, Hook, JoinCall, Place, Provider,
-    ProviderGrant, PushTarget, ReturnGrant, TakeSeat,
+    BotRecord, CallPacket, CallSeat, ChangeSignIn, CredentialsValue, Door, Hook, JoinCall, Place,
+    Provider, ProviderGrant, PushTarget, ReturnGrant, TakeSeat,
 };
 
 impl fmt::Debug for Place {
@@ -64,6 +64,12 @@ impl fmt::Debug for ProviderGrant {
 impl fmt::Debug for ReturnGrant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("ReturnGrant(hidden)")
+    }
+}
+
+impl fmt::Debug for CallPacket {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("CallPacket(hidden)")
     }
 }
 

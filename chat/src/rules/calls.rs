@@ -5,16 +5,21 @@
 //! the call then goes on without them.
 
 use folkmoot_wire::entry::APPEND_CALL;
-use folkmoot_wire::limits::calls::{CHECK_EVERY_MS, MOVE_PAUSE_MS};
+use folkmoot_wire::limits::calls::{
+    CHECK_EVERY_MS, FIRST_PAUSE_MS, LONGEST_PAUSE_MS, MOVE_PAUSE_MS, UNANSWERED, UNANSWERED_KEPT_MS,
+};
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::{
-    AnswerCall, Append, CallValue, ChangeCall, CheckCall, EntryHeader, GroupKind, GroupValue, Kind,
-    MemberAuthority, ReactionValue, ReactionsValue, RingAnswer, Role, RunningCall, StoredDue,
+    AnswerCall, Append, CallValue, Callers, ChangeCall, CheckCall, EntryHeader, GroupKind,
+    GroupValue, Kind, MemberAuthority, MemberValue, ReactionValue, ReactionsValue, RingAnswer,
+    Role, RunningCall, StoredDue, UnansweredCalls,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, version};
 
 use super::{encrypted, posting, reactions};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
+use crate::state::authority::Actor;
 use crate::state::group::Group;
 use crate::state::order::Age;
 use crate::state::request::{Request, Source};
@@ -34,7 +39,12 @@ pub fn running_call(group: &GroupValue, seq: u64) -> Result<RunningCall, Fault> 
 ///
 /// # Errors
 /// `forbidden` in a direct conversation, where nobody only listens: a block mutes the other member.
+/// The same after an admin has removed the member from the running call.
 pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Result<bool, Fault> {
+    if (group.call).is_some_and(|call| call.seq == member.removed_from_call) {
+        let detail = "an admin has removed you from this call";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
     let may_talk = member.role >= Role::Member as i32
         && member.muted_until_ms <= now_ms
         && posting::may_post(group, member.role, false);
@@ -66,10 +76,11 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> 
 }
 
 /// Refuses a message that would begin a call where none can begin.
-pub(super) fn check_start(group: &Group, request: &Request, value: &GroupValue) -> Checked<()> {
+pub(super) fn check_start(group: &Group, request: &Request, actor: &Actor) -> Checked<()> {
     if request.append.call.is_none() {
         return Ok(());
     }
+    let value = &actor.group;
     encrypted::refuse_feature(group, "calls")?;
     if value.kind() == GroupKind::Self_ {
         return refuse(Code::Forbidden, "nobody can call themselves");
@@ -77,7 +88,35 @@ pub(super) fn check_start(group: &Group, request: &Request, value: &GroupValue) 
     if value.call.is_some() {
         return refuse(Code::AlreadyExists, "a call is running: join it");
     }
-    Ok(())
+    match value.callers() {
+        Callers::Nobody => return refuse(Code::Forbidden, "this group has no calls"),
+        Callers::Admins if !actor.sender.is_admin() => {
+            return refuse(Code::Forbidden, "only admins start calls in this group");
+        }
+        Callers::Admins | Callers::Everybody => {}
+    }
+    let now_ms = group.proposed().millis();
+    let calls = unanswered(value, request, now_ms);
+    let Some(doublings) = calls.count.checked_sub(UNANSWERED) else {
+        return Ok(());
+    };
+    let pause_ms = FIRST_PAUSE_MS.saturating_mul(2_u64.saturating_pow(doublings));
+    let wait_ms = (calls.last_ms + pause_ms.min(LONGEST_PAUSE_MS)).saturating_sub(now_ms);
+    if wait_ms == 0 || request.append.mentions.is_empty() {
+        return Ok(());
+    }
+    let detail = "nobody has answered your last calls: wait before you ring again";
+    Err(Fault::new(Code::SlowMode, detail)
+        .retry_after(wait_ms)
+        .into())
+}
+
+/// The calls with which the sender of this request has rung in vain.
+fn unanswered(value: &GroupValue, request: &Request, now_ms: u64) -> UnansweredCalls {
+    let counts = |calls: &UnansweredCalls| {
+        calls.caller == request.append.sender && now_ms < calls.last_ms + UNANSWERED_KEPT_MS
+    };
+    value.unanswered.clone().filter(counts).unwrap_or_default()
 }
 
 /// Begins the call of a new message, if it has one.
@@ -98,6 +137,13 @@ pub(super) fn start(
     };
     let mut value = group.value()?.unwrap_or_default();
     value.call = Some(call);
+    if !request.append.mentions.is_empty() {
+        value.unanswered = Some(UnansweredCalls {
+            caller: request.sender.to_bytes(),
+            count: (unanswered(&value, request, call.started_ms).count).saturating_add(1),
+            last_ms: call.started_ms,
+        });
+    }
     group.put_value(Age::of(message), value)?;
     let line = ReactionsValue {
         call: Some(CallValue {
@@ -150,9 +196,24 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
                 finish(group, value, call.seq, end)?;
             }
         }
-        (Change::MoveTo(_) | Change::End(_) | Change::Check(_), _) => {}
+        (Change::Remove(user), Ok(call)) => {
+            let user = UserId::from_slice(&user).map_err(invalid)?;
+            remove(group, user, call.seq)?;
+        }
+        (Change::MoveTo(_) | Change::End(_) | Change::Check(_) | Change::Remove(_), _) => {}
     }
     done()
+}
+
+/// Notes a removal in the row of the member, which outlasts a departure and a recall. The row keeps
+/// its age, which names the cause of its status and its role: the higher seq of the call wins merges.
+fn remove(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
+    let row: MemberValue = group.row_or_default(RowKey::Member(user))?;
+    let Some(mut authority) = row.authority.filter(|held| held.removed_from_call < seq) else {
+        return Ok(());
+    };
+    authority.removed_from_call = seq;
+    group.put_member(user, authority, row.self_.unwrap_or_default())
 }
 
 fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupValue) -> Checked<()> {
@@ -174,6 +235,14 @@ fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupVal
     }
     if before == RingAnswer::Accepted {
         return Ok(());
+    }
+    let is_of_other = |calls: &UnansweredCalls| calls.caller != answer.user;
+    if answer.accept && value.unanswered.as_ref().is_some_and(is_of_other) {
+        let answered = GroupValue {
+            unanswered: None,
+            ..value.clone()
+        };
+        put_call(group, answered, value.call)?;
     }
     let mut all = reactions::of_message(group, seq)?;
     if let Some(line) = &mut all.call {

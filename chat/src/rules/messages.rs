@@ -20,7 +20,7 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::Forbidden, "only admins can mention all members");
     }
     features::check_entry(&actor.group, request)?;
-    calls::check_start(group, request, &actor.group)?;
+    calls::check_start(group, request, &actor)?;
     encrypted::check_message(group, request)?;
     slow::check_interval(request, &actor)?;
     let header = threads::commit_message(group, request, &actor.group, actor.nick())?;

@@ -72,6 +72,7 @@ pub fn needs_home(change: &SettingsChange) -> bool {
         || change.sets_period()
         || change.threads_apart
         || change.members_pin.is_some()
+        || change.callers.is_some()
 }
 
 /// Whether a member with this role may add other users.

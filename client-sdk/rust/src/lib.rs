@@ -139,7 +139,7 @@ pub use people::{Card, Details, People};
 pub use polls::NewPoll;
 pub use post::Post;
 pub use push::PushDevice;
-pub use push_key::{OpenedPush, PushClearing, PushKey, PushNotification};
+pub use push_key::{OpenedPush, PushClearing, PushKey, PushNotification, PushedCall};
 pub use receipt::{Receipt, Sent};
 pub use reports::Report;
 pub use responses::Replies;

@@ -93,6 +93,18 @@ pub struct PushNotification {
     /// When the node sent the push, in milliseconds since 1970. Pushes can
     /// overtake each other.
     pub at_ms: u64,
+    /// Set if the message has begun a call that rings.
+    pub call: Option<PushedCall>,
+}
+
+/// A call that rings. No push ends the ring: ask [`Group::running_call`](crate::Group::running_call).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[non_exhaustive]
+pub struct PushedCall {
+    /// A video call.
+    pub camera: bool,
+    /// How much longer it rang at [`PushNotification::at_ms`], in milliseconds.
+    pub ring_ms: u32,
 }
 
 /// What to remove, because the user has read it.

@@ -8,8 +8,8 @@ use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Attachment, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules, SetGroupData,
-    SettingsChange,
+    Attachment, Callers, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules,
+    SetGroupData, SettingsChange,
 };
 use folkmoot_wire::{Code, Fault, limits};
 
@@ -131,6 +131,8 @@ pub struct GroupSettings {
     pub threads_apart: bool,
     /// Whether members pin messages, and not only admins.
     pub members_pin: bool,
+    /// Who may start a call.
+    pub callers: Callers,
     /// What the application has turned off in this group.
     pub off: Vec<GroupFeature>,
     version: Bytes,
@@ -244,6 +246,12 @@ impl Settings {
         self
     }
 
+    /// Decides who may start a call.
+    pub fn callers(mut self, callers: Callers) -> Self {
+        self.change.set_callers(callers);
+        self
+    }
+
     /// Sets what members may do.
     pub fn rules(mut self, rules: Rules) -> Self {
         self.change.rules = Some(rules.into());
@@ -273,6 +281,7 @@ impl Group {
         let direct = value.kind() == GroupKind::Direct;
         Ok(GroupSettings {
             off: value.off().collect(),
+            callers: value.callers(),
             threads_apart: value.threads_apart,
             members_pin: value.members_pin,
             name: match profile.name.is_empty() {

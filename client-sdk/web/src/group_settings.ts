@@ -36,6 +36,9 @@ export const Rules: { readonly none: Rules; readonly chat: Rules; readonly chann
 /** In the order of their numbers in the protocol, from 1. */
 const FEATURES = ["polls", "packets", "notes", "stickers", "timers", "threads", "scheduling", "files"] as const;
 export type GroupFeature = (typeof FEATURES)[number];
+const CALLERS = ["everybody", "admins", "nobody"] as const;
+/** Who may start a call, among those who may post. */
+export type Callers = (typeof CALLERS)[number];
 
 export interface GroupSettings {
   readonly name: string;
@@ -71,6 +74,7 @@ export interface GroupSettings {
   readonly threadsApart?: boolean | undefined;
   /** Members pin messages, and not only admins. */
   readonly membersPin?: boolean | undefined;
+  readonly callers?: Callers | undefined;
   /** What the application has turned off for members. */
   readonly off?: readonly GroupFeature[] | undefined;
   /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
@@ -108,6 +112,7 @@ export interface SettingsChange {
   /** Counts threads apart from now on. Nobody can undo it. In a direct group, both members set it. */
   readonly threadsApart?: true | undefined;
   readonly membersPin?: boolean | undefined;
+  readonly callers?: Callers | undefined;
 }
 
 const rulesOf = (rules: GroupRules | undefined): Rules => ({
@@ -117,13 +122,14 @@ const rulesOf = (rules: GroupRules | undefined): Rules => ({
   recallWithin: Number(rules?.recallWithinMs ?? 0n),
 });
 
-export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }: SettingsChange): WireChange {
+export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }: SettingsChange): WireChange {
   const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined));
   return create(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
     pin: BigInt(pin ?? 0),
     unpin: BigInt(unpin ?? 0),
+    ...(callers && { callers: CALLERS.indexOf(callers) }),
     ...(keepFor !== undefined && { keepMs: BigInt(keepFor) }),
     ...(keepMessages !== undefined && { keepMessages: BigInt(keepMessages) }),
     ...(picture !== undefined && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) }),
@@ -137,7 +143,7 @@ export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepM
 }
 
 /** The change in an entry. */
-export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin }: WireChange): SettingsChange {
+export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }: WireChange): SettingsChange {
   return {
     name, topic, announcement, open, memberCap,
     pin: Number(pin) || undefined,
@@ -145,6 +151,7 @@ export function changeFromWire({ name, topic, announcement, pin, unpin, open, me
     rules: rules && rulesOf(rules),
     ...(threadsApart && { threadsApart }),
     ...(membersPin !== undefined && { membersPin }),
+    ...(callers !== undefined && { callers: CALLERS[callers] }),
     ...(keepMs !== undefined && { keepFor: Number(keepMs) }),
     ...(keepMessages !== undefined && { keepMessages: Number(keepMessages) }),
     picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture)),
@@ -193,6 +200,7 @@ export class LiveSettings {
       direct: value.kind === GroupKind.DIRECT,
       threadsApart: value.threadsApart,
       membersPin: value.membersPin,
+      callers: CALLERS[value.callers],
       off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
       version: profile.version,
       ...(value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }),

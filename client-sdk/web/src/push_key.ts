@@ -27,6 +27,8 @@ export interface PushNotification {
   readonly badge: number | undefined;
   /** When the node sent the push, in milliseconds since 1970. Pushes can overtake each other. */
   readonly atMs: number;
+  /** Set if the message has begun a call, which rang for `ringMs` more at `atMs`. Pass `group` to `Rings.check`. */
+  readonly call?: { readonly camera: boolean; readonly ringMs: number } | undefined;
 }
 
 /** The user has read messages elsewhere: show nothing, remove the notifications with these tags, and set the number. */
@@ -56,12 +58,13 @@ export function openPush(key: Uint8Array, sealed: string): OpenedPush | undefine
     const bytes = Uint8Array.from(atob(sealed), (letter) => letter.charCodeAt(0));
     const cipher = gcm(key, bytes.subarray(0, NONCE_BYTES), new TextEncoder().encode(FORMAT));
     const content = JSON.parse(new TextDecoder().decode(cipher.decrypt(bytes.subarray(NONCE_BYTES))));
-    const { kind, tag, tags, title, body, group, seq, sender, messages, conversations, badge, at_ms: atMs } = content;
+    const { kind, tag, tags, title, body, group, seq, sender, messages, conversations, badge, call, at_ms: atMs } = content;
     if (kind === "clear") return { kind, tags, badge, atMs };
     if (kind !== "message") return undefined;
     return {
       kind, tag, title, body, messages, conversations, atMs,
       group: group ?? undefined, seq: seq ?? undefined, sender: sender ?? undefined, badge: badge ?? undefined,
+      ...(call && { call: { camera: call.camera, ringMs: call.ring_ms } }),
     };
   } catch {
     return undefined;

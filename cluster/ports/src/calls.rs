@@ -1,5 +1,6 @@
 //! Voice and video calls, as the edge and the cluster see them.
 
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,15 +8,17 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::{
-    CallPerson, CallReply, CallRequest, CallSeat, ChangeCall, DescribeCall, GroupValue, Row,
-    SeatEnd, call_request, command, row,
+    CallPerson, CallReply, CallRequest, CallSeat, CallTraffic, ChangeCall, DescribeCall,
+    GroupValue, Row, SeatEnd, call_request, command, row,
 };
-use folkmoot_wire::{Fault, GroupId, UserId};
+use folkmoot_wire::{Fault, GroupId, NodeId, UserId};
 
 /// How long a forwarder may take to give a seat, for which it reads the rights...
 const SEAT_DEADLINE: Duration = Duration::from_secs(8);
 /// ...and to answer from its memory.
 const ANSWER_DEADLINE: Duration = Duration::from_secs(2);
+/// How long traffic may take. Until then it counts as waiting, and holds later traffic back.
+const TRAFFIC_DEADLINE: Duration = Duration::from_secs(10);
 
 /// A call: its group, and the seq of its message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +50,7 @@ impl CallId {
     /// The request that asks who is in this call.
     #[must_use]
     pub fn describe(self) -> CallRequest {
-        self.request(call_request::What::Describe(DescribeCall {}))
+        self.request(call_request::What::Describe(DescribeCall::default()))
     }
 }
 
@@ -74,8 +77,16 @@ pub struct Joining {
 /// The participants of a call.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
-    /// All seats, the oldest first.
+    /// The seats at all nodes, the oldest first.
     pub people: Vec<CallPerson>,
+    /// The nodes of those that are not here.
+    pub elsewhere: BTreeMap<u64, NodeId>,
+    /// The other nodes with the call that were heard in the last seconds.
+    pub nodes: Vec<NodeId>,
+    /// Whether any seat has the right to send.
+    pub has_talker: bool,
+    /// The users whom admins have removed.
+    pub removed: Vec<UserId>,
     pub is_ended_by_admin: bool,
 }
 
@@ -104,6 +115,15 @@ pub trait Forwarder: Debug + Send + Sync + 'static {
 
     /// `None`: nobody has joined the call here.
     async fn roster(&self, call: CallId) -> Option<Roster>;
+
+    /// Shares a call with another node, for as long as that one answers. Creates the call.
+    fn link(&self, call: CallId, node: NodeId);
+
+    /// Takes what another node sends, and links that node. Creates the call.
+    fn receive_traffic(&self, call: CallId, traffic: CallTraffic);
+
+    /// Waits for something to send to another node. The caller fills in `node`.
+    async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)>;
 }
 
 /// The side of a forwarder that other nodes call.
@@ -121,6 +141,7 @@ pub trait CallService: Send + Sync + 'static {
 pub fn deadline(request: &CallRequest) -> Duration {
     match request.what {
         Some(call_request::What::TakeSeat(_)) => SEAT_DEADLINE,
+        Some(call_request::What::Traffic(_)) => TRAFFIC_DEADLINE,
         _ => ANSWER_DEADLINE,
     }
 }

@@ -46,6 +46,10 @@ pub enum Class {
     Media,
     /// Requests of clients whose session is at another node. They can wait long.
     HttpSessions,
+    /// The sound of calls, and who is in them.
+    Voices,
+    /// The pictures of calls.
+    Pictures,
 }
 
 #[derive(Default)]

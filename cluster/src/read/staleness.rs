@@ -9,7 +9,7 @@ pub(crate) struct StalenessBound {
     /// The last entry on this node, or the entry of the member row on this node.
     seq: u64,
     /// The version of the member row, in the order in which rows are merged.
-    at: (u64, u64),
+    at: (u64, u64, u64),
 }
 
 impl StalenessBound {
@@ -30,12 +30,12 @@ impl StalenessBound {
     }
 }
 
-fn member_at(row: Option<&Row>) -> (u64, u64) {
+fn member_at(row: Option<&Row>) -> (u64, u64, u64) {
     match row.and_then(|row| row.value.as_ref()) {
         Some(row::Value::Member(value)) => {
             let authority = value.authority.as_ref();
-            authority.map_or((0, 0), |authority| (authority.seq, authority.quiet))
+            authority.map_or((0, 0, 0), |row| (row.seq, row.quiet, row.removed_from_call))
         }
-        _ => (0, 0),
+        _ => (0, 0, 0),
     }
 }

@@ -9,7 +9,7 @@ use folkmoot_crdt::profile::Profile;
 use folkmoot_ports::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
+    self, Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
     SettingsChange, SlowBody, command, row,
 };
 use folkmoot_wire::row::RowKey;
@@ -63,6 +63,15 @@ impl Feature {
     ];
 }
 
+/// Who may start a call, among those who may post.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Callers {
+    Everybody = proto::Callers::Everybody as isize,
+    Admins = proto::Callers::Admins as isize,
+    Nobody = proto::Callers::Nobody as isize,
+}
+
 /// A group.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Group {
@@ -93,6 +102,7 @@ pub(crate) struct Group {
     members_add: bool,
     /// Members pin messages, and not only admins.
     members_pin: bool,
+    callers: Callers,
     /// Replies count as unread only for the followers of their thread.
     threads_apart: bool,
     /// What members cannot use.
@@ -185,6 +195,7 @@ pub(crate) struct GroupChange {
     members_add: Option<bool>,
     /// Members pin messages, and not only admins.
     members_pin: Option<bool>,
+    callers: Option<Callers>,
     /// Replies count as unread only for the followers of their thread. It cannot be turned off again.
     threads_apart: Option<bool>,
     /// Replaces what members cannot use. Applications still can.
@@ -426,6 +437,7 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
         keep_messages: change.keep_messages.map(u64::from),
         threads_apart: change.threads_apart.unwrap_or_default(),
         members_pin: change.members_pin,
+        callers: change.callers.map(|callers| callers as i32),
         ..SettingsChange::default()
     }
 }
@@ -507,6 +519,11 @@ impl Api {
             topic: text(Profile::topic),
             announcement: text(Profile::announcement),
             pins: profile.as_ref().map(Profile::pins).unwrap_or_default(),
+            callers: match value.callers() {
+                proto::Callers::Everybody => Callers::Everybody,
+                proto::Callers::Admins => Callers::Admins,
+                proto::Callers::Nobody => Callers::Nobody,
+            },
             name: value.name,
             owner: owner.map(|owner| owner.to_string()),
             owner_sub,

@@ -1,9 +1,10 @@
 //! What the rest of the node says to the forwarder, and hears from it.
 
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use folkmoot_wire::proto::CallPerson;
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::{GroupId, NodeId, UserId};
 
 /// The settings of a forwarder.
 #[derive(Debug, Clone)]
@@ -54,10 +55,18 @@ pub struct Joining {
 }
 
 /// The participants of a call.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Roster {
-    /// All seats, in the order of their arrival.
+    /// The seats at all nodes, in the order of their arrival.
     pub people: Vec<CallPerson>,
+    /// The nodes of those that are not here.
+    pub elsewhere: BTreeMap<u64, NodeId>,
+    /// The other nodes with the call that were heard in the last seconds.
+    pub nodes: Vec<NodeId>,
+    /// Whether any seat has the right to send.
+    pub has_talker: bool,
+    /// The users whom admins have removed.
+    pub removed: Vec<UserId>,
     /// An admin has ended it, and nobody can join.
     pub is_ended_by_admin: bool,
 }
@@ -67,12 +76,14 @@ pub struct Roster {
 pub struct Stats {
     /// Calls now, also empty ones.
     pub calls: u64,
-    /// Seats now.
+    /// Seats at this node now.
     pub seats: u64,
-    /// Packets sent since the start.
+    /// Packets sent to devices since the start.
     pub packets_out: u64,
     /// Their bytes, without the headers of IP and UDP.
     pub bytes_out: u64,
+    /// Bytes for other nodes, in addition.
+    pub bytes_to_nodes: u64,
     /// Packets since the start that belonged to no seat, exceeded a limit or met a full queue.
     pub packets_dropped: u64,
 }

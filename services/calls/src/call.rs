@@ -1,25 +1,29 @@
 //! One call: its seats, what they say, and the way of each packet.
 
+mod nodes;
 mod plan;
 mod views;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use folkmoot_wire::limits::calls::{SEATS, SEATS_OF_USER, TRACKS};
-use folkmoot_wire::proto::{CallAction, CallActionKind, SeatEnd, ToForwarder, to_forwarder::What};
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::limits::calls::{NODE_SEATS_OF_USER, SEATS, SEATS_OF_USER, TRACKS};
+use folkmoot_wire::proto::{
+    CallAction, CallActionKind, CallTraffic, SeatEnd, ToForwarder, to_forwarder::What,
+};
+use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use prost::Message;
 
 use crate::api::{Joining, Rights, Roster};
 use crate::connection::Farewell;
 use crate::doors::Arrival;
+use crate::link::Link;
 use crate::load::Load;
-use crate::media::{HEADER_BYTES, Packet, Source};
+use crate::media::{Packet, Source};
 use crate::peer::Event;
 use crate::seat::{Line, Seat};
 use crate::speakers::Speakers;
-use crate::users::{NODE_SEATS_OF_USER, Users};
+use crate::users::Users;
 
 /// Time between two plans of who gets what...
 const PLAN_EVERY: Duration = Duration::from_millis(200);
@@ -28,8 +32,14 @@ const PLAN_SOON: Duration = Duration::from_millis(40);
 
 #[derive(Debug)]
 pub struct Call {
-    /// In the order of their arrival.
+    /// Also those at other nodes, in the order of their arrival.
     seats: Vec<Seat>,
+    /// The other nodes that have the call.
+    links: BTreeMap<NodeId, Link>,
+    /// The loudest voices at this node.
+    voices_to_nodes: Vec<Source>,
+    /// When the load was last too high for their large pictures.
+    overloaded: Option<Instant>,
     /// The receivers of each source: indexes of a seat and of its place.
     receivers: HashMap<Source, Vec<(usize, usize)>>,
     users: Users,
@@ -43,12 +53,17 @@ pub struct Call {
     pub wake: Option<Instant>,
     /// For the thread to take, since they outlast the call.
     pub farewells: Vec<Farewell>,
+    /// For the thread to send.
+    pub traffic: Vec<(NodeId, CallTraffic)>,
 }
 
 impl Call {
     pub fn new(users: Users, now: Instant) -> Self {
         Self {
             seats: Vec::new(),
+            links: BTreeMap::new(),
+            voices_to_nodes: Vec::new(),
+            overloaded: None,
             receivers: HashMap::new(),
             users,
             speakers: Speakers::default(),
@@ -59,22 +74,33 @@ impl Call {
             has_changed: false,
             wake: None,
             farewells: Vec::new(),
+            traffic: Vec::new(),
         }
     }
 
+    /// Those at this node.
     pub fn seats(&self) -> usize {
-        self.seats.len()
+        self.seats.iter().filter(|seat| seat.is_here()).count()
     }
 
     pub fn roster(&self, now: Instant) -> Roster {
+        let node_of = |seat: &Seat| Some((seat.number, seat.node()?));
         Roster {
             people: self.seats.iter().map(|seat| seat.person(now)).collect(),
+            elsewhere: self.seats.iter().filter_map(node_of).collect(),
+            nodes: self.heard_nodes(now).collect(),
+            has_talker: self.seats.iter().any(|seat| seat.rights.may_send),
+            removed: self.removed.iter().copied().collect(),
             is_ended_by_admin: self.is_ended_by_admin,
         }
     }
 
     fn index_of(&self, number: u64) -> Option<usize> {
         self.seats.iter().position(|seat| seat.number == number)
+    }
+
+    fn seat_here(&mut self, number: u64) -> Option<&mut Seat> {
+        (self.seats.iter_mut()).find(|seat| seat.number == number && seat.is_here())
     }
 
     fn note_change(&mut self, now: Instant) {
@@ -106,7 +132,7 @@ impl Call {
             self.add_seat(user, rights, has_room, now)?
         } else {
             self.index_of(joining.seat)
-                .filter(|index| self.seats[*index].user == user)
+                .filter(|index| self.seats[*index].user == user && self.seats[*index].is_here())
                 .ok_or_else(unknown_seat)?
         };
         let seat = &mut self.seats[index];
@@ -127,7 +153,7 @@ impl Call {
         let own: Vec<u64> = self
             .seats
             .iter()
-            .filter(|seat| seat.user == user)
+            .filter(|seat| seat.user == user && seat.is_here())
             .map(|seat| seat.number)
             .collect();
         let is_replacement = own.len() >= SEATS_OF_USER;
@@ -153,16 +179,12 @@ impl Call {
             number = rand::random();
         }
         self.seats
-            .push(Seat::new(number, user, rights, ticket, now));
+            .push(Seat::new(number, user, rights, Some(ticket), now));
         Ok(self.seats.len() - 1)
     }
 
     pub fn set_rights(&mut self, number: u64, rights: Rights, now: Instant) {
-        if let Some(seat) = self
-            .seats
-            .iter_mut()
-            .find(|seat| seat.number == number && seat.rights != rights)
-        {
+        if let Some(seat) = self.seat_here(number).filter(|seat| seat.rights != rights) {
             seat.rights = rights;
             self.note_change(now);
         }
@@ -233,8 +255,10 @@ impl Call {
     pub fn run(&mut self, load: Load, now: Instant) {
         if self.next_plan() <= now {
             self.free(|seat| seat.has_expired(now), None, now);
+            self.forget_silent_nodes(now);
             self.plan(load, now);
             self.tell_seats(now);
+            self.tell_nodes(load, now);
             (self.planned, self.has_changed) = (now, false);
         }
         let mut reports = Vec::new();
@@ -253,12 +277,15 @@ impl Call {
         for (number, events) in reports {
             self.handle(number, events, now);
         }
+        let batches = self.send_batches(now);
+        let is_idle = self.seats.is_empty() && self.links.is_empty();
         let lines = self
             .seats
             .iter()
             .filter_map(|seat| seat.line.as_ref()?.connection.wake(now));
         self.wake = lines
-            .chain((!self.seats.is_empty()).then(|| self.next_plan()))
+            .chain(batches)
+            .chain((!is_idle).then(|| self.next_plan()))
             .min();
     }
 
@@ -294,11 +321,11 @@ impl Call {
     }
 
     fn need_key_frame(&mut self, source: Source, layer: usize) {
-        if let Some(line) = self
+        let seat = self
             .index_of(source.seat)
-            .and_then(|index| self.seats[index].line.as_mut())
-        {
-            line.tracks[source.track as usize].need_key_frame(layer);
+            .map(|index| &mut self.seats[index]);
+        if let Some(received) = seat.and_then(Seat::received) {
+            received.tracks[source.track as usize].need_key_frame(layer);
         }
     }
 
@@ -308,13 +335,15 @@ impl Call {
             seat: seat.number,
             track,
         };
-        let Some(line) = &mut seat.line else { return };
-        if !track.is_picture() && !line.sound.take(packet.payload.len() + HEADER_BYTES, now) {
+        if !seat.admits(packet, now) {
             return;
         }
-        let at = line.clock.translate(packet.recorded, now);
+        let Some(received) = seat.received() else {
+            return;
+        };
+        let at = received.clock.translate(packet.recorded, now);
         if !packet.payload.is_empty() {
-            self.has_changed |= line.tracks[track as usize].count(
+            self.has_changed |= received.tracks[track as usize].count(
                 packet.layer,
                 packet.payload.len(),
                 packet.height,
@@ -327,6 +356,12 @@ impl Call {
         }
         if !track.is_picture() {
             self.has_changed |= self.speakers.hear(source, packet.level, now);
+        }
+        if seat.is_here() {
+            let is_loud = self.voices_to_nodes.contains(&source);
+            for link in self.links.values_mut() {
+                link.offer(source, packet, is_loud, now);
+            }
         }
         for &(receiver, number) in self.receivers.get(&source).into_iter().flatten() {
             let Some(line) = &mut self.seats[receiver].line else {
@@ -366,18 +401,36 @@ impl Call {
             .filter(|other| rights.is_admin && self.seats[*other].rights.rank < rights.rank);
         match (action.kind(), lower) {
             (CallActionKind::Leave, _) => self.free(|seat| seat.number == number, None, now),
-            (CallActionKind::Mute, Some(other)) => self.seats[other].mute(),
+            (CallActionKind::Mute, Some(other)) => match self.seats[other].node() {
+                None => self.seats[other].mute(),
+                Some(node) => (self.links.get_mut(&node).into_iter())
+                    .for_each(|link| link.voices.muted.push(action.seat)),
+            },
             (CallActionKind::Remove, Some(other)) => {
                 let user = self.seats[other].user;
-                self.removed.insert(user);
-                self.free(|seat| seat.user == user, Some(SeatEnd::Removed), now);
+                self.remove_user(user, now);
+                for link in self.links.values_mut() {
+                    link.voices.removed.push(user.to_bytes());
+                }
             }
             (CallActionKind::End, _) if rights.is_admin => {
-                self.is_ended_by_admin = true;
-                self.free(|_| true, Some(SeatEnd::CallEnded), now);
+                self.end_by_admin(now);
+                for link in self.links.values_mut() {
+                    link.voices.is_ended = true;
+                }
             }
             _ => {}
         }
+    }
+
+    fn remove_user(&mut self, user: UserId, now: Instant) {
+        self.removed.insert(user);
+        self.free(|seat| seat.user == user, Some(SeatEnd::Removed), now);
+    }
+
+    fn end_by_admin(&mut self, now: Instant) {
+        self.is_ended_by_admin = true;
+        self.free(|_| true, Some(SeatEnd::CallEnded), now);
     }
 }
 

@@ -103,7 +103,8 @@ impl Connection {
                 return false;
             }
         };
-        self.change().receive(arrival.from, arrival.to, packet, now);
+        self.change()
+            .receive(arrival.from, arrival.to, packet, arrival.at);
         self.run(now, events);
         true
     }

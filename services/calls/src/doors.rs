@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::Instant;
 
 use parking_lot::RwLock;
 use ring::hmac;
@@ -85,6 +86,8 @@ pub struct Arrival {
     pub to: SocketAddr,
     pub way: Way,
     pub bytes: Vec<u8>,
+    /// Its sender learns this time, and must not take the wait for the thread for a full line.
+    pub at: Instant,
 }
 
 impl Arrival {
@@ -114,6 +117,7 @@ impl Arrival {
             to,
             way,
             bytes: packet.to_vec(),
+            at: Instant::now(),
         })
     }
 

@@ -8,8 +8,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::thread::JoinHandle;
 use std::time::Instant;
 
-use folkmoot_wire::proto::{CallSeat, SeatEnd};
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::proto::{CallSeat, CallTraffic, SeatEnd};
+use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::oneshot;
@@ -154,9 +154,7 @@ impl Forwarder {
             if joining.seat != 0 && !calls.contains_key(&id) {
                 return Err(call::unknown_seat());
             }
-            let emptiest = (0..self.inboxes.len())
-                .min_by_key(|thread| self.shared.seats[*thread].load(Relaxed));
-            let thread = *calls.entry(id).or_insert(emptiest.unwrap_or(0));
+            let thread = self.thread_of(&mut calls, id);
             let connection = Connection::new(
                 peer,
                 Door::new(id, thread, &secrets),
@@ -182,6 +180,34 @@ impl Forwarder {
             relay_user: secrets.name,
             relay_password: secrets.relay_password,
         })
+    }
+
+    /// Gives a new call to the emptiest thread.
+    fn thread_of(&self, calls: &mut HashMap<CallId, usize>, call: CallId) -> usize {
+        *calls.entry(call).or_insert_with(|| {
+            let seats = |thread: &usize| self.shared.seats[*thread].load(Relaxed);
+            (0..self.inboxes.len()).min_by_key(seats).unwrap_or(0)
+        })
+    }
+
+    fn create_and_command(&self, call: CallId, command: Command) {
+        let mut calls = self.calls.lock();
+        self.inboxes[self.thread_of(&mut calls, call)].command(call, command);
+    }
+
+    /// Shares a call with another node, for as long as that one answers. Creates the call.
+    pub fn link(&self, call: CallId, node: NodeId) {
+        self.create_and_command(call, Command::Link(node));
+    }
+
+    /// Takes what another node sends, and links that node. Creates the call.
+    pub fn receive_traffic(&self, call: CallId, traffic: CallTraffic) {
+        self.create_and_command(call, Command::Traffic(Box::new(traffic)));
+    }
+
+    /// Waits for something to send to another node. The caller fills in `node`.
+    pub async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)> {
+        self.shared.traffic.lock().await.recv().await
     }
 
     fn command(&self, call: CallId, command: Command) {

@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use folkmoot_wire::proto::SeatEnd;
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_wire::proto::{CallTraffic, SeatEnd};
+use folkmoot_wire::{Fault, NodeId, UserId};
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
 
@@ -13,6 +13,8 @@ use crate::seat::Line;
 
 /// Packets that wait for one thread. Further ones are dropped.
 const PACKETS: usize = 8_192;
+/// While so many commands wait, traffic from other nodes is dropped.
+const COMMANDS: usize = 2_048;
 
 /// Something to do with a call.
 #[derive(Debug)]
@@ -22,12 +24,14 @@ pub enum Command {
     SetRights(u64, Rights),
     Remove(u64),
     End(SeatEnd),
+    Link(NodeId),
+    Traffic(Box<CallTraffic>),
     Roster(oneshot::Sender<Roster>),
 }
 
 #[derive(Debug, Default)]
 pub struct Work {
-    /// Never dropped. The node limits the requests that cause them.
+    /// Only traffic is ever dropped. The node limits the requests that cause the others.
     pub commands: Vec<(CallId, Command)>,
     pub packets: Vec<Arrival>,
     pub is_last: bool,
@@ -41,7 +45,11 @@ pub struct Inbox {
 
 impl Inbox {
     pub fn command(&self, call: CallId, command: Command) {
-        self.work.lock().commands.push((call, command));
+        let mut work = self.work.lock();
+        if work.commands.len() < COMMANDS || !matches!(command, Command::Traffic(_)) {
+            work.commands.push((call, command));
+        }
+        drop(work);
         self.has_work.notify_one();
     }
 

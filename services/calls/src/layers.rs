@@ -2,6 +2,8 @@
 
 use std::time::{Duration, Instant};
 
+use folkmoot_wire::proto::OfferedLayer;
+
 use crate::media::{HEADER_BYTES, LAYERS, Track};
 
 /// A layer without a packet for this long has stopped: browsers drop layers without notice.
@@ -42,6 +44,21 @@ pub struct Choice {
 }
 
 impl Choice {
+    /// What another node has said about a track.
+    pub fn from_wire(layers: &[OfferedLayer]) -> Self {
+        Self {
+            bits: std::array::from_fn(|n| layers.get(n)?.bits),
+            heights: std::array::from_fn(|n| layers.get(n).map_or(0, |layer| layer.height)),
+        }
+    }
+
+    pub fn to_wire(self) -> Vec<OfferedLayer> {
+        let layers = self.bits.into_iter().zip(self.heights);
+        layers
+            .map(|(bits, height)| OfferedLayer { bits, height })
+            .collect()
+    }
+
     /// The smallest arriving layer that looks sharp at `height`, or else the largest.
     pub fn layer_for(&self, height: u32) -> usize {
         let arriving = || (0..LAYERS).filter(|layer| self.bits[*layer].is_some());
@@ -91,10 +108,6 @@ impl Layers {
         self.layers[layer]
             .last_packet
             .is_some_and(|last| now - last < self.stopped_after)
-    }
-
-    pub fn arrives(&self, now: Instant) -> bool {
-        (0..LAYERS).any(|layer| self.has(layer, now))
     }
 
     pub fn choice(&self, now: Instant) -> Choice {

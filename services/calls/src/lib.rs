@@ -11,6 +11,7 @@ mod doors;
 mod forwarder;
 mod inbox;
 mod layers;
+mod link;
 mod load;
 mod media;
 mod offer;
@@ -24,6 +25,7 @@ mod speakers;
 mod stream;
 mod stun;
 mod threads;
+mod traffic;
 mod users;
 
 pub use api::{CallId, Joining, Options, Rights, Roster, Stats};

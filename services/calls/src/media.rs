@@ -46,7 +46,7 @@ impl Track {
 }
 
 /// A track of a seat.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Source {
     pub seat: u64,
     pub track: Track,

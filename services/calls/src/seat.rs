@@ -2,22 +2,50 @@
 
 use std::time::Instant;
 
-use folkmoot_wire::UserId;
 use folkmoot_wire::limits::calls::{RECONNECTING, SEAT_KEPT};
-use folkmoot_wire::proto::{CallPerson, CallPlaces, OwnSignals, WantedPicture};
+use folkmoot_wire::proto::{CallPerson, CallPlaces, OwnSignals, SeatAtNode, WantedPicture};
+use folkmoot_wire::{NodeId, UserId};
 
 use crate::api::Rights;
 use crate::clock::Clock;
 use crate::connection::Connection;
-use crate::layers::Layers;
+use crate::layers::{Choice, Layers};
 use crate::load::Allowance;
-use crate::media::Track;
+use crate::media::{HEADER_BYTES, Packet, Track};
 use crate::places::Place;
 use crate::users::Ticket;
 
 /// The most of a seat's sound that passes, in bits a second. Voices go to all seats at any load, so
 /// one sender could otherwise fill the node's line.
 const SOUND_BITS: u64 = 320_000;
+
+/// What has arrived from a seat.
+#[derive(Debug)]
+pub struct Received {
+    pub clock: Clock,
+    /// In the order of [`Track::ALL`].
+    pub tracks: [Layers; 4],
+}
+
+impl Default for Received {
+    fn default() -> Self {
+        Self {
+            clock: Clock::default(),
+            tracks: Track::ALL.map(Layers::new),
+        }
+    }
+}
+
+/// What belongs to a seat at another node, which has decided what it may send.
+#[derive(Debug)]
+struct Remote {
+    node: NodeId,
+    is_reconnecting: bool,
+    camera: Choice,
+    screen: Choice,
+    /// Only its loudest voices, and the pictures that somebody here watches.
+    received: Received,
+}
 
 /// What belongs to one connection of a seat, and begins anew with the next.
 #[derive(Debug)]
@@ -27,10 +55,8 @@ pub struct Line {
     pub heard: Option<Instant>,
     /// The value of `heard` when the client was last made to answer.
     pub prodded: Option<Instant>,
-    pub sound: Allowance,
-    pub clock: Clock,
-    /// In the order of [`Track::ALL`].
-    pub tracks: [Layers; 4],
+    sound: Allowance,
+    received: Received,
     pub voices: Vec<Place>,
     pub pictures: Vec<Place>,
     /// Bits a second, if the client reports anything.
@@ -71,8 +97,7 @@ impl Line {
             heard: None,
             prodded: None,
             sound: Allowance::new(SOUND_BITS, now),
-            clock: Clock::default(),
-            tracks: Track::ALL.map(Layers::new),
+            received: Received::default(),
             estimate,
             aim: (0, 0),
             shrunk: None,
@@ -95,7 +120,8 @@ pub struct Seat {
     pub name: String,
     pub rights: Rights,
     pub line: Option<Line>,
-    /// The last join or packet.
+    remote: Option<Remote>,
+    /// The last join or packet, or the last word of its node.
     pub seen: Instant,
     pub signals: Option<OwnSignals>,
     pub wanted: Option<Vec<WantedPicture>>,
@@ -106,17 +132,24 @@ pub struct Seat {
     /// An admin has, and the client has not yet confirmed it. Signals that were on their way must
     /// not turn it on again.
     is_silenced: bool,
-    _ticket: Ticket,
+    _ticket: Option<Ticket>,
 }
 
 impl Seat {
-    pub fn new(number: u64, user: UserId, rights: Rights, ticket: Ticket, now: Instant) -> Self {
+    pub fn new(
+        number: u64,
+        user: UserId,
+        rights: Rights,
+        ticket: Option<Ticket>,
+        now: Instant,
+    ) -> Self {
         Self {
             number,
             user,
             name: String::new(),
             rights,
             line: None,
+            remote: None,
             seen: now,
             signals: None,
             wanted: None,
@@ -125,6 +158,63 @@ impl Seat {
             is_silenced: false,
             _ticket: ticket,
         }
+    }
+
+    /// Its node, unless that is this one.
+    pub fn node(&self) -> Option<NodeId> {
+        self.remote.as_ref().map(|remote| remote.node)
+    }
+
+    pub fn is_here(&self) -> bool {
+        self.remote.is_none()
+    }
+
+    /// What other nodes learn about it.
+    pub fn to_wire(&self, now: Instant) -> SeatAtNode {
+        let layers = |track| self.offer(track, now).map(Choice::to_wire);
+        SeatAtNode {
+            person: Some(self.person(now)),
+            may_send: self.rights.may_send,
+            rank: self.rights.rank,
+            is_sender: self.is_sender,
+            camera: layers(Track::Camera).unwrap_or_default(),
+            screen: layers(Track::Screen).unwrap_or_default(),
+        }
+    }
+
+    /// Takes over what its node says about it.
+    pub fn mirror(&mut self, node: NodeId, seat: SeatAtNode, now: Instant) {
+        let person = seat.person.unwrap_or_default();
+        let received = self.remote.take().map(|remote| remote.received);
+        self.remote = Some(Remote {
+            node,
+            is_reconnecting: person.reconnecting,
+            camera: Choice::from_wire(&seat.camera),
+            screen: Choice::from_wire(&seat.screen),
+            received: received.unwrap_or_default(),
+        });
+        self.signals = Some(OwnSignals {
+            microphone: person.microphone,
+            camera: person.camera,
+            screen: person.screen,
+            hand: person.hand,
+        });
+        (self.rights.may_send, self.rights.rank) = (seat.may_send, seat.rank);
+        (self.name, self.is_sender, self.seen) = (person.name, seat.is_sender, now);
+    }
+
+    pub fn received(&mut self) -> Option<&mut Received> {
+        match &mut self.remote {
+            Some(remote) => Some(&mut remote.received),
+            None => self.line.as_mut().map(|line| &mut line.received),
+        }
+    }
+
+    /// False for sound beyond its allowance.
+    pub fn admits(&mut self, packet: &Packet, now: Instant) -> bool {
+        let bytes = packet.payload.len() + HEADER_BYTES;
+        packet.track.is_picture()
+            || (self.line.as_mut()).is_none_or(|line| line.sound.take(bytes, now))
     }
 
     pub fn set_signals(&mut self, signals: OwnSignals) {
@@ -138,17 +228,29 @@ impl Seat {
     }
 
     pub fn is_up(&self, now: Instant) -> bool {
-        self.line.as_ref().is_some_and(|line| line.is_up(now))
+        match &self.remote {
+            Some(remote) => !remote.is_reconnecting && now - self.seen < RECONNECTING,
+            None => self.line.as_ref().is_some_and(|line| line.is_up(now)),
+        }
     }
 
     pub fn has_expired(&self, now: Instant) -> bool {
         now - self.seen >= SEAT_KEPT
     }
 
+    fn choice(&self, track: Track, now: Instant) -> Option<Choice> {
+        let received = match (&self.remote, track) {
+            (Some(remote), Track::Camera) => return Some(remote.camera),
+            (Some(remote), Track::Screen) => return Some(remote.screen),
+            (Some(remote), _) => &remote.received,
+            (None, _) => &self.line.as_ref()?.received,
+        };
+        Some(received.tracks[track as usize].choice(now))
+    }
+
     fn arrives(&self, track: Track, now: Instant) -> bool {
-        self.line
-            .as_ref()
-            .is_some_and(|line| line.tracks[track as usize].arrives(now))
+        let choice = self.choice(track, now);
+        choice.is_some_and(|choice| choice.bits.iter().any(Option::is_some))
     }
 
     /// The person may send the track, and wants to.
@@ -174,6 +276,12 @@ impl Seat {
     /// They may, and there is something to get.
     pub fn delivers(&self, track: Track, now: Instant) -> bool {
         self.sends(track, now) && self.arrives(track, now)
+    }
+
+    /// The layers of a track that it delivers.
+    pub fn offer(&self, track: Track, now: Instant) -> Option<Choice> {
+        self.choice(track, now)
+            .filter(|_| self.delivers(track, now))
     }
 
     /// Microphone, camera, screen, hand, reconnecting.

@@ -4,13 +4,23 @@ use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::time::Instant;
 
+use folkmoot_wire::NodeId;
+use folkmoot_wire::proto::CallTraffic;
 use parking_lot::Mutex;
+use prost::Message;
 use quinn_udp::{Transmit, UdpSocketState};
+use tokio::sync::mpsc;
 
-use crate::api::{Options, Stats};
+use crate::api::{CallId, Options, Stats};
 use crate::doors::{Doors, Way};
 use crate::load::{Load, Meter};
 use crate::users::Users;
+
+/// Batches that wait until the node sends them. Further ones are dropped.
+const BATCHES: usize = 4_096;
+
+/// A batch of a call, with the node that shall get it.
+pub type Traffic = (CallId, NodeId, CallTraffic);
 
 #[derive(Debug)]
 pub struct Shared {
@@ -20,6 +30,8 @@ pub struct Shared {
     pub users: Users,
     /// Nanoseconds that the calling thread has computed.
     pub cpu_time: fn() -> u64,
+    pub traffic: tokio::sync::Mutex<mpsc::Receiver<Traffic>>,
+    to_nodes: mpsc::Sender<Traffic>,
     socket: UdpSocket,
     sender: UdpSocketState,
     is_ipv6: bool,
@@ -27,6 +39,7 @@ pub struct Shared {
     sent: Mutex<Meter>,
     packets_out: AtomicU64,
     bytes_out: AtomicU64,
+    bytes_to_nodes: AtomicU64,
     packets_dropped: AtomicU64,
 }
 
@@ -36,7 +49,10 @@ impl Shared {
         socket: UdpSocket,
         cpu_time: fn() -> u64,
     ) -> std::io::Result<Self> {
+        let (to_nodes, traffic) = mpsc::channel(BATCHES);
         Ok(Self {
+            traffic: traffic.into(),
+            to_nodes,
             doors: Doors::default(),
             seats: (0..options.threads.max(1))
                 .map(|_| AtomicUsize::new(0))
@@ -51,6 +67,7 @@ impl Shared {
             sent: Mutex::new(Meter::new(Instant::now())),
             packets_out: AtomicU64::new(0),
             bytes_out: AtomicU64::new(0),
+            bytes_to_nodes: AtomicU64::new(0),
             packets_dropped: AtomicU64::new(0),
         })
     }
@@ -84,6 +101,17 @@ impl Shared {
         }
     }
 
+    /// Never waits either.
+    pub fn send_traffic(&self, call: CallId, batches: &mut Vec<(NodeId, CallTraffic)>) {
+        for (node, batch) in batches.drain(..) {
+            let bytes = batch.encoded_len() as u64;
+            match self.to_nodes.try_send((call, node, batch)) {
+                Ok(()) => _ = self.bytes_to_nodes.fetch_add(bytes, Relaxed),
+                Err(_) => self.count_drop(),
+            }
+        }
+    }
+
     pub fn count_drop(&self) {
         self.packets_dropped.fetch_add(1, Relaxed);
     }
@@ -94,10 +122,8 @@ impl Shared {
 
     /// Of the bandwidth.
     pub fn load(&self, now: Instant) -> Load {
-        Load::of(
-            self.sent.lock().rate(now, || self.bytes_out.load(Relaxed)),
-            self.most_bytes,
-        )
+        let sent = || self.bytes_out.load(Relaxed) + self.bytes_to_nodes.load(Relaxed);
+        Load::of(self.sent.lock().rate(now, sent), self.most_bytes)
     }
 
     pub fn stats(&self, calls: usize) -> Stats {
@@ -106,6 +132,7 @@ impl Shared {
             seats: self.all_seats() as u64,
             packets_out: self.packets_out.load(Relaxed),
             bytes_out: self.bytes_out.load(Relaxed),
+            bytes_to_nodes: self.bytes_to_nodes.load(Relaxed),
             packets_dropped: self.packets_dropped.load(Relaxed),
         }
     }

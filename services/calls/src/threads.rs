@@ -91,13 +91,12 @@ impl Worker<'_> {
     fn do_what_is_due(&mut self) -> Option<Instant> {
         let now = Instant::now();
         let load = self.load(now);
-        for call in self
-            .calls
-            .values_mut()
-            .filter(|call| call.wake.is_some_and(|wake| wake <= now))
-        {
-            call.run(load, Instant::now());
-            self.farewells.append(&mut call.farewells);
+        for (id, call) in &mut self.calls {
+            if call.wake.is_some_and(|wake| wake <= now) {
+                call.run(load, Instant::now());
+                self.farewells.append(&mut call.farewells);
+                self.shared.send_traffic(*id, &mut call.traffic);
+            }
         }
         self.count_seats();
         let mut wake = self.calls.values().filter_map(|call| call.wake).min();
@@ -153,10 +152,13 @@ impl Worker<'_> {
                 call.free(|seat| seat.number == number, Some(SeatEnd::Removed), now)
             }
             Command::End(why) => {
-                call.free(|_| true, Some(why), now);
+                call.end(why, now);
+                self.shared.send_traffic(id, &mut call.traffic);
                 self.farewells.append(&mut call.farewells);
                 self.calls.remove(&id);
             }
+            Command::Link(node) => call.link(node, now),
+            Command::Traffic(traffic) => call.receive_traffic(*traffic, now),
             Command::Roster(answer) => _ = answer.send(call.roster(now)),
         }
     }

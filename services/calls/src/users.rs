@@ -4,10 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use folkmoot_wire::UserId;
+use folkmoot_wire::limits::calls::NODE_SEATS_OF_USER;
 use parking_lot::Mutex;
-
-/// Seats of one user in all calls of a node. Beyond it: `too_many_requests`.
-pub const NODE_SEATS_OF_USER: usize = 8;
 
 /// All clones share the counts.
 #[derive(Debug, Clone, Default)]

@@ -1,6 +1,7 @@
 //! The calls that this node forwards: who gets a seat, who keeps it, and when a call ends. The
 //! [`Forwarder`] carries their sound and pictures.
 
+mod nodes;
 mod rights;
 mod supervision;
 
@@ -13,7 +14,8 @@ use folkmoot_ports::calls::{CallId, CallService, Forwarder, Joining, SeatRights,
 use folkmoot_wire::limits::calls::{LISTED, TEST_TIME};
 use folkmoot_wire::proto::call_request::What;
 use folkmoot_wire::proto::{
-    CallReply, CallRequest, CallSeat, GroupKind, GroupValue, LeaveSeat, SeatEnd, TakeSeat,
+    CallReply, CallRequest, CallSeat, DescribeCall, GroupKind, GroupValue, LeaveSeat, SeatEnd,
+    TakeSeat,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
@@ -37,6 +39,8 @@ struct Forwarded {
     seats: BTreeMap<u64, Holder>,
     /// Those who have had a seat here or have given up, as far as the end of the call depends on it.
     arrived: BTreeSet<UserId>,
+    /// The nodes that this one has chosen for their regions, and when. They may not have a seat yet.
+    named: BTreeMap<NodeId, Instant>,
 }
 
 impl Forwarded {
@@ -48,6 +52,11 @@ impl Forwarded {
 
     fn is_direct(&self) -> bool {
         self.group.kind() == GroupKind::Direct
+    }
+
+    /// This node has led the call all the time, so it knows all other nodes with seats.
+    fn has_begun_here(&self) -> bool {
+        self.caller.is_some() && self.group.call.is_some_and(|call| call.moved_ms == 0)
     }
 
     fn arrive(&mut self, user: UserId) {
@@ -125,14 +134,15 @@ impl Calls {
         self.forwarder.join(call, joining).await
     }
 
-    /// The row of a group whose call this node forwards.
+    /// The row of a group whose call can have seats at this node. A direct call has only one node.
     async fn own_call(&self, call: CallId) -> Result<GroupValue, Fault> {
         let cluster_port = &self.core.cluster_port;
-        let check = |group: GroupValue| match running_call(&group, call.seq)?.forwarder
-            == cluster_port.node().0
-        {
-            true => Ok(group),
-            false => Err(Fault::new(Code::Unavailable, "the call is at another node")),
+        let check = |group: GroupValue| {
+            let is_here = running_call(&group, call.seq)?.forwarder == cluster_port.node().0;
+            match is_here || group.kind() != GroupKind::Direct {
+                true => Ok(group),
+                false => Err(Fault::new(Code::Unavailable, "the call is at another node")),
+            }
         };
         match check(group_of(cluster_port.row(call.group, RowKey::Group).await?)) {
             Ok(group) => Ok(group),
@@ -192,9 +202,8 @@ impl Calls {
             .get_mut(&call)
             .and_then(|call| call.seats.get_mut(&seat));
         let unknown = || Fault::new(Code::NotFound, "the call has no such seat: send an offer");
-        *held
-            .filter(|held| held.user == holder.user)
-            .ok_or_else(unknown)? = holder;
+        let held = held.filter(|held| held.user == holder.user);
+        held.ok_or_else(unknown)?.renew(holder);
         Ok(CallSeat {
             seat,
             ..CallSeat::default()
@@ -215,18 +224,22 @@ impl Calls {
         Ok(())
     }
 
-    async fn describe(&self, call: CallId) -> Result<CallReply, Fault> {
+    async fn describe(&self, call: CallId, wanted: DescribeCall) -> Result<CallReply, Fault> {
         if !self.forwarded.lock().contains_key(&call) {
             return Err(Code::TargetNotFound.into());
         }
-        let roster = self.forwarder.roster(call).await;
-        let mut people = roster.unwrap_or_default().people;
+        let roster = self.forwarder.roster(call).await.unwrap_or_default();
+        let node = (wanted.edge != 0).then(|| self.node_for(call, &roster, wanted));
+        let seat_node = self.node_of_seat(&roster, wanted.seat);
+        let mut people = roster.people;
         let seats = people.len() as u32;
         people.truncate(LISTED);
         Ok(CallReply {
             seat: None,
             people,
             seats,
+            node: node.map_or(0, |node| node.0),
+            seat_node: seat_node.map_or(0, |node| node.0),
         })
     }
 }
@@ -257,7 +270,11 @@ impl CallService for Calls {
                 self.leave(call, &leave).await?;
                 Ok(CallReply::default())
             }
-            What::Describe(_) => self.describe(call).await,
+            What::Describe(wanted) => self.describe(call, wanted).await,
+            What::Traffic(traffic) => {
+                self.receive_traffic(call, traffic).await?;
+                Ok(CallReply::default())
+            }
         }
     }
 }

@@ -95,6 +95,9 @@ impl Edge {
             deadlines,
             mut ended,
         } = work;
+        if let Some(calls) = edge.calls.clone() {
+            edge.run(calls.send_traffic());
+        }
         let windows = Arc::clone(&core);
         edge.run(async move { windows.fanout.close_windows(deadlines).await });
         let notifier = Arc::clone(&core);

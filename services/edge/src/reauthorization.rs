@@ -8,17 +8,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_ports::access::{Credential, End, SessionClaim, judge, sessions_of, with_mark};
+use folkmoot_ports::consent::{Consent, consent_of, contact_in, is_friend};
 use folkmoot_ports::{kinds, member_of, team};
-use folkmoot_wire::proto::{
-    ContactValue, Head, MemberValue, PersonValue, Rights, SessionsValue, row,
-};
+use folkmoot_wire::proto::{Head, MemberValue, PersonValue, Rights, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::auth::Identity;
-use crate::fanout::{GroupInfo, MemberVersion, is_friend};
+use crate::fanout::{GroupInfo, MemberVersion};
 use crate::outbound::recipient::Recipient;
 use crate::state::Core;
 
@@ -46,17 +45,6 @@ pub(crate) struct KnownPerson {
     pub(crate) person: PersonValue,
     /// False: no copy has answered.
     has_answer: bool,
-}
-
-/// What a user allows another one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Consent {
-    /// The other one is blocked, or no friend of a user who accepts only friends.
-    Refused,
-    /// The other one may write to the user, and add it to groups within the daily limits.
-    Stranger,
-    /// The other one may do both without limits.
-    Friend,
 }
 
 impl Core {
@@ -191,8 +179,7 @@ impl Core {
         colleague: Option<UserId>,
     ) -> Result<Option<bool>, Fault> {
         if group.self_user().is_some() {
-            let shows = self
-                .contact(group, user)
+            let shows = contact_in(&*self.cluster_port, group, user)
                 .await?
                 .as_ref()
                 .is_some_and(is_friend)
@@ -216,48 +203,14 @@ impl Core {
             return false;
         };
         let person = kinds::person(&*self.cluster_port, user);
-        let reads = async { tokio::join!(biased; person, self.consent(user, colleague)) };
+        let reads = async {
+            tokio::join!(biased; person, consent_of(&*self.cluster_port, user, colleague))
+        };
         let Ok((Ok(person), Ok(consent))) = timeout(ACCESS_WAIT, reads).await else {
             return false;
         };
         let is_colleague = team::is_colleague(self.cluster_port.placement().state(), &person);
         is_colleague && !person.unlisted && consent != Consent::Refused
-    }
-
-    async fn contact(&self, own: GroupId, user: UserId) -> Result<Option<ContactValue>, Fault> {
-        let row = self.cluster_port.row(own, RowKey::Contact(user)).await;
-        match row {
-            // The self group is created a moment after its user.
-            Err(fault) if fault.code == Code::NotFound => Ok(None),
-            row => Ok(match row?.and_then(|row| row.value) {
-                Some(row::Value::Contact(contact)) => Some(contact),
-                _ => None,
-            }),
-        }
-    }
-
-    /// Whether a user lets another one write to them and add them to groups.
-    ///
-    /// # Errors
-    /// When no copy of the user's settings can be reached.
-    pub(crate) async fn consent(&self, user: UserId, from: UserId) -> Result<Consent, Fault> {
-        let own = user.self_group();
-        let (contact, person) = tokio::join!(
-            self.contact(own, from),
-            self.cluster_port.row(own, RowKey::Person),
-        );
-        let contact = contact?.unwrap_or_default();
-        let person = match person {
-            Err(fault) if fault.code != Code::NotFound => return Err(fault),
-            person => person.ok().flatten().and_then(|row| row.value),
-        };
-        let friends_only = matches!(person, Some(row::Value::Person(one)) if one.friends_only);
-        Ok(match is_friend(&contact) {
-            _ if contact.blocked => Consent::Refused,
-            true => Consent::Friend,
-            false if friends_only => Consent::Refused,
-            false => Consent::Stranger,
-        })
     }
 
     /// Checks the access of all suspended sessions. If a check fails, the session stays

@@ -51,7 +51,7 @@ use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
 use folkmoot_wire::{Code, Fault};
 
 /// The answer to a request that changes rows and makes no entry.
-fn ok_or_refusal(outcome: Outcome) -> Result<server_frame::Body, Fault> {
+pub(crate) fn ok_or_refusal(outcome: Outcome) -> Result<server_frame::Body, Fault> {
     match outcome.result {
         Some(outcome::Result::Rejected(rejected)) => {
             let code = Code::from_u32(rejected.code).unwrap_or(Code::Internal);

@@ -17,6 +17,7 @@ mod outcomes;
 mod phones;
 mod quiet;
 mod recalls;
+mod rings;
 mod sealed;
 mod services;
 mod shown;
@@ -45,6 +46,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use gathered::{Gathered, Message};
 use recalls::Texts;
+use rings::Rings;
 use services::Services;
 use shown::Shown;
 use unseen::Inbox;
@@ -81,6 +83,7 @@ pub struct Push {
     texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
     shown: Mutex<Shown>,
+    rings: Rings,
     /// Limits the news that are sent to the homes of users at the same time.
     telling: Arc<Semaphore>,
     service_calls: CallLog<&'static str>,
@@ -113,6 +116,7 @@ impl Push {
             texts: Mutex::default(),
             inbox: Mutex::default(),
             shown: Mutex::default(),
+            rings: Rings::new(),
             telling: Arc::new(Semaphore::new(TELLING)),
             service_calls: CallLog::default(),
             device_calls: CallLog::default(),
@@ -137,7 +141,8 @@ impl Push {
                 push.look_after_groups(),
                 push.look_after_users(),
                 push.look_after_phones(),
-                push.look_after_recalls()
+                push.look_after_recalls(),
+                push.look_after_rings()
             );
         }))
     }
@@ -294,8 +299,12 @@ impl PushService for Push {
             .iter()
             .filter_map(|user| UserId::from_slice(user).ok())
         {
-            if news.recalled.is_empty() {
-                inbox.tell(user, group, &news, Instant::now());
+            if news.is_ring {
+                self.rings.ring(user, group, &news);
+            } else if news.recalled.is_empty() {
+                if let Some(news) = self.rings.without_followed(user, group, &news) {
+                    inbox.tell(user, group, &news, Instant::now());
+                }
             } else {
                 inbox.forget(&user, &group, &news.recalled);
                 let mut texts = self.texts.lock();
@@ -335,6 +344,7 @@ impl Consumer for Push {
                 }
                 _ => {}
             }
+            self.rings.note_entry(event.group, &event.header);
             if let Some(message) = Message::of(&event.header) {
                 gathered.add(event.group, message, Instant::now());
             }

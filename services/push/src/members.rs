@@ -285,6 +285,7 @@ impl Push {
                 messages: messages.cloned().collect(),
                 recalled: recalled.collect(),
                 users,
+                is_ring: false,
             };
             // Only the newest message is ever shown.
             for earlier in told.messages.iter_mut().rev().skip(1) {

@@ -30,6 +30,15 @@ pub(crate) struct Notification {
     pub is_recall: bool,
     /// The message of an encrypted conversation, for a browser that can open it.
     pub encrypted: Option<Value>,
+    pub ring: Option<Ringing>,
+}
+
+/// The call for which a notification rings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Ringing {
+    pub seq: u64,
+    pub camera: bool,
+    pub left_ms: u32,
 }
 
 impl Notification {
@@ -54,6 +63,10 @@ impl Notification {
         if self.is_recall {
             json["recalled"] = true.into();
         }
+        if let Some(ring) = self.ring {
+            json["call"] =
+                json!({ "seq": ring.seq, "camera": ring.camera, "ring_ms": ring.left_ms });
+        }
         json
     }
 }
@@ -66,6 +79,8 @@ struct Words {
     between: &'static str,
     test: &'static str,
     recalled: &'static str,
+    voice_call: &'static str,
+    video_call: &'static str,
 }
 
 const ENGLISH: Words = Words {
@@ -77,6 +92,8 @@ const ENGLISH: Words = Words {
     between: ", ",
     test: "This is a test: notifications reach this device.",
     recalled: "Message deleted",
+    voice_call: "Incoming voice call",
+    video_call: "Incoming video call",
 };
 const CHINESE: Words = Words {
     message: "新消息",
@@ -85,6 +102,8 @@ const CHINESE: Words = Words {
     between: "、",
     test: "这是一条测试：此设备可以收到通知。",
     recalled: "消息已撤回",
+    voice_call: "语音来电",
+    video_call: "视频来电",
 };
 
 fn words(language: &str) -> &'static Words {
@@ -109,6 +128,34 @@ pub(crate) fn describe_recall(group: GroupId, language: &str) -> Notification {
         title: words(language).recalled.to_owned(),
         group: Some(group),
         is_recall: true,
+        ..Notification::default()
+    }
+}
+
+/// The notification that rings. `name`: that of the group, or empty.
+pub(crate) fn describe_ring(
+    group: GroupId,
+    name: &str,
+    caller: &str,
+    ring: Ringing,
+    language: &str,
+) -> Notification {
+    let body = match ring.camera {
+        true => words(language).video_call,
+        false => words(language).voice_call,
+    };
+    let names = [caller, name].into_iter().filter(|name| !name.is_empty());
+    let names: Vec<String> = names.map(shortened).collect();
+    Notification {
+        title: match names.is_empty() {
+            true => body.to_owned(),
+            false => names.join(" · "),
+        },
+        body: body.to_owned(),
+        group: Some(group),
+        messages: 1,
+        conversations: 1,
+        ring: Some(ring),
         ..Notification::default()
     }
 }
@@ -148,6 +195,7 @@ pub(crate) fn describe_newest(
         quotes: (!is_without_text).then_some(last.seq),
         is_recall: false,
         encrypted: None,
+        ring: None,
     })
 }
 

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use crate::notification::describe_recall;
 use crate::notify::{QUIET_CHECK, failed};
 use crate::phones::has_key;
-use crate::sealed::{COMMON_TAG, Payload};
+use crate::sealed::Payload;
 use crate::services::Sent;
 use crate::unseen::{Failure, KEEP, PEOPLE};
 use crate::{Push, quiet};
@@ -48,7 +48,11 @@ impl Texts {
     /// Notes that a push service has accepted this payload.
     pub fn sent(&mut self, user: UserId, device: u64, payload: &Payload, now: Instant) {
         let (tag, quotes) = match payload {
-            Payload::Plain(plain) => (COMMON_TAG, plain.group.zip(plain.quotes)),
+            Payload::Plain(plain) => (plain.tag(), plain.group.zip(plain.quotes)),
+            // It may expire before it replaces anything.
+            Payload::Sealed {
+                ring_ms: Some(_), ..
+            } => return,
             Payload::Sealed { tag, quotes, .. } => (tag.as_str(), *quotes),
             Payload::Recall { tag, .. } => (tag.as_str(), None),
             Payload::Clear { .. } => return,

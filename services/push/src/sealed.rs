@@ -18,6 +18,10 @@ use crate::unseen::Conversation;
 
 /// The tag of the notification about several conversations, and of all without a key.
 pub(crate) const COMMON_TAG: &str = "messages";
+/// The tag of a ring for a device without a key.
+const RING_TAG: &str = "call";
+/// How long a push service keeps other notifications for a device that is offline, in seconds.
+const KEEP: u32 = 24 * 3600;
 /// Bytes of a hash in the tag of a conversation.
 const TAG_BYTES: usize = 12;
 /// Spaces fill the content up to a multiple of this size, so that it reveals less about the text.
@@ -37,6 +41,8 @@ pub(crate) enum Payload {
         badge: Option<u64>,
         /// The message whose text it shows.
         quotes: Option<(GroupId, u64)>,
+        /// It rings for so many milliseconds.
+        ring_ms: Option<u32>,
     },
     /// Shows nothing: corrects the number on the icon, and removes notifications.
     Clear { sealed: String, badge: u64 },
@@ -48,6 +54,33 @@ pub(crate) enum Payload {
         tag: String,
         notice: String,
     },
+}
+
+impl Notification {
+    /// Without a key, a notification replaces the one with the same tag.
+    pub fn tag(&self) -> &'static str {
+        self.ring.map_or(COMMON_TAG, |_| RING_TAG)
+    }
+
+    /// See [`Payload::keep_seconds`].
+    pub fn keep_seconds(&self) -> u32 {
+        keep_seconds(self.ring.map(|ring| ring.left_ms))
+    }
+}
+
+impl Payload {
+    /// How long a push service keeps it for a device that is offline.
+    pub fn keep_seconds(&self) -> u32 {
+        match self {
+            Self::Plain(notification) => notification.keep_seconds(),
+            Self::Sealed { ring_ms, .. } => keep_seconds(*ring_ms),
+            Self::Clear { .. } | Self::Recall { .. } => KEEP,
+        }
+    }
+}
+
+fn keep_seconds(ring_ms: Option<u32>) -> u32 {
+    ring_ms.map_or(KEEP, |ms| ms.div_ceil(1_000))
 }
 
 /// Makes the payloads for a device with a key.
@@ -72,6 +105,19 @@ impl Sealer<'_> {
         content["seq"] = (*seq).into();
         content["sender"] = sender.map(|sender| sender.to_string()).into();
         self.notification(content, self.tag(&group), badge, quotes)
+    }
+
+    /// A ring. Apps that know no calls show it as a message.
+    pub fn ring(&self, group: GroupId, ring: &Notification, caller: &[u8]) -> Option<Payload> {
+        let (mut content, call) = (ring.to_json(), ring.ring?);
+        let caller = UserId::from_slice(caller).ok();
+        content["seq"] = call.seq.into();
+        content["sender"] = caller.map(|caller| caller.to_string()).into();
+        let mut payload = self.notification(content, self.tag(&group), None, None)?;
+        if let Payload::Sealed { ring_ms, .. } = &mut payload {
+            *ring_ms = Some(call.left_ms);
+        }
+        Some(payload)
     }
 
     /// One notification about all these conversations.
@@ -125,6 +171,7 @@ impl Sealer<'_> {
             placeholder: placeholder(&self.target.language),
             badge,
             quotes,
+            ring_ms: None,
         })
     }
 

@@ -20,7 +20,7 @@ use fcm::Fcm;
 use other::Other;
 
 use crate::notification::Notification;
-use crate::sealed::{COMMON_TAG, Payload};
+use crate::sealed::Payload;
 use crate::web_push::{ClusterKey, PUBLIC_KEY, SECRET, seal_for};
 
 pub use apns::ApnsOptions;
@@ -29,8 +29,6 @@ pub use other::OtherOptions;
 
 /// How long a push service may take to answer.
 const DEADLINE: Duration = Duration::from_secs(10);
-/// How long push services keep a notification for a device without a connection, in seconds.
-const KEEP: u32 = 24 * 3600;
 
 /// Why the settings of the push notifications are invalid.
 #[derive(Debug, thiserror::Error)]
@@ -221,8 +219,8 @@ impl Services {
             .request(Method::POST, url)
             .header(AUTHORIZATION, authorization)
             .header(CONTENT_ENCODING, "aes128gcm")
-            .header("ttl", KEEP)
-            .header("topic", COMMON_TAG)
+            .header("ttl", notification.keep_seconds())
+            .header("topic", notification.tag())
             .header("urgency", "high")
             .body(body);
         ended(&service, self.web.send(request).await)

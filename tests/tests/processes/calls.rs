@@ -4,7 +4,8 @@ use std::net::{TcpStream, UdpSocket};
 use std::sync::Arc;
 
 use folkmoot_calls::simple_client::{Client as Peer, Seen, Setup, Track};
-use folkmoot_client::proto::{CallSeat, SeatEnd};
+use folkmoot_client::proto::to_forwarder::What;
+use folkmoot_client::proto::{CallSeat, SeatEnd, WantedPicture, WantedPictures};
 use folkmoot_client::{Carrier, Code, Group, Trust};
 use folkmoot_transport::tls::web_client;
 use tokio::io::copy_bidirectional;
@@ -157,5 +158,93 @@ fn a_call_outlasts_its_leader_and_its_forwarder_and_ends_when_all_are_dead() {
             bob.running_call().await.ok()?.call.is_none().then_some(())
         })
         .await;
+    });
+}
+
+fn bytes_to_nodes(node: &Node) -> f64 {
+    let sent = node
+        .at
+        .metric("folkmoot_call_sent_bytes_total", &["to=\"nodes\""]);
+    sent.expect("a metric")
+}
+
+/// What the node sends to others for each packet of a picture that reaches this viewer.
+async fn bytes_for_each_packet(node: &Node, viewer: &Peer) -> f64 {
+    let (bytes, packets) = (bytes_to_nodes(node), viewer.seen().count(1, Track::Camera));
+    let seen = viewer.wait_for(|seen| seen.count(1, Track::Camera) >= packets + 75);
+    let packets = seen.await.expect("a picture").count(1, Track::Camera) - packets;
+    (bytes_to_nodes(node) - bytes) / packets as f64
+}
+
+#[test]
+fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
+    let mut cluster = Cluster::start(&["ap", "us", "us", "eu"], &["--shards=1", "--voters=1"]);
+    let nodes = &mut cluster.nodes;
+    let (id, _) = make_group(&nodes[0], "lounge", "ap");
+    let viewing = |mark| Setup {
+        microphone: false,
+        pictures: 1,
+        ..Setup::voice(mark)
+    };
+    runtime().block_on(async {
+        let ann = member(&nodes[3], "ann", id).await;
+        let seq = until("a call", async || ann.start_call(true, &[]).await.ok()).await;
+        let one_layer = Setup {
+            camera_layers: 1,
+            picture_bytes: 1_000,
+            ..Setup::video(1)
+        };
+        let (at_ann, _) = join(&ann, seq, one_layer, None).await;
+        let bob = member(&nodes[0], "bob", id).await;
+        let (at_bob, _) = join(&bob, seq, Setup::video(2), None).await;
+        let cid = member(&nodes[1], "cid", id).await;
+        let (at_cid, cid_seat) = join(&cid, seq, Setup::video(3), None).await;
+        for (peer, marks) in [(&at_ann, [2, 3]), (&at_bob, [1, 3]), (&at_cid, [1, 2])] {
+            for mark in marks {
+                receives(peer, mark, Track::Microphone).await;
+                receives(peer, mark, Track::Camera).await;
+            }
+        }
+        let with_one = bytes_for_each_packet(&nodes[3], &at_cid).await;
+
+        let mut viewers = Vec::new();
+        for mark in 10..20 {
+            let edge = &nodes[1 + mark as usize % 2];
+            let group = member(edge, &format!("viewer{mark}"), id).await;
+            let (viewer, _) = join(&group, seq, viewing(mark), None).await;
+            let ann_seat = at_ann.seen().view.expect("a view").people[0].seat;
+            viewer.say(What::Pictures(WantedPictures {
+                pictures: vec![WantedPicture {
+                    seat: ann_seat,
+                    ..WantedPicture::default()
+                }],
+            }));
+            viewers.push(viewer);
+        }
+        for viewer in &viewers {
+            receives(viewer, 1, Track::Camera).await;
+        }
+        let seats = nodes
+            .iter()
+            .map(|node| node.at.metric("folkmoot_call_seats", &[]));
+        assert_eq!(Vec::from_iter(seats.flatten()), [1.0, 11.0, 0.0, 1.0]);
+        let with_eleven = bytes_for_each_packet(&nodes[3], &at_cid).await;
+        assert!(with_eleven < 1.5 * with_one, "{with_one}, {with_eleven}");
+        drop(viewers);
+
+        nodes[3].kill();
+        until("another forwarder", async || {
+            let call = bob.running_call().await.ok()?.call.expect("a call");
+            (call.forwarder != 4).then_some(())
+        })
+        .await;
+        assert_eq!(receives(&at_bob, 3, Track::Microphone).await.end, None);
+        // A new session at another edge finds the seat.
+        let cid = connect(&nodes[2], "cid", Carrier::Quic).await.group(id);
+        let renewed = async || cid.join_call(seq, "", Some(cid_seat.seat)).await.ok();
+        assert_eq!(until("a renewal", renewed).await.seat, cid_seat.seat);
+        cid.leave_call(seq, Some(cid_seat.seat)).await.unwrap();
+        let closed = at_cid.wait_for(|seen| seen.is_closed);
+        closed.await.expect("the end of the seat");
     });
 }

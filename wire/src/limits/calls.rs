@@ -8,12 +8,26 @@ pub const RING_MS: u64 = 45_000;
 pub const RUNG: usize = 50;
 /// Calls that a user can start in a minute. Beyond it: `too_many_requests`.
 pub const STARTS_PER_MINUTE: u32 = 6;
+/// Calls in a row that ring in vain, after which their caller has to wait in that conversation...
+pub const UNANSWERED: u32 = 2;
+/// ...for this time after the last start, in milliseconds. Before that: `slow_mode`.
+pub const FIRST_PAUSE_MS: u64 = 120_000;
+/// Each further call doubles the pause, up to this.
+pub const LONGEST_PAUSE_MS: u64 = 8 * FIRST_PAUSE_MS;
+/// After this time without a call, the count begins anew.
+pub const UNANSWERED_KEPT_MS: u64 = 24 * 3_600_000;
 /// Connections to calls that a user can make in a minute, with the same answer beyond it.
 pub const JOINS_PER_MINUTE: u32 = 30;
 /// Seats in one call. Beyond it: `group_full`.
 pub const SEATS: usize = 500;
-/// Seats of one user in one call. A further one replaces the oldest.
+/// Seats of one user in one call, at one node. A further one replaces the oldest.
 pub const SEATS_OF_USER: usize = 3;
+/// Seats of one user in all calls of a node. Beyond it: `too_many_requests`.
+pub const NODE_SEATS_OF_USER: usize = 8;
+/// Other nodes with which a node shares one call. It ignores further ones.
+pub const NODES: usize = 64;
+/// Voices that a node sends to each of them.
+pub const VOICES_TO_NODES: usize = 4;
 /// Seats that send at the same time. Further ones only listen.
 pub const SENDERS: usize = 50;
 /// Seats of all calls of a node. Beyond it: `busy`.
@@ -38,6 +52,10 @@ pub const TEST_TIME: Duration = Duration::from_secs(20);
 pub const RIGHTS_EVERY: Duration = Duration::from_secs(2);
 /// ...and the seats whose rights one check reads. In a larger call they take turns.
 pub const RIGHTS_SEATS: usize = 100;
+/// Time between two questions to the home about the member of a seat. A copy may be cut off.
+pub const CONFIRM_EVERY: Duration = Duration::from_mins(1);
+/// How long a seat lasts while the home does not answer them.
+pub const UNCONFIRMED: Duration = Duration::from_mins(5);
 /// Time between two questions of the home to the forwarder, in milliseconds. The second one without
 /// an answer ends the call.
 pub const CHECK_EVERY_MS: u64 = 20_000;

@@ -1,6 +1,7 @@
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{EndCall, MoveCall, MuteBody, NewCall, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::proto::{
+    EndCall, MoveCall, MuteBody, NewCall, ProfileBody, SettingsChange, row,
+};
 
 use super::*;
 use crate::dues;
@@ -10,8 +11,13 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 const CALL: u64 = 4;
 
 fn ring(home: &mut Home, caller: UserId) -> Got {
+    start(home, caller, vec![user(3).to_bytes()])
+}
+
+fn start(home: &mut Home, caller: UserId, mentions: Vec<bytes::Bytes>) -> Got {
     let append = Append {
         kind: APPEND_CALL,
+        mentions,
         call: Some(NewCall {
             forwarder: 1,
             camera: true,
@@ -36,7 +42,7 @@ fn ringing() -> Home {
 
 fn apply(home: &mut Home, change: Change) -> Got {
     let op = Op::ChangeCall(ChangeCall {
-        seq: CALL,
+        seq: running(home).map_or(CALL, |call| call.seq),
         change: Some(change),
     });
     got(&home.quiet(Some(group(1)), op))
@@ -118,7 +124,11 @@ fn one_call_runs_at_a_time_and_only_its_forwarder_ends_it() {
     assert_eq!(late, Got::No(Code::TargetNotFound));
 
     assert_eq!(ring(&mut home, user(1)), Got::Seq(CALL + 1));
-    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    let late = Op::ChangeCall(ChangeCall {
+        seq: CALL,
+        change: Some(Change::End(EndCall { forwarder: 1 })),
+    });
+    home.quiet(Some(group(1)), late);
     assert!(
         running(&home).is_some(),
         "that was the end of the first call"
@@ -177,6 +187,84 @@ fn a_muted_member_starts_no_call_and_only_listens() {
     assert_eq!(may_talk(&value, &muted, until_ms), Ok(true));
     value.set_kind(GroupKind::Direct);
     assert!(may_talk(&value, &muted, home.ms).is_err());
+}
+
+fn end(home: &mut Home) {
+    apply(home, Change::End(EndCall { forwarder: 1 }));
+}
+
+#[test]
+fn a_removal_outlasts_a_recall_and_a_departure_but_not_the_call() {
+    let mut home = ringing();
+    for _ in 0..2 {
+        let removal = Change::Remove(user(2).to_bytes());
+        assert_eq!(apply(&mut home, removal), Got::Done);
+    }
+    home.on(group(1), Kind::Recall, user(2), CALL);
+    for kind in [Kind::Leave, Kind::Join] {
+        let append = home.fresh(user(2), kind);
+        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
+    }
+    let again = answer(&mut home, 2, 7, true, true);
+    assert_eq!(again, Got::No(Code::Forbidden));
+    end(&mut home);
+    ring(&mut home, user(1));
+    assert_eq!(answer(&mut home, 2, 7, true, true), Got::Done);
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_caller_who_rings_in_vain_waits_longer_each_time_until_somebody_answers() {
+    let mut home = ringing();
+    end(&mut home);
+    ring(&mut home, user(2));
+    for pause_ms in [FIRST_PAUSE_MS, 2 * FIRST_PAUSE_MS] {
+        end(&mut home);
+        home.ms += pause_ms - 1_000;
+        assert_eq!(ring(&mut home, user(2)), Got::No(Code::SlowMode));
+        home.ms += 1_000;
+        assert!(matches!(ring(&mut home, user(2)), Got::Seq(_)));
+    }
+    end(&mut home);
+    assert!(matches!(start(&mut home, user(2), Vec::new()), Got::Seq(_)));
+    answer(&mut home, 3, 7, true, true);
+    end(&mut home);
+    assert!(matches!(ring(&mut home, user(2)), Got::Seq(_)));
+    check_laws(&*home.store);
+}
+
+fn set_callers(home: &mut Home, by: u8, callers: Callers) -> Got {
+    let change = SettingsChange {
+        callers: Some(callers as i32),
+        ..SettingsChange::default()
+    };
+    let append = Append {
+        kind: change.append_kind(),
+        body: prost::Message::encode_to_vec(&ProfileBody {
+            settings: Some(change),
+            ..ProfileBody::default()
+        })
+        .into(),
+        ..home.fresh(user(by), Kind::Profile)
+    };
+    home.one(group(1), append)
+}
+
+#[test]
+fn the_owner_decides_who_starts_calls() {
+    let mut home = new_home(version::APPLY_CALLS);
+    let by_member = set_callers(&mut home, 2, Callers::Nobody);
+    assert_eq!(by_member, Got::No(Code::Forbidden));
+    set_callers(&mut home, 1, Callers::Nobody);
+    assert_eq!(ring(&mut home, user(1)), Got::No(Code::Forbidden));
+    set_callers(&mut home, 1, Callers::Admins);
+    assert_eq!(ring(&mut home, user(2)), Got::No(Code::Forbidden));
+    assert!(matches!(ring(&mut home, user(1)), Got::Seq(_)));
+    assert_eq!(answer(&mut home, 2, 7, true, true), Got::Done);
+
+    let mut released = new_home(version::APPLY_LAST_RELEASE);
+    let too_early = set_callers(&mut released, 1, Callers::Nobody);
+    assert_eq!(too_early, Got::No(Code::Invalid));
 }
 
 #[test]

@@ -27,6 +27,7 @@ fn a_sealed_push_opens_as_the_vectors_say() {
     assert_eq!((clearing.badge, summary.badge), (0, None));
     assert_eq!((summary.group, summary.conversations), (None, 6));
     let expected = PushNotification {
+        call: None,
         tag: message.tag.clone(),
         title: "Ann · Tea".into(),
         body: "茶 is ready 🍵".into(),

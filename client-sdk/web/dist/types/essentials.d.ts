@@ -19,7 +19,7 @@ export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.js";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.js";
 export { clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, isDirect, isEncrypted, messageIdBytes, messageIdText, newDevice, userIdBytes, userIdText, } from "./ids.js";
 export { Role } from "./gen/folkmoot/v1/entry_pb.js";
-export { Rules, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.js";
+export { Rules, type Callers, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.js";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.js";
 export type { InboxItem, InboxPage } from "./inbox.js";
 export type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingGap, IncomingMessage, IncomingOptions, IncomingStart, Position, Positions, } from "./incoming/types.js";

@@ -23,6 +23,9 @@ export declare const Rules: {
 /** In the order of their numbers in the protocol, from 1. */
 declare const FEATURES: readonly ["polls", "packets", "notes", "stickers", "timers", "threads", "scheduling", "files"];
 export type GroupFeature = (typeof FEATURES)[number];
+declare const CALLERS: readonly ["everybody", "admins", "nobody"];
+/** Who may start a call, among those who may post. */
+export type Callers = (typeof CALLERS)[number];
 export interface GroupSettings {
     readonly name: string;
     readonly topic: string;
@@ -57,6 +60,7 @@ export interface GroupSettings {
     readonly threadsApart?: boolean | undefined;
     /** Members pin messages, and not only admins. */
     readonly membersPin?: boolean | undefined;
+    readonly callers?: Callers | undefined;
     /** What the application has turned off for members. */
     readonly off?: readonly GroupFeature[] | undefined;
     /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
@@ -96,10 +100,11 @@ export interface SettingsChange {
     /** Counts threads apart from now on. Nobody can undo it. In a direct group, both members set it. */
     readonly threadsApart?: true | undefined;
     readonly membersPin?: boolean | undefined;
+    readonly callers?: Callers | undefined;
 }
-export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }: SettingsChange): WireChange;
+export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }: SettingsChange): WireChange;
 /** The change in an entry. */
-export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin }: WireChange): SettingsChange;
+export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }: WireChange): SettingsChange;
 /** Keeps the settings of one group up to date, once somebody has asked for them. */
 export declare class LiveSettings {
     #private;

@@ -18,6 +18,11 @@ export interface PushNotification {
     readonly badge: number | undefined;
     /** When the node sent the push, in milliseconds since 1970. Pushes can overtake each other. */
     readonly atMs: number;
+    /** Set if the message has begun a call, which rang for `ringMs` more at `atMs`. Pass `group` to `Rings.check`. */
+    readonly call?: {
+        readonly camera: boolean;
+        readonly ringMs: number;
+    } | undefined;
 }
 /** The user has read messages elsewhere: show nothing, remove the notifications with these tags, and set the number. */
 export interface PushClearing {

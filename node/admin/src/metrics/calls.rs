@@ -15,11 +15,18 @@ pub(super) fn observe(running: &Running) {
     let stats = calls.forwarder.stats();
     describe_gauge!(CALLS, "calls that this node forwards");
     gauge!(CALLS).set(stats.calls as f64);
-    describe_gauge!(SEATS, "devices in these calls");
+    describe_gauge!(
+        SEATS,
+        "devices in these calls that are connected to this node"
+    );
     gauge!(SEATS).set(stats.seats as f64);
     describe_counter!(PACKETS, "packets of calls, by what: sent or dropped");
     counter!(PACKETS, "what" => "sent").absolute(stats.packets_out);
     counter!(PACKETS, "what" => "dropped").absolute(stats.packets_dropped);
-    describe_counter!(BYTES, "bytes that this node has sent for calls");
-    counter!(BYTES).absolute(stats.bytes_out);
+    describe_counter!(
+        BYTES,
+        "bytes that this node has sent for calls, by to: devices or nodes"
+    );
+    counter!(BYTES, "to" => "devices").absolute(stats.bytes_out);
+    counter!(BYTES, "to" => "nodes").absolute(stats.bytes_to_nodes);
 }

@@ -11,8 +11,8 @@ use async_trait::async_trait;
 use folkmoot_calls::{Forwarder, Options, Rights};
 use folkmoot_ports::calls::{self as port, CallId, Joining, Roster, SeatRights};
 use folkmoot_transport::OtherDatagrams;
-use folkmoot_wire::proto::{CallSeat, Role, SeatEnd};
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_wire::proto::{CallSeat, CallTraffic, Role, SeatEnd};
+use folkmoot_wire::{Fault, NodeId, UserId};
 
 use super::sockets::Addresses;
 use crate::config::Config;
@@ -122,7 +122,25 @@ impl port::Forwarder for NodeForwarder {
         let roster = self.forwarder.roster(id_of(call)).await?;
         Some(Roster {
             people: roster.people,
+            elsewhere: roster.elsewhere,
+            nodes: roster.nodes,
+            has_talker: roster.has_talker,
+            removed: roster.removed,
             is_ended_by_admin: roster.is_ended_by_admin,
         })
+    }
+
+    fn link(&self, call: CallId, node: NodeId) {
+        self.forwarder.link(id_of(call), node);
+    }
+
+    fn receive_traffic(&self, call: CallId, traffic: CallTraffic) {
+        self.forwarder.receive_traffic(id_of(call), traffic);
+    }
+
+    async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)> {
+        let (folkmoot_calls::CallId { group, seq }, node, traffic) =
+            self.forwarder.next_traffic().await?;
+        Some((CallId { group, seq }, node, traffic))
     }
 }

@@ -168,6 +168,7 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
         data: value.data,
         threads_apart: value.threads_apart,
         members_pin: value.members_pin,
+        callers: value.callers,
         off: value.off,
         ..Group::default()
     }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use folkmoot_wire::limits::calls::SENDERS;
+use folkmoot_wire::limits::calls::{SENDERS, VOICES_TO_NODES};
 use folkmoot_wire::proto::WantedPicture;
 
 use super::Call;
@@ -32,21 +32,18 @@ impl Call {
 
         let mut pictures: Vec<(Source, Choice)> = Vec::new();
         for seat in senders() {
-            for track in [Track::Screen, Track::Camera]
-                .into_iter()
-                .filter(|track| seat.delivers(*track, now))
-            {
+            for track in [Track::Screen, Track::Camera] {
                 let source = Source {
                     seat: seat.number,
                     track,
                 };
-                pictures.extend(
-                    seat.line
-                        .as_ref()
-                        .map(|line| (source, line.tracks[track as usize].choice(now))),
-                );
+                pictures.extend(seat.offer(track, now).map(|choice| (source, choice)));
             }
         }
+        let is_here =
+            |voice: &&Source| senders().any(|seat| seat.number == voice.seat && seat.is_here());
+        let loudest = voices.iter().filter(is_here).take(VOICES_TO_NODES);
+        self.voices_to_nodes = loudest.copied().collect();
         pictures.sort_by_cached_key(|(source, _)| {
             let rank = voices.iter().position(|voice| voice.seat == source.seat);
             (source.track != Track::Screen, rank.unwrap_or(usize::MAX))
@@ -83,12 +80,16 @@ impl Call {
     }
 
     fn choose_senders(&mut self, now: Instant) {
-        let mut seats: Vec<_> = self
-            .seats
-            .iter_mut()
-            .map(|seat| (seat.wants_to_send(now), &mut seat.is_sender))
-            .collect();
-        speakers::give_turns(&mut seats, SENDERS);
+        let (mut here, mut turns) = (Vec::new(), SENDERS);
+        for seat in &mut self.seats {
+            if seat.is_here() {
+                here.push((seat.wants_to_send(now), &mut seat.is_sender));
+            } else {
+                seat.is_sender &= seat.is_up(now);
+                turns = turns.saturating_sub(usize::from(seat.is_sender));
+            }
+        }
+        speakers::give_turns(&mut here, turns);
     }
 
     pub(super) fn senders(&self) -> usize {
@@ -96,16 +97,20 @@ impl Call {
     }
 
     fn ask_for_key_frames(&mut self, now: Instant) {
-        for line in self
-            .seats
-            .iter_mut()
-            .filter(|seat| seat.is_sender)
-            .filter_map(|seat| seat.line.as_mut())
-        {
+        for seat in self.seats.iter_mut().filter(|seat| seat.is_sender) {
             for track in [Track::Camera, Track::Screen] {
                 for layer in 0..LAYERS {
-                    if line.tracks[track as usize].take_request(layer, now) {
+                    let layers = seat.received().map(|all| &mut all.tracks[track as usize]);
+                    if !layers.is_some_and(|layers| layers.take_request(layer, now)) {
+                        continue;
+                    }
+                    if let Some(line) = &mut seat.line {
                         line.connection.change().ask_for_key_frame(track, layer);
+                    } else if let Some(link) =
+                        seat.node().and_then(|node| self.links.get_mut(&node))
+                    {
+                        let seat = seat.number;
+                        link.ask_for_key_frame(Source { seat, track }, layer);
                     }
                 }
             }

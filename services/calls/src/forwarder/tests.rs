@@ -2,6 +2,7 @@
 
 mod doors;
 mod media;
+mod nodes;
 mod seats;
 
 use std::time::Duration;

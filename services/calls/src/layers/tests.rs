@@ -15,7 +15,7 @@ fn the_best_layer_that_arrives_is_chosen() {
         [0, 720].map(|height| camera.choice(now + STOPPED).layer_for(height)),
         [1, 1]
     );
-    assert!(!camera.arrives(now + STOPPED * 2));
+    assert_eq!(camera.choice(now + STOPPED * 2).bits, [None; LAYERS]);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use folkmoot_ports::{kinds, member_of};
 use folkmoot_wire::proto::{GroupValue, TakeSeat};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::user_of;
 use crate::state::Core;
@@ -28,6 +28,8 @@ pub(super) struct Holder {
     signed_out_ms: u64,
     /// The end of a guest's time with `session`, and of the token without it.
     until_ms: u64,
+    /// When the seat was taken, or the home has last confirmed its member.
+    pub(super) confirmed: Instant,
 }
 
 impl Holder {
@@ -40,7 +42,16 @@ impl Holder {
             }),
             signed_out_ms: wanted.signed_out_ms,
             until_ms: wanted.until_ms,
+            confirmed: Instant::now(),
         })
+    }
+
+    /// Takes the credential of a newer session. That says nothing about the row of the member.
+    pub(super) fn renew(&mut self, newer: Self) {
+        *self = Self {
+            confirmed: self.confirmed,
+            ..newer
+        };
     }
 
     /// Judges the credential that took the seat, or has renewed it last.
@@ -66,6 +77,20 @@ impl Holder {
         };
         let known = core.known_person(self.user).await;
         Ok(judge(token, &known.person, now_ms)?)
+    }
+
+    /// Whether the home of the group still lets the member take part.
+    pub(super) async fn check_at_home(
+        &self,
+        core: &Core,
+        id: GroupId,
+        group: &GroupValue,
+    ) -> Result<(), Fault> {
+        let row = (core.cluster_port).row_at_home(id, RowKey::Member(self.user));
+        let row = timeout(CONFIRM_WAIT, row).await.ok().and_then(Result::ok);
+        let member = member_of(row.ok_or(Code::Unavailable)?)?;
+        let authority = member.authority.unwrap_or_default();
+        may_talk(group, &authority, core.cluster_port.wall_ms()).map(drop)
     }
 
     /// The rights of the member in a call of this group, and their nick there.

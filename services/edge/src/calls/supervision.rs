@@ -1,5 +1,5 @@
-//! The task of one call at its forwarder. It ends the seats of those who have lost their right, and
-//! the call when it is over.
+//! The task of one call at each node that has it. It ends the seats of those who have lost their
+//! right. At the node that the row of the group names, it also ends the call when it is over.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -7,18 +7,20 @@ use std::time::Duration;
 
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
-use folkmoot_wire::UserId;
 use folkmoot_wire::limits::calls::{
-    ONLY_LISTENERS, RIGHTS_EVERY, RIGHTS_SEATS, RING_MS, SEAT_KEPT,
+    CONFIRM_EVERY, MOVE_PAUSE_MS, ONLY_LISTENERS, RIGHTS_EVERY, RIGHTS_SEATS, RING_MS, SEAT_KEPT,
+    UNCONFIRMED,
 };
 use folkmoot_wire::proto::change_call::Change;
-use folkmoot_wire::proto::{CallValue, EndCall, GroupValue, SeatEnd, row};
+use folkmoot_wire::proto::{CallValue, EndCall, GroupKind, GroupValue, MoveCall, SeatEnd, row};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{NodeId, UserId};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::Calls;
 use super::rights::Holder;
+use super::{Calls, Forwarded};
+use crate::requests::ok_or_refusal;
 
 /// Time between two looks at who is in the call.
 const ROSTER_EVERY: Duration = Duration::from_millis(250);
@@ -26,32 +28,57 @@ const ROSTER_EVERY: Duration = Duration::from_millis(250);
 const ANSWERED_WAIT_MS: u64 = 60_000;
 /// How long a check waits for its rows.
 const ROWS_WAIT: Duration = Duration::from_secs(3);
+/// When the node in the row has not been heard for so long, another one takes the call over. The home
+/// would end it otherwise.
+const TAKE_OVER_AFTER: Duration = Duration::from_secs(6);
+
+/// How long a node that has taken a call over waits for the others before it finds the call empty. If
+/// it cannot hear them, they take the call back in this time.
+const FIND_OTHERS: Duration = TAKE_OVER_AFTER.saturating_add(Duration::from_millis(MOVE_PAUSE_MS));
+
+/// Why a node no longer has a call.
+enum Ending {
+    /// The call goes on elsewhere, or has ended already.
+    Here(SeatEnd),
+    /// This node ends it, unless the row no longer names the given node.
+    Everywhere(NodeId),
+}
 
 impl Calls {
     /// Runs until the call has ended here.
     pub(super) async fn supervise(self: Arc<Self>, call: CallId) {
-        let (why, is_own_end) = tokio::select! {
+        let cluster_port = &self.core.cluster_port;
+        let ending = tokio::select! {
             biased;
-            () = self.core.draining.cancelled() => (SeatEnd::Moved, false),
-            why = self.follow_group(call) => (why, false),
-            () = self.until_over(call) => (SeatEnd::CallEnded, true),
-            () = self.until_unanswered(call) => (SeatEnd::CallEnded, true),
-            () = self.keep_checking_seats(call) => (SeatEnd::CallEnded, true),
+            () = self.core.draining.cancelled() => Ending::Here(SeatEnd::Moved),
+            why = self.follow_group(call) => Ending::Here(why),
+            ending = self.until_over(call) => ending,
+            () = self.until_unanswered(call) => Ending::Everywhere(cluster_port.node()),
+            never = self.keep_checking_seats(call) => never,
+            never = self.keep_storing_removals(call) => never,
+            never = self.keep_forwarder_linked(call) => never,
         };
-        // The people must not stay connected while a distant home takes its time.
-        self.forwarder.end(call, why);
-        if is_own_end {
-            let cluster_port = &self.core.cluster_port;
-            let forwarder = cluster_port.node().0;
-            let end = call.change(Change::End(EndCall { forwarder }));
-            if let Err(fault) = cluster_port.propose(call.group, end).await {
-                tracing::debug!(%fault, "cannot end a call: its home does so later");
+        let why = match ending {
+            Ending::Here(why) => why,
+            Ending::Everywhere(NodeId(forwarder)) => {
+                // The people must not stay connected while a distant home takes its time.
+                self.forwarder.end(call, SeatEnd::CallEnded);
+                let end = call.change(Change::End(EndCall { forwarder }));
+                if let Err(fault) = cluster_port.propose(call.group, end).await {
+                    tracing::debug!(%fault, "cannot end a call: its home does so later");
+                }
+                SeatEnd::CallEnded
             }
-        }
+        };
         // Under the lock, so that no seat of the meantime stays without this task.
         let mut all = self.forwarded.lock();
         self.forwarder.end(call, why);
         all.remove(&call);
+    }
+
+    /// The node that the row of the group names for the call.
+    fn named_forwarder(&self, call: CallId) -> NodeId {
+        NodeId(self.newest_group(call).call.unwrap_or_default().forwarder)
     }
 
     fn newest_group(&self, call: CallId) -> GroupValue {
@@ -60,7 +87,7 @@ impl Calls {
         group.unwrap_or_default()
     }
 
-    /// Returns when the row of the group no longer names this node for the call.
+    /// Returns when the row of the group says that the call has ended, or that a direct one has moved.
     async fn follow_group(&self, call: CallId) -> SeatEnd {
         let cluster_port = &self.core.cluster_port;
         loop {
@@ -70,7 +97,9 @@ impl Calls {
             {
                 forwarded.learn(group_of(row));
             }
-            match running_call(&self.newest_group(call), call.seq) {
+            let group = self.newest_group(call);
+            match running_call(&group, call.seq) {
+                Ok(_) if group.kind() != GroupKind::Direct => {}
                 Ok(running) if running.forwarder == cluster_port.node().0 => {}
                 Ok(_) => return SeatEnd::Moved,
                 Err(_) => return SeatEnd::CallEnded,
@@ -79,9 +108,59 @@ impl Calls {
         }
     }
 
-    /// Returns when the last person has left, or one of the two in a direct call, or nobody comes.
-    async fn until_over(&self, call: CallId) {
-        let since = Instant::now();
+    /// Finds the other nodes through the one in the row, and replaces that one if it is silent.
+    async fn keep_forwarder_linked(&self, call: CallId) -> Ending {
+        let (me, mut heard) = (self.core.cluster_port.node(), Instant::now());
+        loop {
+            let named = self.named_forwarder(call);
+            let roster = self.forwarder.roster(call).await.unwrap_or_default();
+            if named == me || roster.nodes.contains(&named) {
+                heard = Instant::now();
+            } else {
+                self.forwarder.link(call, named);
+            }
+            if heard.elapsed() >= TAKE_OVER_AFTER {
+                let (from, to) = (named.0, me.0);
+                let take_over = call.change(Change::MoveTo(MoveCall { from, to }));
+                let proposed = self.core.cluster_port.propose(call.group, take_over);
+                // The next attempt follows unless the row changes.
+                _ = timeout(ROWS_WAIT, proposed).await;
+                heard = Instant::now();
+            }
+            sleep(RIGHTS_EVERY).await;
+        }
+    }
+
+    /// Tells the home whom admins have removed, so that it holds at nodes that have not heard of it.
+    async fn keep_storing_removals(&self, call: CallId) -> Ending {
+        let mut stored = BTreeSet::new();
+        loop {
+            sleep(RIGHTS_EVERY / 2).await;
+            for user in self
+                .forwarder
+                .roster(call)
+                .await
+                .unwrap_or_default()
+                .removed
+            {
+                if stored.contains(&user) {
+                    continue;
+                }
+                let removal = call.change(Change::Remove(user.to_bytes()));
+                let outcome = self.core.cluster_port.propose(call.group, removal).await;
+                if outcome.and_then(ok_or_refusal).is_ok() {
+                    stored.insert(user);
+                }
+            }
+        }
+    }
+
+    /// Returns when the last person has left, or one of the two in a direct call, or nobody comes, or
+    /// nobody has had the right to talk for a while.
+    async fn until_over(&self, call: CallId) -> Ending {
+        let me = self.core.cluster_port.node();
+        let (since, mut talker_seen) = (Instant::now(), Instant::now());
+        let mut leads_since = since;
         loop {
             sleep(ROSTER_EVERY).await;
             // Before the roster, which then has each of these who is still there.
@@ -105,8 +184,24 @@ impl Calls {
                 true => arrived.iter().any(has_left) || arrived.is_empty() && has_waited,
                 false => present.is_empty() && has_waited,
             };
-            if is_over || roster.is_ended_by_admin {
-                return;
+            if roster.has_talker {
+                talker_seen = Instant::now();
+            }
+            let named = self.named_forwarder(call);
+            if named != me {
+                leads_since = Instant::now();
+            }
+            let has_begun_here =
+                (self.forwarded.lock().get(&call)).is_some_and(Forwarded::has_begun_here);
+            let knows_all = is_direct || has_begun_here || leads_since.elapsed() >= FIND_OTHERS;
+            let is_done =
+                named == me && knows_all && (is_over || talker_seen.elapsed() >= ONLY_LISTENERS);
+            if is_done || roster.is_ended_by_admin {
+                return Ending::Everywhere(named);
+            }
+            if named != me && present.len() == roster.elsewhere.len() && has_waited {
+                // Somebody who has come this moment joins again.
+                return Ending::Here(SeatEnd::Moved);
             }
         }
     }
@@ -149,9 +244,8 @@ impl Calls {
         }
     }
 
-    /// Returns when nobody has had the right to talk for a while.
-    async fn keep_checking_seats(&self, call: CallId) {
-        let (mut last, mut talker_seen) = (0, Instant::now());
+    async fn keep_checking_seats(&self, call: CallId) -> Ending {
+        let mut last = 0;
         loop {
             sleep(RIGHTS_EVERY).await;
             let turn = self.forwarded.lock().get(&call).map(|forwarded| {
@@ -170,23 +264,12 @@ impl Calls {
             last = turn.last().map_or(0, |(seat, _)| *seat);
             let checks =
                 (turn.iter()).map(|(seat, holder)| self.check_seat(call, &group, *seat, holder));
-            if join_all(checks).await.contains(&true) {
-                talker_seen = Instant::now();
-            } else if talker_seen.elapsed() >= ONLY_LISTENERS {
-                return;
-            }
+            join_all(checks).await;
         }
     }
 
-    /// The group and the user can have different homes, so neither check waits for the other. Returns
-    /// false if the seat is known not to talk.
-    async fn check_seat(
-        &self,
-        call: CallId,
-        group: &GroupValue,
-        seat: u64,
-        holder: &Holder,
-    ) -> bool {
+    /// The group and the user can have different homes, so neither check waits for the other.
+    async fn check_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
         let credential = async {
             if holder.check_credential(&self.core).await.is_err() {
                 self.forwarder.remove(call, seat);
@@ -194,18 +277,31 @@ impl Calls {
         };
         let member = async {
             match timeout(ROWS_WAIT, holder.rights(&self.core, call.group, group)).await {
-                Ok(Ok((rights, _))) => {
-                    self.forwarder.set_rights(call, seat, rights);
-                    rights.may_send
-                }
-                Ok(Err(fault)) if !fault.code.temporary() => {
-                    self.forwarder.remove(call, seat);
-                    false
-                }
-                // A running call goes on while its home is unreachable.
-                _ => true,
+                Ok(Ok((rights, _))) => self.forwarder.set_rights(call, seat, rights),
+                Ok(Err(fault)) if !fault.code.temporary() => self.forwarder.remove(call, seat),
+                // A running call goes on through a short outage.
+                _ => {}
             }
         };
-        tokio::join!(biased; credential, member).1
+        let at_home = self.confirm_seat(call, group, seat, holder);
+        tokio::join!(biased; credential, member, at_home);
+    }
+
+    /// A copy that is cut off still answers, but it hears of no ban.
+    async fn confirm_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
+        if holder.confirmed.elapsed() < CONFIRM_EVERY {
+            return;
+        }
+        match holder.check_at_home(&self.core, call.group, group).await {
+            Ok(()) => {
+                let mut all = self.forwarded.lock();
+                let seats = all.get_mut(&call).map(|call| &mut call.seats);
+                if let Some(holder) = seats.and_then(|seats| seats.get_mut(&seat)) {
+                    holder.confirmed = Instant::now();
+                }
+            }
+            Err(fault) if fault.code.temporary() && holder.confirmed.elapsed() < UNCONFIRMED => {}
+            Err(_) => self.forwarder.remove(call, seat),
+        }
     }
 }

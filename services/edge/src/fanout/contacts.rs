@@ -1,6 +1,7 @@
 //! Tells users about changes of their friends and friend requests.
 
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::consent::is_friend;
 use folkmoot_wire::proto::{
     Contact, ContactHalf, ContactState, ContactValue, Contacts, GroupInvitation, GroupPush,
     InvitationValue, row, server_frame,
@@ -48,15 +49,6 @@ impl Fanout {
             }
         }
     }
-}
-
-fn wants(half: Option<&ContactHalf>) -> bool {
-    half.is_some_and(|half| half.wants)
-}
-
-/// Whether both users want to be friends.
-pub(crate) fn is_friend(value: &ContactValue) -> bool {
-    wants(value.mine.as_ref()) && wants(value.theirs.as_ref())
 }
 
 /// An invitation that is not over.

@@ -1,21 +1,21 @@
 //! Calls: starts them, and leads devices to their forwarder.
 
-mod ring;
-
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
+use folkmoot_ports::rings::ring_of;
 use folkmoot_wire::entry::{APPEND_CALL, holds};
 use folkmoot_wire::limits::calls::{JOINS_PER_MINUTE, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE};
 use folkmoot_wire::proto::call_request::What;
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerCall, AnswerRing, Append, CallInfo, ClaimedSession, Content, GetCall, GroupKind,
-    GroupValue, JoinCall, LeaveCall, LeaveSeat, MoveCall, NewCall, Ok as Done, StartCall, TakeSeat,
+    AnswerCall, AnswerRing, Append, CallInfo, CallReply, ClaimedSession, Content, DescribeCall,
+    GetCall, GroupKind, GroupValue, JoinCall, LeaveCall, LeaveSeat, MoveCall, NewCall, Ok as Done,
+    StartCall, TakeSeat,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId};
@@ -167,19 +167,28 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
     };
     let cluster_port = &session.core.cluster_port;
     let former = forwarder_of(session, call).await?;
-    if request.offer.is_empty() {
-        return take_seat(session, call, former, "", request.seat).await;
-    }
     let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
-    let mut described = cluster_port.call(former, call.describe()).await;
-    // Twice, because a move interrupts everybody.
+    let mut described = locate(session, call, former, request.seat).await;
+    // Twice, because a move interrupts a direct call.
     if described.as_ref().is_err_and(is_silent) {
-        described = cluster_port.call(former, call.describe()).await;
+        described = locate(session, call, former, request.seat).await;
     }
+    if request.offer.is_empty() {
+        let node = node_of_seat(session, &described);
+        return match take_seat(session, call, node, "", request.seat).await {
+            // That node was only a guess.
+            Err(fault) if fault.code == Code::NotFound && described.is_err() => {
+                Err(Code::Unavailable.into())
+            }
+            seat => seat,
+        };
+    }
+    let located = (described.as_ref()).map_or(cluster_port.node(), |reply| NodeId(reply.node));
     // Without the home, so that a person can return while it is unreachable.
-    if described.is_ok() && request.seat != 0 {
-        match take_seat(session, call, former, &request.offer, request.seat).await {
-            Err(fault) if fault.code == Code::NotFound => {}
+    if request.seat != 0 {
+        match take_seat(session, call, located, &request.offer, request.seat).await {
+            Err(fault) if fault.code == Code::NotFound || described.is_err() => {}
+            Err(fault) if fault.code == Code::Unavailable && located != former => {}
             seat => return seat,
         }
     }
@@ -198,7 +207,38 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
     }
     let value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
     let forwarder = NodeId(running_call(&value, call.seq)?.forwarder);
+    let is_direct = value.kind() == GroupKind::Direct;
+    let is_unknown = described.is_err_and(|fault| !is_silent(&fault));
+    if !is_direct && !is_unknown && located != forwarder {
+        match take_seat(session, call, located, &request.offer, 0).await {
+            // That node is full, or stops.
+            Err(fault) if fault.code.temporary() => {}
+            seat => return seat,
+        }
+    }
     take_seat(session, call, forwarder, &request.offer, 0).await
+}
+
+/// Asks the node in the row of the group where this seat is, or where a new one belongs.
+async fn locate(
+    session: &Session,
+    call: CallId,
+    forwarder: NodeId,
+    seat: u64,
+) -> Result<CallReply, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let edge = cluster_port.node().0;
+    let request = call.request(What::Describe(DescribeCall { edge, seat }));
+    cluster_port.call(forwarder, request).await
+}
+
+/// Without an answer, a seat is most likely at this node.
+fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId {
+    match located {
+        Ok(reply) if reply.seat_node != 0 => NodeId(reply.seat_node),
+        Ok(reply) => NodeId(reply.node),
+        Err(_) => session.core.cluster_port.node(),
+    }
 }
 
 async fn take_seat(
@@ -240,9 +280,12 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
         seat: request.seat,
     });
     let left = async {
-        let forwarder = forwarder_of(session, call).await?;
+        let mut node = forwarder_of(session, call).await?;
+        if request.seat != 0 {
+            node = node_of_seat(session, &locate(session, call, node, request.seat).await);
+        }
         let cluster_port = &session.core.cluster_port;
-        cluster_port.call(forwarder, call.request(leave)).await
+        cluster_port.call(node, call.request(leave)).await
     };
     match left.await {
         // The other one may have hung up first.
@@ -261,7 +304,13 @@ pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fa
     };
     let seq = running.seq;
     let people = calls.people(CallId { group, seq }, NodeId(running.forwarder));
-    let ring = ring::of(session, group, &value, &member, running);
+    let cluster_port = &*session.core.cluster_port;
+    let ring = ring_of(
+        cluster_port,
+        (group, &value),
+        (session.user, &member),
+        running,
+    );
     let (people, ring) = tokio::join!(biased; people, ring);
     let ring = ring?.unwrap_or_default();
     Ok(Body::Call(CallInfo {

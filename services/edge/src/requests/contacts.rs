@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::consent::is_friend;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
     command, row, server_frame,
@@ -19,7 +20,7 @@ use super::arguments::{invalid, user_id};
 use super::create::exists;
 use super::ok_or_refusal;
 use super::people::person;
-use crate::fanout::{contact, is_friend};
+use crate::fanout::contact;
 use crate::session::Session;
 use crate::session::rights::no_such_user;
 

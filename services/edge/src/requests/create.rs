@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::commands::{self, NewGroup};
+use folkmoot_ports::consent::{Consent, consent_of};
 use folkmoot_wire::proto::{
     Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
 };
@@ -15,7 +16,6 @@ use tokio::time::{Instant, sleep};
 use super::arguments::{invalid, too_many, user_id};
 use super::send::{check_id, new_append};
 use crate::overload::newcomer::Newcomer;
-use crate::reauthorization::Consent;
 use crate::session::Session;
 use crate::session::additions::unwanted;
 use crate::session::rights::no_such_user;
@@ -193,7 +193,7 @@ pub(super) async fn open_direct(
     if !exists(&**cluster_port, peer).await? || is_hidden {
         return Err(no_such_user());
     }
-    let consent = session.core.consent(peer, session.user).await?;
+    let consent = consent_of(&*session.core.cluster_port, peer, session.user).await?;
     if consent == Consent::Refused && session.member(group).await.is_err() {
         return Err(unwanted());
     }

@@ -10,16 +10,18 @@ use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::calls::{CallId, Forwarder, Joining, Roster, SeatRights};
 use folkmoot_wire::limits::calls::{
-    MOVE_PAUSE_MS, ONLY_LISTENERS, RING_MS, SEAT_KEPT, STARTS_PER_MINUTE, TEST_TIME,
+    FIRST_PAUSE_MS, MOVE_PAUSE_MS, ONLY_LISTENERS, RING_MS, SEAT_KEPT, STARTS_PER_MINUTE,
+    TEST_TIME, UNCONFIRMED,
 };
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerRing, CallInfo, CallPerson, CallSeat, CallValue, GetCall, JoinCall, Kind, LeaveCall,
-    MoveCall, MuteBody, OpenDirect, SeatEnd, SetAccess, StartCall, command,
+    AnswerRing, CallInfo, CallPerson, CallSeat, CallTraffic, CallValue, GetCall, JoinCall, Kind,
+    LeaveCall, MoveCall, MuteBody, OpenDirect, SeatEnd, SetAccess, StartCall, command,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use parking_lot::Mutex;
 use prost::Message;
 use tokio::time::sleep;
@@ -41,6 +43,8 @@ struct Lists {
     calls: Mutex<BTreeMap<CallId, Seats>>,
     last_seat: AtomicU64,
     last_end: Mutex<Option<SeatEnd>>,
+    removed: Mutex<Vec<UserId>>,
+    linked: Mutex<Vec<NodeId>>,
 }
 
 #[async_trait]
@@ -93,8 +97,20 @@ impl Forwarder for Lists {
         });
         Some(Roster {
             people: people.collect(),
-            is_ended_by_admin: false,
+            has_talker: calls[&call].values().any(|held| held.1.may_send),
+            removed: self.removed.lock().clone(),
+            ..Roster::default()
         })
+    }
+
+    fn link(&self, _: CallId, node: NodeId) {
+        self.linked.lock().push(node);
+    }
+
+    fn receive_traffic(&self, _: CallId, _: CallTraffic) {}
+
+    async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)> {
+        None
     }
 }
 
@@ -254,13 +270,16 @@ async fn a_direct_call_ends_without_an_answer_when_declined_and_when_given_up() 
     assert!(line(&mut ann, declined).await.declined);
     assert!(lists.calls.lock().is_empty());
 
+    let too_soon = try_start(&mut ann, group, Vec::new()).await;
+    assert_eq!(error(too_soon).0, Code::SlowMode);
+    sleep(Duration::from_millis(FIRST_PAUSE_MS)).await;
     let given_up = start(&mut ann, group, Vec::new()).await;
     leave(&mut ann, given_up, 0).await;
     assert_eq!(info(&mut bob, group).await.call, None);
 
-    start(&mut ann, group, Vec::new()).await;
+    start(&mut bob, group, Vec::new()).await;
     sleep(SEAT_KEPT + CHECKED).await;
-    assert_eq!(info(&mut bob, group).await.call, None, "she never came");
+    assert_eq!(info(&mut bob, group).await.call, None, "he never came");
 }
 
 #[tokio::test(start_paused = true)]
@@ -302,9 +321,66 @@ async fn a_seat_follows_a_mute_a_ban_and_the_end_of_sessions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_edge_takes_over_from_a_silent_forwarder_and_a_former_one_sends_its_seats_away() {
+async fn a_node_with_seats_of_a_group_keeps_them_and_takes_over_from_a_silent_forwarder() {
     let (world, lists, mut ann, _) = two_people().await;
     let group = ann.create("tea", |_| {}).await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    let seat = join(&mut ann, call, 0).await.unwrap();
+    let away = call.change(Change::MoveTo(MoveCall { from: 1, to: 2 }));
+    world.propose(group, away).await.unwrap();
+    sleep(CHECKED).await;
+    assert!(lists.linked.lock().contains(&NodeId(2)));
+    assert_eq!(join(&mut ann, call, seat).await, Ok(seat));
+    assert_eq!(info(&mut ann, group).await.call.unwrap().forwarder, 2);
+    sleep(Duration::from_millis(MOVE_PAUSE_MS) + CHECKED).await;
+    assert_eq!(info(&mut ann, group).await.call.unwrap().forwarder, 1);
+    assert_eq!(lists.senders(), [(seat, true)]);
+
+    leave(&mut ann, call, seat).await;
+    let running = info(&mut ann, group).await.call;
+    assert!(running.is_some(), "other nodes may still have people");
+    sleep(Duration::from_millis(MOVE_PAUSE_MS) + CHECKED).await;
+    assert_eq!(info(&mut ann, group).await.call, None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_removal_holds_at_a_forwarder_that_has_not_heard_of_it() {
+    let (_world, lists, mut ann, mut bob) = two_people().await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    join(&mut ann, call, 0).await.unwrap();
+    let seat = join(&mut bob, call, 0).await.unwrap();
+    lists.removed.lock().push(bob.user.unwrap());
+    sleep(CHECKED).await;
+    lists.removed.lock().clear();
+    assert_eq!(lists.senders(), [(1, true)]);
+    for seat in [seat, 0] {
+        assert_eq!(join(&mut bob, call, seat).await, Err(Code::Forbidden));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seat_ends_when_only_a_copy_answers_for_its_member_for_minutes() {
+    let (world, lists, mut ann, _) = two_people().await;
+    let group = ann.create("tea", |_| {}).await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    join(&mut ann, call, 0).await.unwrap();
+    sleep(UNCONFIRMED).await;
+    world
+        .silent_at_home
+        .lock()
+        .insert(RowKey::Member(ann.user.unwrap()));
+    sleep(UNCONFIRMED / 2).await;
+    assert_eq!(lists.senders(), [(1, true)]);
+    sleep(UNCONFIRMED).await;
+    assert_eq!(lists.senders(), []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_edge_takes_a_direct_call_over_and_its_former_forwarder_sends_its_seats_away() {
+    let (world, lists, mut ann, bob) = two_people().await;
+    let group = open_direct(&mut ann, &bob).await;
     let call = start(&mut ann, group, Vec::new()).await;
     let seat = join(&mut ann, call, 0).await.unwrap();
     let away = call.change(Change::MoveTo(MoveCall { from: 1, to: 2 }));

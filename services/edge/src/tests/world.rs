@@ -56,6 +56,8 @@ pub(super) struct World {
     pub(super) only_at_home: Mutex<BTreeSet<RowKey>>,
     /// Rows that are still on their way to their home.
     pub(super) not_yet_at_home: Mutex<BTreeSet<RowKey>>,
+    /// Rows that only the copy answers for.
+    pub(super) silent_at_home: Mutex<BTreeSet<RowKey>>,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
     /// If set, the local copy ends at this head.
@@ -108,6 +110,7 @@ impl World {
             wanted: Mutex::default(),
             only_at_home: Mutex::default(),
             not_yet_at_home: Mutex::default(),
+            silent_at_home: Mutex::default(),
             row_latency: Mutex::default(),
             head_here: Mutex::default(),
             tentative: Mutex::default(),

@@ -11,8 +11,8 @@ use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 use serde_json::{Value, json};
 
-use super::{DEADLINE, Explained, KEEP, Sent, SettingsError, judged};
-use crate::sealed::{COMMON_TAG, Payload};
+use super::{DEADLINE, Explained, Sent, SettingsError, judged};
+use crate::sealed::Payload;
 use crate::token::{key_of, signed};
 
 const NAME: &str = "APNs";
@@ -241,7 +241,7 @@ pub(super) fn aps(payload: &Payload) -> Value {
 /// The headers that say how to deliver a notification. `now`: in seconds since 1970.
 pub(super) fn headers(payload: &Payload, now: u64) -> Vec<(&'static str, String)> {
     let (priority, tag) = match payload {
-        Payload::Plain(_) => (10, Some(COMMON_TAG)),
+        Payload::Plain(notification) => (10, Some(notification.tag())),
         Payload::Sealed { tag, .. } | Payload::Recall { tag, .. } => (10, Some(tag.as_str())),
         Payload::Clear { .. } => (5, None),
     };
@@ -249,7 +249,7 @@ pub(super) fn headers(payload: &Payload, now: u64) -> Vec<(&'static str, String)
     // message that is still unread: 0 means "deliver now or never".
     let expiration = match payload {
         Payload::Clear { badge: 1.., .. } => 0,
-        _ => now + u64::from(KEEP),
+        _ => now + u64::from(payload.keep_seconds()),
     };
     let mut headers = vec![
         // Also for a number alone: the type `background` must not have one.

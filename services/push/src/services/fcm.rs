@@ -12,8 +12,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use tokio::sync::Mutex;
 
-use super::{DEADLINE, Explained, KEEP, Sent, SettingsError, apns, judged, unanswered};
-use crate::sealed::{COMMON_TAG, Payload};
+use super::{DEADLINE, Explained, Sent, SettingsError, apns, judged, unanswered};
+use crate::sealed::Payload;
 use crate::token::{key_of, signed};
 
 const NAME: &str = "FCM";
@@ -155,7 +155,7 @@ impl Fcm {
 /// No message has a `collapse_key`: FCM delays such messages, and keeps only four keys for a device.
 /// All values of `data` must be texts.
 fn message(device: &str, payload: &Payload, now: u64) -> Value {
-    let ttl = format!("{KEEP}s");
+    let ttl = format!("{}s", payload.keep_seconds());
     let (data, priority) = match payload {
         Payload::Plain(notification) => {
             let group = notification.group.map(|group| group.to_string());
@@ -167,7 +167,7 @@ fn message(device: &str, payload: &Payload, now: u64) -> Value {
                     "messages": notification.messages.to_string(),
                     "conversations": notification.conversations.to_string(),
                 },
-                "android": { "priority": "HIGH", "ttl": ttl, "notification": { "tag": COMMON_TAG } },
+                "android": { "priority": "HIGH", "ttl": ttl, "notification": { "tag": notification.tag() } },
             });
         }
         Payload::Sealed {

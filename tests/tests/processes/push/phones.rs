@@ -185,6 +185,60 @@ impl World {
 }
 
 #[test]
+fn a_call_rings_each_device_once_and_only_a_missed_one_is_notified_afterwards() {
+    let runtime = runtime();
+    let world = World::start(&runtime, |_| false);
+    runtime.block_on(async {
+        let key = PushKey::generate();
+        let devices = vec![
+            PushDevice::apns("a1"),
+            PushDevice::fcm("android").key(&key),
+            PushDevice::other("rustore", "tablet"),
+        ];
+        let ann = connect(&world.node, "ann", Carrier::Quic).await;
+        let (bob, groups) = world.bob(&ann, devices, 3).await;
+        let rung = [bob.user()];
+        let call = async |group: &Group| {
+            people::until("a call", async || group.start_call(true, &rung).await.ok()).await
+        };
+        let silent = MemberSelf {
+            notify: NotifyAbout::Nothing as i32,
+            ..MemberSelf::default()
+        };
+        let silenced = bob.group(groups[2].id());
+        silenced.update_self(silent).await.expect("his choice");
+        call(&groups[2]).await;
+
+        // His session is in use, which holds other notifications back.
+        let answered = call(&groups[0]).await;
+        let ring = world.accepted("tablet", 1).await.remove(0).body;
+        assert_eq!(ring["data"]["body"], "Incoming video call");
+        assert_eq!(ring["data"]["group"], groups[0].id().to_string());
+        assert_eq!(ring["data"]["call"]["seq"], answered);
+        let android = world.accepted("android", 1).await.remove(0);
+        assert!(android.notification(&key).call.expect("a ring").camera);
+        let ttl = android.body["android"]["ttl"].as_str().expect("a time");
+        assert!(ttl.trim_end_matches('s').parse::<u32>().expect("seconds") <= 45);
+        let apple = world.accepted("a1", 1).await.remove(0).body;
+        assert_eq!(apple["headers"]["apns-collapse-id"], "call");
+        let at_bob = bob.group(groups[0].id());
+        at_bob.answer_ring(answered, true).await.expect("a ring");
+        bob.close().await;
+
+        let missed = call(&groups[1]).await;
+        world.accepted("tablet", 2).await;
+        groups[1].leave_call(missed, None).await.expect("her call");
+        let pushes = world.accepted("tablet", 3).await;
+        let [_, ring, afterwards] = &pushes[..] else {
+            panic!("{pushes:?}");
+        };
+        assert_eq!(ring.body["data"]["call"]["seq"], missed);
+        assert_eq!(afterwards.body["data"]["call"], Value::Null);
+        assert_eq!(afterwards.body["data"]["group"], groups[1].id().to_string());
+    });
+}
+
+#[test]
 fn three_conversations_make_three_notifications_that_only_the_phone_can_read() {
     let runtime = runtime();
     let world = World::start(&runtime, |_| false);

@@ -96,7 +96,9 @@ async fn only_an_admin_mutes_removes_and_ends() {
         node.forwarder.roster(node.call).await,
         Some(Roster {
             people: Vec::new(),
-            is_ended_by_admin: true
+            is_ended_by_admin: true,
+            removed: vec![user(2)],
+            ..Roster::default()
         })
     );
     assert_eq!(
@@ -171,7 +173,7 @@ async fn bad_offers_make_no_call() {
 #[tokio::test]
 async fn a_user_with_too_many_seats_on_the_node_can_only_return_to_one() {
     let (mut node, offer, mut seat) = (Node::start().await, small_offer(), 0);
-    for seq in 1..=crate::users::NODE_SEATS_OF_USER {
+    for seq in 1..=folkmoot_wire::limits::calls::NODE_SEATS_OF_USER {
         node.call.seq = seq as u64;
         seat = node.join(1, offer.clone(), 0, MEMBER).await.unwrap().seat;
     }
@@ -182,7 +184,7 @@ async fn a_user_with_too_many_seats_on_the_node_can_only_return_to_one() {
     node.join(1, offer.clone(), seat, MEMBER).await.unwrap();
     node.forwarder.end(node.call, SeatEnd::CallEnded);
     // The next call can be on another thread, which does not wait for that end.
-    while node.forwarder.stats().seats == crate::users::NODE_SEATS_OF_USER as u64 {
+    while node.forwarder.stats().seats == folkmoot_wire::limits::calls::NODE_SEATS_OF_USER as u64 {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     node.join(1, offer, 0, MEMBER).await.unwrap();

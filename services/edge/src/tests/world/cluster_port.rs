@@ -190,7 +190,7 @@ impl ClusterPort for World {
         let is_not_here = self.only_at_home.lock().contains(&key);
         let row = match is_not_here {
             true => None,
-            false => self.row_at_home(group, key).await?,
+            false => self.stored_row(group, key),
         };
         let takes = *self.row_latency.lock();
         if !takes.is_zero() {
@@ -200,12 +200,10 @@ impl ClusterPort for World {
     }
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
-        if self.not_yet_at_home.lock().contains(&key) {
-            return Ok(None);
+        match self.silent_at_home.lock().contains(&key) {
+            true => Err(Code::Unavailable.into()),
+            false => Ok(self.stored_row(group, key)),
         }
-        let key = keys::rows::key(&group, &key);
-        let bytes = self.store.get(Table::Rows, &key).unwrap();
-        Ok(bytes.map(|bytes| value::decode_value(bytes).unwrap()))
     }
 
     async fn rows(
@@ -411,5 +409,16 @@ impl ClusterPort for World {
             return Err(fault);
         }
         self.meetings.lock().visit(visit, self.start.elapsed())
+    }
+}
+
+impl World {
+    fn stored_row(&self, group: GroupId, key: RowKey) -> Option<Row> {
+        if self.not_yet_at_home.lock().contains(&key) {
+            return None;
+        }
+        let key = keys::rows::key(&group, &key);
+        let bytes = self.store.get(Table::Rows, &key).unwrap();
+        bytes.map(|bytes| value::decode_value(bytes).unwrap())
     }
 }

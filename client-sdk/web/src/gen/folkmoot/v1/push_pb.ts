@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/push.proto.
  */
 export const file_folkmoot_v1_push: GenFile = /*@__PURE__*/
-  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMIoUBCgpBYnNlbnROZXdzEg0KBXNoYXJkGAEgASgNEg0KBWdyb3VwGAIgASgMEgwKBG5hbWUYAyABKAkSKQoIbWVzc2FnZXMYBCADKAsyFy5mb2xrbW9vdC52MS5OZXdNZXNzYWdlEg0KBXVzZXJzGAUgAygMEhEKCHJlY2FsbGVkGPABIAMoBCKcAQoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDBIPCgZ0aHJlYWQY8AEgASgEEhIKCWluX3RocmVhZBjxASABKAgSDwoGaGVhZGVyGLQBIAEoDBINCgRib2R5GLUBIAEoDGIGcHJvdG8z");
+  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMYgZwcm90bzM");
 
 /**
  * How a device receives push notifications.
@@ -379,119 +379,4 @@ export type ClaimPushToken = Message<"folkmoot.v1.ClaimPushToken"> & {
  */
 export const ClaimPushTokenSchema: GenMessage<ClaimPushToken> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_push, 9);
-
-/**
- * From the home of a group to the home of users: messages that these users should see.
- *
- * @generated from message folkmoot.v1.AbsentNews
- */
-export type AbsentNews = Message<"folkmoot.v1.AbsentNews"> & {
-  /**
-   * the home of the users
-   *
-   * @generated from field: uint32 shard = 1;
-   */
-  shard: number;
-
-  /**
-   * @generated from field: bytes group = 2;
-   */
-  group: Uint8Array;
-
-  /**
-   * of the group; empty: a direct group
-   *
-   * @generated from field: string name = 3;
-   */
-  name: string;
-
-  /**
-   * @generated from field: repeated folkmoot.v1.NewMessage messages = 4;
-   */
-  messages: NewMessage[];
-
-  /**
-   * @generated from field: repeated bytes users = 5;
-   */
-  users: Uint8Array[];
-
-  /**
-   * instead of `messages`: seqs whose text their devices may show
-   *
-   * @generated from field: repeated uint64 recalled = 240;
-   */
-  recalled: bigint[];
-};
-
-/**
- * Describes the message folkmoot.v1.AbsentNews.
- * Use `create(AbsentNewsSchema)` to create a new message.
- */
-export const AbsentNewsSchema: GenMessage<AbsentNews> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_push, 10);
-
-/**
- * @generated from message folkmoot.v1.NewMessage
- */
-export type NewMessage = Message<"folkmoot.v1.NewMessage"> & {
-  /**
-   * @generated from field: uint64 seq = 1;
-   */
-  seq: bigint;
-
-  /**
-   * @generated from field: bytes sender = 2;
-   */
-  sender: Uint8Array;
-
-  /**
-   * @generated from field: string nick = 3;
-   */
-  nick: string;
-
-  /**
-   * the beginning; empty: it is encrypted
-   *
-   * @generated from field: string text = 4;
-   */
-  text: string;
-
-  /**
-   * users whom it mentions or answers
-   *
-   * @generated from field: repeated bytes mentions = 5;
-   */
-  mentions: Uint8Array[];
-
-  /**
-   * these two: as in EntryHeader
-   *
-   * @generated from field: uint64 thread = 240;
-   */
-  thread: bigint;
-
-  /**
-   * @generated from field: bool in_thread = 241;
-   */
-  inThread: boolean;
-
-  /**
-   * these two: of an encrypted message that fits into a notification
-   *
-   * @generated from field: bytes header = 180;
-   */
-  header: Uint8Array;
-
-  /**
-   * @generated from field: bytes body = 181;
-   */
-  body: Uint8Array;
-};
-
-/**
- * Describes the message folkmoot.v1.NewMessage.
- * Use `create(NewMessageSchema)` to create a new message.
- */
-export const NewMessageSchema: GenMessage<NewMessage> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_push, 11);
 

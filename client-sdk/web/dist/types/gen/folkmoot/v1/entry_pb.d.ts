@@ -957,6 +957,10 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      * @generated from field: optional bool members_pin = 241;
      */
     membersPin?: boolean;
+    /**
+     * @generated from field: optional folkmoot.v1.Callers callers = 242;
+     */
+    callers?: Callers;
 };
 /**
  * Describes the message folkmoot.v1.SettingsChange.
@@ -1278,6 +1282,12 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      * @generated from field: uint64 banned_until_ms = 170;
      */
     bannedUntilMs: bigint;
+    /**
+     * The seq of the last call from which an admin has removed the member; from apply version 16 on.
+     *
+     * @generated from field: uint64 removed_from_call = 190;
+     */
+    removedFromCall: bigint;
 };
 /**
  * Describes the message folkmoot.v1.MemberAuthority.
@@ -1468,6 +1478,18 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: folkmoot.v1.RunningCall call = 190;
      */
     call?: RunningCall;
+    /**
+     * who may start one
+     *
+     * @generated from field: folkmoot.v1.Callers callers = 191;
+     */
+    callers: Callers;
+    /**
+     * missing: somebody has accepted the last call
+     *
+     * @generated from field: folkmoot.v1.UnansweredCalls unanswered = 192;
+     */
+    unanswered?: UnansweredCalls;
     /**
      * what members cannot use, ascending; only applications set it
      *
@@ -2399,7 +2421,7 @@ export type RunningCall = Message<"folkmoot.v1.RunningCall"> & {
      */
     startedMs: bigint;
     /**
-     * the node to which everybody connects
+     * the node that leads devices to their seats, and ends the call
      *
      * @generated from field: uint32 forwarder = 4;
      */
@@ -2416,6 +2438,30 @@ export type RunningCall = Message<"folkmoot.v1.RunningCall"> & {
  * Use `create(RunningCallSchema)` to create a new message.
  */
 export declare const RunningCallSchema: GenMessage<RunningCall>;
+/**
+ * The last calls with a ring, all by one member, which nobody has accepted.
+ *
+ * @generated from message folkmoot.v1.UnansweredCalls
+ */
+export type UnansweredCalls = Message<"folkmoot.v1.UnansweredCalls"> & {
+    /**
+     * @generated from field: bytes caller = 1;
+     */
+    caller: Uint8Array;
+    /**
+     * @generated from field: uint32 count = 2;
+     */
+    count: number;
+    /**
+     * @generated from field: uint64 last_ms = 3;
+     */
+    lastMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.UnansweredCalls.
+ * Use `create(UnansweredCallsSchema)` to create a new message.
+ */
+export declare const UnansweredCallsSchema: GenMessage<UnansweredCalls>;
 /**
  * What the members have taken out of a red packet.
  *
@@ -3291,6 +3337,29 @@ export declare enum GroupFeature {
  * Describes the enum folkmoot.v1.GroupFeature.
  */
 export declare const GroupFeatureSchema: GenEnum<GroupFeature>;
+/**
+ * Who may start a call in a group, among those who may post.
+ *
+ * @generated from enum folkmoot.v1.Callers
+ */
+export declare enum Callers {
+    /**
+     * @generated from enum value: CALLERS_EVERYBODY = 0;
+     */
+    EVERYBODY = 0,
+    /**
+     * @generated from enum value: CALLERS_ADMINS = 1;
+     */
+    ADMINS = 1,
+    /**
+     * @generated from enum value: CALLERS_NOBODY = 2;
+     */
+    NOBODY = 2
+}
+/**
+ * Describes the enum folkmoot.v1.Callers.
+ */
+export declare const CallersSchema: GenEnum<Callers>;
 /**
  * How a member has met a call.
  *

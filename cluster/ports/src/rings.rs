@@ -1,9 +1,8 @@
-//! Whether a call rings for a user. The edge decides it, because the clock of a device can be wrong,
-//! and a laptop that wakes must not ring for an old call.
+//! Whether a call rings for a user, in a session or by push. Nodes decide it, because the clock of a
+//! device can be wrong, and a laptop that wakes must not ring for an old call.
 
 use bytes::Bytes;
 use folkmoot_chat::may_talk;
-use folkmoot_ports::{kinds, team};
 use folkmoot_wire::limits::calls::RING_MS;
 use folkmoot_wire::proto::{
     GetMessages, GroupValue, MemberValue, NotifyAbout, RingAnswer, RunningCall, row,
@@ -11,25 +10,27 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId};
 
-use crate::reauthorization::Consent;
-use crate::session::Session;
+use crate::consent::{Consent, consent_of};
+use crate::{ClusterPort, kinds, team};
 
-#[derive(Default)]
-pub(super) struct Ring {
-    pub(super) left_ms: u32,
-    pub(super) caller: Bytes,
-    pub(super) caller_name: String,
+/// A call that rings.
+#[derive(Debug, Default)]
+pub struct Ring {
+    pub left_ms: u32,
+    pub caller: Bytes,
+    pub caller_name: String,
 }
 
-/// `None`: the devices of this user stay silent.
-pub(super) async fn of(
-    session: &Session,
-    id: GroupId,
-    group: &GroupValue,
-    member: &MemberValue,
+/// `None`: the devices of this member stay silent.
+///
+/// # Errors
+/// When the rows of the group or of the user cannot be read.
+pub async fn ring_of(
+    cluster_port: &dyn ClusterPort,
+    (id, group): (GroupId, &GroupValue),
+    (user, member): (UserId, &MemberValue),
     call: RunningCall,
 ) -> Result<Option<Ring>, Fault> {
-    let (cluster_port, user) = (&session.core.cluster_port, session.user);
     let now_ms = cluster_port.wall_ms();
     let left_ms = (call.started_ms + RING_MS)
         .saturating_sub(now_ms)
@@ -71,11 +72,11 @@ pub(super) async fn of(
     else {
         return Ok(None);
     };
-    let is_welcome = match session.core.consent(user, caller).await? {
+    let is_welcome = match consent_of(cluster_port, user, caller).await? {
         Consent::Refused => false,
         Consent::Friend => true,
         // Otherwise anybody could make a stranger's phone ring by opening a conversation.
-        Consent::Stranger => !authority.only_added || is_colleague(session, caller).await?,
+        Consent::Stranger => !authority.only_added || is_colleague(cluster_port, caller).await?,
     };
     Ok(is_welcome.then_some(Ring {
         left_ms: left_ms as u32,
@@ -84,8 +85,7 @@ pub(super) async fn of(
     }))
 }
 
-async fn is_colleague(session: &Session, user: UserId) -> Result<bool, Fault> {
-    let cluster_port = &*session.core.cluster_port;
+async fn is_colleague(cluster_port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
     let person = kinds::person(cluster_port, user).await?;
     Ok(team::is_colleague(
         cluster_port.placement().state(),

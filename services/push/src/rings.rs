@@ -1,0 +1,254 @@
+//! Rings devices for a call, without the waits of other notifications.
+//!
+//! The home of the group tells the homes of those whom the call mentions. Each of these sends one push
+//! to each device, and follows the ring. The notification about the call's message comes afterwards,
+//! and only if the user has not answered.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_ports::calls::group_of;
+use folkmoot_ports::rings::{Ring, ring_of};
+use folkmoot_ports::{kinds, member_of};
+use folkmoot_wire::entry::holds;
+use folkmoot_wire::proto::{
+    AbsentNews, EntryHeader, GroupKind, Kind, NewMessage, PushDevice, RingAnswer, RunningCall, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Fault, GroupId, ShardId, UserId};
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use crate::gathered::GATHER;
+use crate::notification::{Ringing, describe_ring};
+use crate::phones::has_key;
+use crate::sealed::Payload;
+use crate::{Push, make_room, quiet};
+
+/// Rings that wait, and rings that are followed. Beyond it, users get only the later notification.
+const RINGS: usize = 10_000;
+/// How often to look whether this node's copy of a group has its new call, and how many times.
+const COPY_WAIT: (Duration, usize) = (Duration::from_millis(100), 30);
+/// How often to look whether a call still rings.
+const LOOK: Duration = Duration::from_secs(2);
+
+enum Step {
+    /// At the home of the group: its message, and whom it mentions.
+    Started(GroupId, u64, Vec<Bytes>),
+    /// At the home of the user.
+    Rung(UserId, GroupId, AbsentNews),
+}
+
+pub(crate) struct Rings {
+    steps: mpsc::Sender<Step>,
+    waiting: tokio::sync::Mutex<mpsc::Receiver<Step>>,
+    /// The messages of the calls that are followed.
+    followed: Mutex<BTreeSet<(UserId, GroupId, u64)>>,
+}
+
+impl Rings {
+    pub fn new() -> Self {
+        let (steps, waiting) = mpsc::channel(RINGS);
+        Self {
+            steps,
+            waiting: waiting.into(),
+            followed: Mutex::default(),
+        }
+    }
+
+    /// Takes each new entry of the groups that this node leads.
+    pub fn note_entry(&self, group: GroupId, header: &EntryHeader) {
+        if header.kind() == Kind::Message && header.holds & holds::CALL != 0 {
+            let started = Step::Started(group, header.seq, header.mentions.clone());
+            _ = self.steps.try_send(started);
+        }
+    }
+
+    pub fn ring(&self, user: UserId, group: GroupId, news: &AbsentNews) {
+        let news = AbsentNews {
+            name: news.name.clone(),
+            messages: news.messages.clone(),
+            ..AbsentNews::default()
+        };
+        _ = self.steps.try_send(Step::Rung(user, group, news));
+    }
+
+    /// The news without the message of a call that rings. `None`: nothing else is in it.
+    pub fn without_followed<'a>(
+        &self,
+        user: UserId,
+        group: GroupId,
+        news: &'a AbsentNews,
+    ) -> Option<Cow<'a, AbsentNews>> {
+        let followed = self.followed.lock();
+        let rings = |message: &NewMessage| followed.contains(&(user, group, message.seq));
+        if !news.messages.iter().any(rings) {
+            return Some(Cow::Borrowed(news));
+        }
+        let mut others = news.clone();
+        others.messages.retain(|message| !rings(message));
+        (!others.messages.is_empty()).then_some(Cow::Owned(others))
+    }
+}
+
+impl Push {
+    pub(crate) async fn look_after_rings(self: &Arc<Self>) {
+        let (mut waiting, mut running) = (self.rings.waiting.lock().await, JoinSet::new());
+        while let Some(step) = waiting.recv().await {
+            make_room(&mut running, RINGS).await;
+            let push = Arc::clone(self);
+            running.spawn(async move {
+                let done = match step {
+                    Step::Started(group, seq, users) => push.tell_rung(group, seq, users).await,
+                    Step::Rung(user, group, news) => push.ring(user, group, news).await,
+                };
+                if let Err(fault) = done {
+                    tracing::info!(%fault, "a call does not ring by push");
+                }
+            });
+        }
+    }
+
+    async fn tell_rung(&self, group: GroupId, seq: u64, users: Vec<Bytes>) -> Result<(), Fault> {
+        let value = group_of(self.cluster_port.row(group, RowKey::Group).await?);
+        if value.call.is_none_or(|call| call.seq != seq) {
+            return Ok(());
+        }
+        let placement = self.cluster_port.placement();
+        let mut homes: BTreeMap<ShardId, Vec<Bytes>> = BTreeMap::new();
+        for user in users.iter().filter_map(|id| UserId::from_slice(id).ok()) {
+            if let Some(home) = placement.shard_of_slot(user.region(), user.slot()) {
+                homes.entry(home.id).or_default().push(user.to_bytes());
+            }
+        }
+        let news = AbsentNews {
+            group: group.to_bytes(),
+            name: match value.kind() {
+                GroupKind::Direct => String::new(),
+                _ => value.name,
+            },
+            messages: Vec::from_iter(self.contents(group, vec![seq]).await?.into_values()),
+            is_ring: true,
+            ..AbsentNews::default()
+        };
+        let told = homes.into_iter().map(|(home, users)| {
+            self.cluster.tell_absent(AbsentNews {
+                shard: home.0,
+                users,
+                ..news.clone()
+            })
+        });
+        join_all(told).await.into_iter().collect()
+    }
+
+    async fn ring(&self, user: UserId, group: GroupId, news: AbsentNews) -> Result<(), Fault> {
+        let devices = self.devices(user).await?;
+        let Some(&NewMessage { seq, .. }) = news.messages.first().filter(|_| !devices.is_empty())
+        else {
+            return Ok(());
+        };
+        let person = kinds::person(&*self.cluster_port, user).await?;
+        let now_ms = self.cluster_port.wall_ms();
+        if (person.quiet_time).is_some_and(|time| quiet::remaining(&time, now_ms).is_some()) {
+            return Ok(());
+        }
+        for _ in 0..COPY_WAIT.1 {
+            // The rows of a copy can arrive after its entries.
+            if group_of(self.cluster_port.row(group, RowKey::Group).await?).seq >= seq {
+                break;
+            }
+            sleep(COPY_WAIT.0).await;
+        }
+        let Some((call, ring)) = self.running_ring(user, group, seq).await? else {
+            return Ok(());
+        };
+        // A new leader of the group can report the call again.
+        if !self.rings.followed.lock().insert((user, group, seq)) {
+            return Ok(());
+        }
+        let since = Instant::now();
+        let ringing = Ringing {
+            seq,
+            camera: call.camera,
+            left_ms: ring.left_ms,
+        };
+        let send = |device| self.send_ring(user, device, group, (&news.name, &ring), ringing);
+        join_all(devices.iter().map(send)).await;
+        if devices.iter().any(has_key) {
+            // They remove the notification when the user has read the conversation elsewhere.
+            self.shown
+                .lock()
+                .notified(user, [(group, seq)], None, since);
+        }
+        while since.elapsed() < Duration::from_millis(ring.left_ms.into())
+            && !matches!(self.running_ring(user, group, seq).await, Ok(None))
+        {
+            sleep(LOOK).await;
+        }
+        // The ordinary news about the message must have come.
+        sleep_until(since + 2 * GATHER).await;
+        self.rings.followed.lock().remove(&(user, group, seq));
+        // Without an answer, the call counts as missed.
+        if self.is_missed(user, group, seq).await.unwrap_or(true) {
+            self.inbox.lock().tell(user, group, &news, Instant::now());
+        }
+        Ok(())
+    }
+
+    async fn running_ring(
+        &self,
+        user: UserId,
+        id: GroupId,
+        seq: u64,
+    ) -> Result<Option<(RunningCall, Ring)>, Fault> {
+        let cluster_port = &*self.cluster_port;
+        let group = group_of(cluster_port.row(id, RowKey::Group).await?);
+        let member = member_of(cluster_port.row(id, RowKey::Member(user)).await?);
+        let (Some(call), Ok(member)) = (group.call.filter(|call| call.seq == seq), member) else {
+            return Ok(None);
+        };
+        let ring = ring_of(cluster_port, (id, &group), (user, &member), call).await?;
+        Ok(ring.map(|ring| (call, ring)))
+    }
+
+    /// Makes one attempt: a later one would ring for a call that is over.
+    async fn send_ring(
+        &self,
+        user: UserId,
+        device: &PushDevice,
+        group: GroupId,
+        (name, ring): (&str, &Ring),
+        ringing: Ringing,
+    ) {
+        let Some(sealer) = self.sealer(device) else {
+            return;
+        };
+        let language = &sealer.target.language;
+        let notification = describe_ring(group, name, &ring.caller_name, ringing, language);
+        let payload = match has_key(device) {
+            true => sealer.ring(group, &notification, &ring.caller),
+            false => Some(Payload::Plain(notification)),
+        };
+        if let Some(payload) = payload {
+            self.send_to(user, device, &payload).await;
+        }
+    }
+
+    /// Whether the user has not answered, and can still read the message of the call.
+    async fn is_missed(&self, user: UserId, group: GroupId, seq: u64) -> Result<bool, Fault> {
+        let answer = self.cluster_port.row(group, RowKey::Reaction(seq, user));
+        let has_answered = match answer.await?.and_then(|row| row.value) {
+            Some(row::Value::Reaction(own)) => own.ring_answer() != RingAnswer::None,
+            _ => false,
+        };
+        Ok(!has_answered
+            && member_of(self.cluster_port.row(group, RowKey::Member(user)).await?).is_ok()
+            && !self.contents(group, vec![seq]).await?.is_empty())
+    }
+}
