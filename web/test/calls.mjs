@@ -11,6 +11,9 @@ const WithCamera = withCamera(Browser);
 const portsOf = (user, side) =>
   user.browser.value(`stats("${side}-candidate").then((all) => all.map(({ port }) => port))`);
 
+const asksBeforeReload = (user) =>
+  user.browser.value(`!dispatchEvent(new Event("beforeunload", { cancelable: true }))`);
+
 async function isOut(user) {
   await user.lacks(".call");
   await user.sees("tracks.every((track) => track.readyState === 'ended')", "that microphone and camera are off");
@@ -36,6 +39,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     for (const device of [bob, third]) await device.reads("Ann is calling", ".incoming");
     await ann.reads("Ringing…", ".call");
     await third.sees("document.title.includes('Ann is calling')", "the ring in the title");
+    await third.sees("tones.includes(988)", "the melody on a page that nobody has touched");
     await bob.audit("a ring");
     await Promise.all([ann.shot("call-ringing"), bob.shot("call-ring-phone"), third.shot("call-ring")]);
     await bob.press("With video", ".incoming");
@@ -70,9 +74,22 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await hears(bob);
   });
 
+  await step("Ann unplugs her microphone, and is heard again after she has plugged it in", async () => {
+    await ann.browser.value(`window.lacksDevices = true;
+      tracks.findLast(({ kind }) => kind === "audio").dispatchEvent(new Event("ended"))`);
+    await ann.reads("nobody hears you", ".call");
+    await ann.browser.value(`window.lacksDevices = false;
+      navigator.mediaDevices.dispatchEvent(new Event("devicechange"))`);
+    await ann.reads("A microphone is there again.", ".notes");
+    await ann.press("Unmute", ".call");
+    await hears(bob);
+  });
+
   await step("Bob hangs up, and the line has the length", async () => {
+    assert.equal(await asksBeforeReload(ann), true);
     await bob.press("Hang up", ".call");
     await Promise.all([isOut(ann), isOut(bob)]);
+    assert.equal(await asksBeforeReload(ann), false);
     await ann.reads("Video call, ", ".call-line");
     await ann.menu(".message", "Video call, ");
     await ann.reads("Reply", ".menu");
@@ -112,8 +129,12 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.shot("call-preview-phone");
     await bob.press("Start the call", "dialog");
     await ann.reads("Bob is calling in Office", ".incoming");
+    await ann.browser.value("void (window.permissionPrompt = new Promise((resolve) => (window.allow = resolve)))");
     await ann.press("Accept", ".incoming");
     await hears(ann);
+    await ann.reads("Waiting for the microphone…", ".call");
+    await ann.browser.value("allow()");
+    await hears(bob);
     await cem.choose(".entry", "Office");
     await cem.reads("Call: Bob and Ann", ".call-banner");
     await cem.shot("call-banner");
@@ -153,6 +174,12 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await Promise.all([isOut(ann), isOut(bob)]);
     await ann.reads("3 people", ".call-line");
     await ann.lacks(".call-banner");
+  });
+
+  await step("the owner lets only admins call", async () => {
+    await ann.sees(`document.querySelector('.conversation-head [aria-label="Voice call"]')`, "the button");
+    await api("PATCH", `groups/${group}`, { callers: "admins" });
+    await ann.lacks('.conversation-head [aria-label="Voice call"]');
   });
 
   await step("Ann tests calls", async () => {

@@ -7,6 +7,7 @@ import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { require } from "./bundle.mjs";
+import { withCamera } from "./calls/media.mjs";
 import { Firefox } from "./firefox.mjs";
 import { makeGroup, step, User } from "./user.mjs";
 
@@ -53,7 +54,7 @@ test("bob closes the app, and a notification leads him back to the conversation"
   const service = await pushService(t);
   const eu = await AppServer.start({ region: "eu", flags: ["--sign-in-by-name", "loopback", "--push-networks", "127.0.0.0/8"] });
   t.after(() => eu.stop());
-  const ann = await User.start(t, Browser, `${eu.url}#name=ann`, 1280, 800);
+  const ann = await User.start(t, withCamera(Browser), `${eu.url}#name=ann`, 1280, 800);
   const WithPush = { withView: (...view) => Firefox.withView(...view, {
     "dom.push.connection.enabled": true, "dom.push.serverURL": `ws://${service}/`, "dom.push.testing.allowInsecureServerURL": true,
     "dom.push.testing.ignorePermission": true, "permissions.default.desktop-notification": 1, "alerts.useSystemBackend": false,
@@ -74,6 +75,8 @@ test("bob closes the app, and a notification leads him back to the conversation"
     await bob.shot("push-settings");
   });
 
+  const shown = `(() => { const [one] = Services.wm.getEnumerator("alert:alert"); const texts = [...one?.document.querySelectorAll("#alertTitleLabel, #alertTextLabel") ?? []].map((label) => label.textContent || label.value); return texts.length === 2 && texts.every(Boolean) && texts.join(": "); })()`;
+
   await step("ann writes after bob has left", async () => {
     await browser.go("about:blank");
     await ann.say("The kettle is on");
@@ -81,11 +84,24 @@ test("bob closes the app, and a notification leads him back to the conversation"
   });
 
   await step("the notification opens the conversation", async () => {
-    const shown = `(() => { const [one] = Services.wm.getEnumerator("alert:alert"); const texts = [...one?.document.querySelectorAll("#alertTitleLabel, #alertTextLabel") ?? []].map((label) => label.textContent || label.value); return texts.length === 2 && texts.every(Boolean) && texts.join(": "); })()`;
     assert.equal(await browser.untilInside(shown), "Tea: 2 new messages");
     await browser.valueInside(`void [...Services.wm.getEnumerator("alert:alert")][0].onAlertClick()`);
     await browser.useNewTab(group);
     await bob.reads("Come over!", ".timeline");
+  });
+
+  await step("a call rings the closed app and an open one, and an answer there ends both rings", async () => {
+    await bob.say("Call me");
+    await browser.go("about:blank");
+    const desk = await User.start(t, withCamera(Browser), `${eu.url}#name=bob`, 1280, 800);
+    await desk.reads("Tea", ".entry");
+    await ann.press("Voice call", ".conversation-head");
+    await ann.reads("1 chosen", "dialog");
+    await ann.press("Start the call", "dialog");
+    await desk.reads("is calling in Tea", ".incoming");
+    assert.match(await browser.untilInside(shown), / · Tea: Incoming voice call$/);
+    await desk.press("Accept", ".incoming");
+    await browser.untilInside(`!${shown}`);
   });
   assert.deepEqual([...ann.faults, ...bob.faults], []);
 });

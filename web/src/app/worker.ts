@@ -1,10 +1,11 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
 import { isEncrypted } from "../../../client-sdk/web/src/ids.ts";
+import { CALL_TEXT } from "../../../client-sdk/web/src/limits.ts";
 import { renewed } from "./account.ts";
 import type { Sealed } from "./encryption/push.ts";
 import { plain } from "./markup_parser.ts";
-import { keptRenewal } from "./push_renewal.ts";
-import type { PushRegistration } from "./sdk.ts";
+import { keptRenewal, type Renewal } from "./push_renewal.ts";
+import type { Folkmoot, PushRegistration } from "./sdk.ts";
 
 declare const FILES: readonly string[];
 declare const VERSION: string;
@@ -32,6 +33,12 @@ interface Push {
   readonly messages: number;
   readonly recalled?: boolean;
   readonly encrypted?: Sealed;
+  readonly call?: { readonly seq: number; readonly ring_ms: number };
+}
+interface Ring {
+  readonly group: string;
+  readonly seq: number;
+  readonly ringMs: number;
 }
 interface Page {
   focus(): Promise<unknown>;
@@ -40,18 +47,25 @@ interface Page {
 interface Worker {
   skipWaiting(): Promise<void>;
   clients: { claim(): Promise<void>; matchAll(of: { type: "window" }): Promise<Page[]>; openWindow(url: string): Promise<unknown> };
-  registration: PushRegistration & { scope: string; showNotification(title: string, options: object): Promise<void> };
+  registration: PushRegistration & {
+    scope: string;
+    active: Pick<Page, "postMessage"> | null;
+    showNotification(title: string, options: object): Promise<void>;
+    getNotifications(of: { tag: string }): Promise<{ data: { call?: number }; close(): void }[]>;
+  };
   addEventListener(name: "install" | "activate" | "pushsubscriptionchange", listener: (event: Extendable) => void): void;
   addEventListener(name: "fetch", listener: (event: Fetching) => void): void;
   addEventListener(name: "push", listener: (event: Pushed) => void): void;
   addEventListener(name: "notificationclick", listener: (event: Clicked) => void): void;
-  addEventListener(name: "message", listener: (event: MessageEvent) => void): void;
+  addEventListener(name: "message", listener: (event: MessageEvent & Extendable) => void): void;
 }
 const worker = globalThis as unknown as Worker;
 
 const CACHE = `folkmoot ${VERSION}`;
 /** Longest time that the worker waits for a node, in milliseconds. Browsers end workers after half a minute. */
 const RENEW_MS = 20_000;
+/** How often the worker asks whether a call still rings. */
+const RING_LOOK_MS = 700;
 const AUTOMERGE = "automerge.wasm";
 /** Only loaded when the user opens the emoji or a note. */
 const isLarge = (name: string): boolean => name.startsWith("emoji-") || name === "licenses.txt" || name === AUTOMERGE;
@@ -76,9 +90,10 @@ worker.addEventListener("activate", (event) => {
   event.waitUntil(clean());
 });
 
-// The page asks for it when the user wants the new version.
 worker.addEventListener("message", (event) => {
+  // The page asks for it when the user wants the new version.
   if (event.data === "update") void worker.skipWaiting();
+  if (event.data?.ring) event.waitUntil(endRing(event.data.ring));
 });
 
 async function answer(request: Request, name: string): Promise<Response> {
@@ -115,13 +130,48 @@ async function encryptedText({ group, encrypted, recalled }: Push): Promise<stri
   return (await opened.catch(() => undefined)) || words.message;
 }
 
+/** An open page uses the same one, so that a call has one notification. */
+const ringTag = (group: string): string => `call in ${group}`;
+
+/** Closes the notification of the call `seq`, or of an earlier one. */
+async function closeRings(group: string, seq: number): Promise<void> {
+  for (const shown of await worker.registration.getNotifications({ tag: ringTag(group) })) {
+    if ((shown.data.call ?? Infinity) <= seq) shown.close();
+  }
+}
+
+/** Removes the notification of a call when it rings no more. Without a connection, that is after its time. */
+async function endRing({ group, seq, ringMs }: Ring): Promise<void> {
+  const until = Date.now() + ringMs;
+  const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+  const follow = async (client: Folkmoot): Promise<void> => {
+    const { readCall } = await import("../../../client-sdk/web/src/calls/read.ts");
+    for (;;) {
+      const call = await readCall(client, group);
+      if (call?.seq !== seq || call.ringMs === 0) return;
+      await pause(RING_LOOK_MS);
+    }
+  };
+  const renewal = await keptRenewal().catch(() => undefined);
+  const hasEnded = renewal !== undefined && (await visit(renewal, ringMs, follow).then(() => true, () => false));
+  if (!hasEnded) await pause(until - Date.now());
+  await closeRings(group, seq);
+}
+
 async function notify(push: Push): Promise<void> {
-  const { title, body, group, thread, seq, messages, recalled = false, encrypted } = push;
+  const { title, body, group, thread, seq, messages, recalled = false, encrypted, call } = push;
+  if (call !== undefined && group !== null) {
+    await worker.registration.showNotification(title, { body, tag: ringTag(group), renotify: true, requireInteraction: true, icon: "icon-192.png", data: { group, call: call.seq } });
+    // In an event of its own: Chrome shows a notice if no notification is left at the end of a push.
+    return worker.registration.active?.postMessage({ ring: { group, seq: call.seq, ringMs: call.ring_ms } });
+  }
   const text = encrypted !== undefined || isEncrypted(group ?? "") ? await encryptedText(push) : body;
   // Only the text of a message has markup.
   const line = seq === undefined ? text : plain(text) || text;
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
   await worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } });
+  // The browser may have ended the worker that followed the ring.
+  if (group !== null && seq !== undefined && body === CALL_TEXT) await closeRings(group, seq);
 }
 
 /** The last push. A recall must not overtake the message that is still being opened. */
@@ -134,22 +184,27 @@ worker.addEventListener("push", (event) => {
   event.waitUntil(notified);
 });
 
-/** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */
-async function renewSubscription(): Promise<void> {
-  const renewal = await keptRenewal();
-  if (renewal === undefined) return;
+/** Works with a session that lasts at most `mostMs`. Rejects if the user's token has ended. */
+async function visit(renewal: Renewal, mostMs: number, work: (client: Folkmoot) => Promise<unknown>): Promise<void> {
   const { token = "" } = await renewed(renewal.account, renewal.signIn);
   const { Folkmoot } = await import("./sdk.ts");
   const urls = [new URL("v1/ws", worker.registration.scope).href.replace(/^http/, "ws")];
   const client = Folkmoot.connect({ urls, token, device: BigInt(renewal.device), carriers: ["websocket", "http"], visit: true });
-  const timer = setTimeout(() => client.close(), RENEW_MS);
+  const timer = setTimeout(() => client.close(), mostMs);
   try {
     await client.ready;
-    await client.push.subscribe(worker.registration, { language: renewal.language });
+    await work(client);
   } finally {
     clearTimeout(timer);
     client.close();
   }
+}
+
+/** Gives the server a new subscription. If that fails, it has to wait until the user opens the app. */
+async function renewSubscription(): Promise<void> {
+  const renewal = await keptRenewal();
+  if (renewal === undefined) return;
+  await visit(renewal, RENEW_MS, (client) => client.push.subscribe(worker.registration, { language: renewal.language }));
 }
 
 worker.addEventListener("pushsubscriptionchange", (event) => event.waitUntil(renewSubscription()));

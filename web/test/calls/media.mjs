@@ -21,7 +21,7 @@ export const withCamera = (Chromium, camera = SMALL_CAMERA) => ({
   },
 });
 
-/** Gives a page `peer`, its latest connection, and `stats` and `tracks`. It must run before the app. */
+/** Gives a page `peer`, its latest connection, and `stats`, `tracks` and `tones`. It must run before the app. */
 export const mediaScript = (camera) => `(${watchMedia})(${JSON.stringify(camera)})`;
 
 function watchMedia(camera) {
@@ -31,12 +31,21 @@ function watchMedia(camera) {
       window.peer = this;
     }
   };
+  window.tones = [];
+  window.OscillatorNode = class extends OscillatorNode {
+    start(time) {
+      if (this.context.state === "running") window.tones.push(this.frequency.value);
+      super.start(time);
+    }
+  };
   window.stats = async (type) => [...(await window.peer.getStats()).values()].filter((one) => one.type === type);
   const open = navigator.mediaDevices?.getUserMedia.bind(navigator.mediaDevices);
   window.tracks = [];
   if (open === undefined) return;
   navigator.mediaDevices.getUserMedia = async (wanted) => {
+    await window.permissionPrompt;
     if (window.refusesDevices) throw new DOMException("Permission denied", "NotAllowedError");
+    if (window.lacksDevices) throw new DOMException("Requested device not found", "NotFoundError");
     const stream = await open(wanted.video ? { video: camera } : wanted);
     window.tracks.push(...stream.getTracks());
     return stream;

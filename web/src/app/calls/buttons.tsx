@@ -3,26 +3,28 @@ import { useState } from "react";
 import { isSelfGroup } from "../../../../client-sdk/web/src/moderator_notice.ts";
 import { useConversation } from "../chat.ts";
 import { useContact } from "../friends/contacts.ts";
-import { isOnlyForOwner, useSettings } from "../group/live.ts";
+import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { useMute } from "../group/muted.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
-import { type Group, isEncrypted } from "../sdk.ts";
+import { type Group, isEncrypted, Role } from "../sdk.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
 import { useHasCalls, usePhone } from "./phone.ts";
 import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
 import { words } from "./texts.ts";
 
-/** Who may post may call. */
+/** Who may post may call, unless the owner has decided otherwise. */
 function useMayCall(group: Group): boolean {
   const conversation = useConversation(group.id);
   const { blocked } = useContact(conversation?.peer ?? "");
   const [hasCalls, mayWrite, mute, settings] = [useHasCalls(), useMayWrite(group), useMute(group), useSettings(group)];
   const isAlone = isSelfGroup(group.id) || isOnlyForOwner(settings);
   const isAllowed = conversation !== undefined && mayWrite && mute === undefined && !blocked;
-  return hasCalls && isAllowed && !isAlone && !isEncrypted(group.id);
+  const isCaller =
+    useRole(group) >= Role.ADMIN ? settings?.callers !== "nobody" : (settings?.callers ?? "everybody") === "everybody";
+  return hasCalls && isAllowed && isCaller && !isAlone && !isEncrypted(group.id);
 }
 
 export function CallButtons({ group }: { group: Group }) {

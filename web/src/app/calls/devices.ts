@@ -161,7 +161,7 @@ export class Devices extends Emitter<{ change: undefined }> {
     const before = wanted();
     await this.#readList();
     const mayRetry = this.#requests.microphone !== undefined && this.problems.microphone !== "refused";
-    if (mayRetry && wanted() !== before) await this.turnOn("microphone");
+    if (mayRetry && (wanted() !== before || this.problems.microphone === "missing")) await this.turnOn("microphone");
   }
 
   async #readList(): Promise<void> {

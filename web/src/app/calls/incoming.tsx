@@ -40,14 +40,14 @@ function useRingInTitle(text: string): void {
 }
 
 /** A page that nobody has touched may play no sound, and one in the background is not seen. */
-function useRingNotification(group: string, title: string, body: string, isWanted: boolean): void {
+function useRingNotification({ group, seq }: CallInfo, title: string, body: string, isWanted: boolean): void {
   // Names can arrive later. Closing the first notification then could close the second too.
   const texts = useRef({ title, body }).current;
   useEffect(() => {
     const { title, body } = texts;
     if (!isWanted || !preferencesNow().notifications || document.hasFocus()) return;
     const tag = `call in ${group}`;
-    const options = { body, tag, requireInteraction: true, icon: "icon-192.png", data: { group } };
+    const options = { body, tag, requireInteraction: true, icon: "icon-192.png", data: { group, call: seq } };
     const shown = registration().then(async (worker) => {
       await worker?.showNotification(title, options);
       return worker;
@@ -58,7 +58,7 @@ function useRingNotification(group: string, title: string, body: string, isWante
     // The title and the dialog remain.
     shown.catch(() => {});
     return () => void close().catch(() => {});
-  }, [group, texts, isWanted]);
+  }, [group, seq, texts, isWanted]);
 }
 
 export function Incoming({ call }: { call: CallInfo }) {
@@ -75,12 +75,12 @@ export function Incoming({ call }: { call: CallInfo }) {
   const ignore = (): void => phone.rings.ignore(call);
   const dialog = useModal(ignore);
   const mayDisturb = !isQuiet(names.quietTime);
-  const isLoud = mayDisturb && phone.current === undefined;
+  const isInCall = phone.current !== undefined;
   // Not a button: the user may be typing, and the next space would press it.
   useEffect(() => dialog.current?.focus(), [dialog]);
-  useEffect(() => (isLoud ? playRing() : undefined), [isLoud]);
+  useEffect(() => (mayDisturb ? playRing(isInCall) : undefined), [mayDisturb, isInCall]);
   useRingInTitle(`📞 ${text}`.replace(/\s+/g, " "));
-  useRingNotification(call.group, text, kind, mayDisturb);
+  useRingNotification(call, text, kind, mayDisturb);
   const answer = (icon: CallIconName, label: string, look: string, run: () => Promise<void>) => (
     <button type="button" className="incoming-answer" onClick={() => attempt(run)}>
       <span className={`call-button ${look}`}>
@@ -108,7 +108,7 @@ export function Incoming({ call }: { call: CallInfo }) {
         <h2>{text}</h2>
         <p id="incoming-kind" className="quiet">
           {kind}
-          {phone.current !== undefined && ` · ${w.leavesOther}`}
+          {isInCall && ` · ${w.leavesOther}`}
         </p>
         <div className="incoming-answers">
           {answer("hangUp", w.decline, "is-danger", () => phone.rings.decline(call))}

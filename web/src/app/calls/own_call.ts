@@ -3,9 +3,9 @@ import { Call } from "../../../../client-sdk/web/src/calls/call.ts";
 import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import type { Chat } from "../chat.ts";
 import { PHONE, TOUCH } from "../hooks.ts";
-import { tell } from "../parts/popover.tsx";
+import { retract, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { type CallSummary, Code, Emitter, type Group, isDirect } from "../sdk.ts";
+import { type CallSummary, Code, Emitter, FolkmootError, type Group, isDirect } from "../sdk.ts";
 import { Devices } from "./devices.ts";
 import { Speakers } from "./speakers.ts";
 import { words } from "./texts.ts";
@@ -28,6 +28,11 @@ export interface Plan {
 /** `half` leaves room for the conversation, except on phones. */
 export type Size = "bar" | "half" | "full";
 
+function explainFailure(error: unknown): string {
+  const mustWait = error instanceof FolkmootError && error.code === Code.SlowMode;
+  return mustWait ? words().mustWait(Math.ceil(error.retryAfterMs / 60_000)) : t.somethingFailed(reason(error));
+}
+
 export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   readonly group: Group;
   readonly isDirect: boolean;
@@ -47,6 +52,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   readonly #listeners: (() => void)[];
   readonly #hungUp = new AbortController();
   #maySend = true;
+  #lacksMicrophone = false;
   #endRinging: (() => void) | undefined;
 
   constructor(chat: Chat, plan: Plan) {
@@ -62,8 +68,12 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
       this.group.view.on("change", () => this.#follow()),
       chat.client.on("state", (state) => state === "closed" && this.hangUp()),
     ];
+    // A reload hangs up, and a direct call has no way back.
+    const askFirst = (event: Event): void => void (this.isDirect && event.preventDefault());
+    addEventListener("beforeunload", askFirst, { signal: this.#hungUp.signal });
+    for (const text of Object.values(words().microphoneProblem)) retract(text);
     this.#begin(plan).catch((error: unknown) => {
-      if (!this.isOver) tell(t.somethingFailed(reason(error)));
+      if (!this.isOver) tell(explainFailure(error));
       this.hangUp();
     });
   }
@@ -150,6 +160,11 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     if (call !== undefined && call.maySend !== this.#maySend) {
       this.#maySend = call.maySend;
       if (!call.maySend) this.#stopSending();
+    }
+    if (devices.problems.microphone === "missing") this.#lacksMicrophone = true;
+    else if (this.#lacksMicrophone && devices.tracks.microphone !== undefined) {
+      this.#lacksMicrophone = false;
+      if (devices.isMuted) tell(words().microphoneBack);
     }
     call?.send("microphone", devices.isMuted ? undefined : devices.tracks.microphone);
     for (const source of ["camera", "screen", "screenSound"] as const) call?.send(source, devices.tracks[source]);

@@ -39,7 +39,8 @@ function Cover({ onEnd }: { onEnd: () => void }) {
 function stateInWords({ call, devices, isRinging, isDirect }: OwnCall): string {
   const w = words();
   const isAsking = devices.isOn("microphone") && devices.tracks.microphone === undefined;
-  if (call === undefined) return isAsking ? w.waitsForMicrophone : w.connecting;
+  if (isAsking) return w.waitsForMicrophone;
+  if (call === undefined) return w.connecting;
   if (call.state === "reconnecting") return w.reconnecting;
   if (isRinging) return w.ringing;
   if (call.state !== "connected") return w.connecting;

@@ -13,6 +13,15 @@ const RING: Melody = {
   volume: 0.2,
   tones: [0, 0.8].flatMap((start) => [659, 784, 988].map((pitch, at) => [pitch, start + 0.16 * at, 0.22] as const)),
 };
+/** Another call rings during this one. */
+const WAITING: Melody = {
+  everyMs: 4_000,
+  volume: 0.07,
+  tones: [
+    [425, 0, 0.2],
+    [425, 0.4, 0.2],
+  ],
+};
 const RINGING: Melody = { everyMs: 4_000, volume: 0.07, tones: [[425, 0, 1]] };
 /** A tone without a soft start and end clicks. */
 const EDGE_SECONDS = 0.03;
@@ -39,19 +48,38 @@ async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, 
   all.disconnect();
 }
 
+type Play = (output: AudioContext, signal: AbortSignal) => Promise<unknown>;
+
+/** For a page that nobody has touched. Browsers allow sound there if the site is used often, or from the first touch on. */
+async function withNewOutput(play: Play, signal: AbortSignal): Promise<void> {
+  const output = new AudioContext();
+  signal.addEventListener("abort", () => void output.close());
+  for (const touch of ["click", "keydown"]) addEventListener(touch, () => void output.resume(), { signal });
+  await output.resume();
+  await play(output, signal);
+}
+
 /** Returns the function that ends the tone. */
-function begin(play: (output: AudioContext, signal: AbortSignal) => Promise<unknown>): () => void {
+function begin(play: Play): () => void {
   const ended = new AbortController();
-  withOutput((output) => play(output, ended.signal)).catch(() => {}); // the page shows the call anyway
+  let hasOutput = false;
+  withOutput((output) => {
+    hasOutput = true;
+    return play(output, ended.signal);
+  })
+    .then(() => (hasOutput || ended.signal.aborted ? undefined : withNewOutput(play, ended.signal)))
+    .catch(() => {}); // the page shows the call anyway
   return () => ended.abort();
 }
 
 /** Of the tabs that may play sounds, one rings. If it closes, the next one goes on. */
-export const playRing = (): (() => void) =>
-  begin(
+export function playRing(isInCall: boolean): () => void {
+  const melody = isInCall ? WAITING : RING;
+  return begin(
     (output, signal) =>
-      navigator.locks?.request("folkmoot ring", { signal }, () => repeat(output, RING, signal)) ??
-      repeat(output, RING, signal),
+      navigator.locks?.request("folkmoot ring", { signal }, () => repeat(output, melody, signal)) ??
+      repeat(output, melody, signal),
   );
+}
 
 export const playRinging = (): (() => void) => begin((output, signal) => repeat(output, RINGING, signal));

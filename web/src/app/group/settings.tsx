@@ -1,5 +1,6 @@
 /** The settings of a group. Admins change what the group is about, and the owner who may do what. */
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { words as callWords } from "../calls/texts.ts";
 import { useChat } from "../chat.ts";
 import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
@@ -26,6 +27,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
   const settings = useSettings(group);
   const role = useRole(group);
   const [asks, setAsks] = useState(false);
+  const hasCalls = useChat().client.welcome?.calls === true && !isEncrypted(group.id);
   if (settings === undefined) return <p className="panel-help">{t.loading}</p>;
   const set = async (change: SettingsChange): Promise<boolean> => {
     try {
@@ -50,7 +52,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       {isAdmin && <Moderation group={group} slowMode={settings.slowMode} />}
       {isAdmin && !isEncrypted(group.id) && <WebhooksAndBots group={group} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
-      <WhoMay settings={settings} most={isEncrypted(group.id) ? ENCRYPTED_MEMBERS_MOST : MEMBERS_MOST} isOwner={isOwner} set={set} />
+      <WhoMay hasCalls={hasCalls} settings={settings} most={isEncrypted(group.id) ? ENCRYPTED_MEMBERS_MOST : MEMBERS_MOST} isOwner={isOwner} set={set} />
       <PeriodChoice group={group} />
       <button className="group-id" onClick={() => void copy(group.id)} title={t.copyId}><span>{t.groupIdLabel}</span><code>{group.id}</code></button>
       {isOwner && <button className="button is-quiet is-bad" onClick={() => setAsks(true)}>{t.group.dissolve}</button>}
@@ -119,10 +121,10 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
   );
 }
 
-function WhoMay({ settings, most, isOwner, set }: Part & { most: number; isOwner: boolean }) {
+function WhoMay({ settings, most, isOwner, hasCalls, set }: Part & { most: number; isOwner: boolean; hasCalls: boolean }) {
   const { rules, open, memberCap, members } = settings;
   const ruled = (change: Partial<Rules>): void => void set({ rules: { ...rules, ...change } });
-  const choice = (label: string, now: boolean, values: readonly (readonly [boolean, string])[], choose: (value: boolean) => void, help?: ReactNode) => (
+  const choice = <T,>(label: string, now: T, values: readonly (readonly [T, string])[], choose: (value: T) => void, help?: ReactNode) => (
     <div className="question">
       <span>{label}</span>
       <div className="choices" role="radiogroup" aria-label={label}>
@@ -151,6 +153,7 @@ function WhoMay({ settings, most, isOwner, set }: Part & { most: number; isOwner
       {choice(t.group.whoJoins, open, [[true, t.group.withId], [false, t.group.added]], (isOpen) => void set({ open: isOpen }))}
       {choice(t.group.whoAdds, rules.membersAdd, [[true, t.group.everybody], [false, t.group.admins]], (membersAdd) => ruled({ membersAdd }))}
       {choice(t.group.whoPins, settings.membersPin === true, [[true, t.group.everybody], [false, t.group.admins]], (membersPin) => void set({ membersPin }))}
+      {hasCalls && choice(callWords().whoCalls, settings.callers ?? "everybody", [["everybody", t.group.everybody], ["admins", t.group.admins], ["nobody", callWords().nobody]], (callers) => void set({ callers }))}
       {isOwner && settings.threadsApart === false && (
         <div className="question">
           <button type="button" className="button is-quiet" onClick={() => void set({ threadsApart: true })}>{t.group.countThreadsApart}</button>

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BX7AA5XA.js";import"./part-NULVDOTR.js";import"./part-3MSYEVN2.js";import"./part-TGFLAE47.js";import"./part-AHI7YVJ5.js";import"./part-B52IB6VL.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-745Z53W6.js";import"./part-5PASWPVK.js";import"./part-CJ3APRW4.js";import"./part-CXSAK67J.js";import"./part-B52IB6VL.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

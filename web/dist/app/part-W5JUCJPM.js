@@ -1,1 +1,0 @@
-import{a as o}from"./part-Q6VYMVY6.js";import"./part-RUAKU3EK.js";import"./part-VNEDIFVN.js";import"./part-HQIM3DZZ.js";import"./part-3FK4QOH3.js";import"./part-STVI2NQE.js";import"./part-GN37NIHS.js";import"./part-JUNHEEJN.js";import"./part-7WRLBEO4.js";import"./part-BPRZHEKG.js";import"./part-KHHWBSKR.js";import"./part-B52IB6VL.js";export{o as Forward};
