@@ -39,7 +39,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     for (const device of [bob, third]) await device.reads("Ann is calling", ".incoming");
     await ann.reads("Ringing…", ".call");
     await third.sees("document.title.includes('Ann is calling')", "the ring in the title");
-    await third.sees("tones.includes(988)", "the melody on a page that nobody has touched");
+    await third.sees("tones.includes(988)", "the melody on an untouched page that may play by itself");
     await bob.audit("a ring");
     await Promise.all([ann.shot("call-ringing"), bob.shot("call-ring-phone"), third.shot("call-ring")]);
     await bob.press("With video", ".incoming");

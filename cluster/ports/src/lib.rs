@@ -415,7 +415,7 @@ pub trait ClusterPort: Send + Sync + 'static {
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault>;
 
     /// Reads one row at the home, because a local copy is always slightly behind. While the
-    /// home is unreachable, the local copy may answer.
+    /// leader is unreachable, another voter may answer.
     ///
     /// # Errors
     /// When no node that has the group can be reached.

@@ -188,7 +188,10 @@ impl Calls {
         // Also after a refusal, which may have left an empty call.
         self.update(call, group, |forwarded| {
             if let Ok(seat) = &seat {
-                forwarded.seats.insert(seat.seat, holder);
+                // A return to a seat does not ask the home.
+                let mut held = *forwarded.seats.get(&wanted.seat).unwrap_or(&holder);
+                held.renew(holder);
+                forwarded.seats.insert(seat.seat, held);
                 forwarded.arrive(holder.user);
             }
         });

@@ -48,7 +48,8 @@ test("a call between Chromium and aiortc", { timeout: 300_000 }, async (t) => {
     await ann.press("Voice call", ".conversation-head");
     await ann.reads("Ringing…", ".call");
     let running;
-    while (running === undefined) running = await sleep(100).then(() => readCall(bob, direct));
+    for (let turn = 0; !running && turn < 300; turn++) running = await sleep(100).then(() => readCall(bob, direct));
+    assert.ok(running, "the call does not run");
     const named = { group: groupIdBytes(direct), seq: BigInt(running.seq) };
     const value = { $typeName: "folkmoot.v1.JoinCall", ...named, offer, seat: 0n };
     const { answer } = await bob.request({ case: "joinCall", value }, "callSeat");

@@ -365,15 +365,16 @@ async fn a_seat_ends_when_only_a_copy_answers_for_its_member_for_minutes() {
     let (world, lists, mut ann, _) = two_people().await;
     let group = ann.create("tea", |_| {}).await;
     let call = start(&mut ann, group, Vec::new()).await;
-    join(&mut ann, call, 0).await.unwrap();
+    let seat = join(&mut ann, call, 0).await.unwrap();
     sleep(UNCONFIRMED).await;
     world
         .silent_at_home
         .lock()
         .insert(RowKey::Member(ann.user.unwrap()));
     sleep(UNCONFIRMED / 2).await;
+    assert_eq!(join(&mut ann, call, seat).await, Ok(seat));
     assert_eq!(lists.senders(), [(1, true)]);
-    sleep(UNCONFIRMED).await;
+    sleep(UNCONFIRMED / 2 + CHECKED).await;
     assert_eq!(lists.senders(), []);
 }
 
