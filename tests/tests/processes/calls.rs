@@ -23,10 +23,13 @@ async fn member(node: &Node, name: &str, group: folkmoot_client::GroupId) -> Gro
     group
 }
 
-/// Takes a seat, and connects over UDP.
+/// Takes a seat, and connects over UDP. The peer reports nothing about its line, because on a busy
+/// machine its reports would describe a weak one, and its pictures would stop.
 async fn join(group: &Group, seq: u64, setup: Setup, seat: Option<u64>) -> (Peer, CallSeat) {
     let mut peer = Peer::new(setup).expect("an offer");
     let offer = peer.offer();
+    let lines = offer.split_inclusive('\n');
+    let offer = String::from_iter(lines.filter(|line| !line.contains(" transport-cc")));
     let seat = until("a seat", async || {
         group.join_call(seq, &offer, seat).await.ok()
     });
@@ -183,6 +186,7 @@ fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
     let (id, _) = make_group(&nodes[0], "lounge", "ap");
     let viewing = |mark| Setup {
         microphone: false,
+        voices: 1,
         pictures: 1,
         ..Setup::voice(mark)
     };

@@ -201,10 +201,10 @@ fn a_removal_outlasts_a_recall_and_a_departure_but_not_the_call() {
         assert_eq!(apply(&mut home, removal), Got::Done);
     }
     home.on(group(1), Kind::Recall, user(2), CALL);
-    for kind in [Kind::Leave, Kind::Join] {
-        let append = home.fresh(user(2), kind);
-        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
-    }
+    let left = home.on(group(1), Kind::Leave, user(2), 0);
+    assert!(matches!(left, Got::Seq(_)), "{left:?}");
+    let joined = home.join(group(1), user(2));
+    assert!(matches!(joined, Got::Seq(_)), "{joined:?}");
     let again = answer(&mut home, 2, 7, true, true);
     assert_eq!(again, Got::No(Code::Forbidden));
     end(&mut home);
