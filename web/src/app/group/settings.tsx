@@ -1,6 +1,5 @@
 /** The settings of a group. Admins change what the group is about, and the owner who may do what. */
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { words as callWords } from "../calls/texts.ts";
 import { useChat } from "../chat.ts";
 import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
@@ -153,7 +152,7 @@ function WhoMay({ settings, most, isOwner, hasCalls, set }: Part & { most: numbe
       {choice(t.group.whoJoins, open, [[true, t.group.withId], [false, t.group.added]], (isOpen) => void set({ open: isOpen }))}
       {choice(t.group.whoAdds, rules.membersAdd, [[true, t.group.everybody], [false, t.group.admins]], (membersAdd) => ruled({ membersAdd }))}
       {choice(t.group.whoPins, settings.membersPin === true, [[true, t.group.everybody], [false, t.group.admins]], (membersPin) => void set({ membersPin }))}
-      {hasCalls && choice(callWords().whoCalls, settings.callers ?? "everybody", [["everybody", t.group.everybody], ["admins", t.group.admins], ["nobody", callWords().nobody]], (callers) => void set({ callers }))}
+      {hasCalls && choice(t.group.whoCalls, settings.callers ?? "everybody", [["everybody", t.group.everybody], ["admins", t.group.admins], ["nobody", t.group.nobody]], (callers) => void set({ callers }))}
       {isOwner && settings.threadsApart === false && (
         <div className="question">
           <button type="button" className="button is-quiet" onClick={() => void set({ threadsApart: true })}>{t.group.countThreadsApart}</button>

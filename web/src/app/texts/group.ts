@@ -23,6 +23,8 @@ export const groupEn = {
   added: "Only who is added",
   whoAdds: "Who can add people?",
   whoPins: "Who can pin messages?",
+  whoCalls: "Who can start calls?",
+  nobody: "Nobody",
   countThreadsApart: "Count threads apart",
   threadsApartHelp: "Replies are then unread only for those who follow the thread. This cannot be undone.",
   editFor: "Members can edit their messages",

@@ -23,6 +23,8 @@ export const groupZh: typeof groupEn = {
   added: "仅被添加的人",
   whoAdds: "谁可以添加成员？",
   whoPins: "谁可以置顶消息？",
+  whoCalls: "谁可以发起通话？",
+  nobody: "任何人都不可以",
   countThreadsApart: "单独计算话题未读",
   threadsApartHelp: "此后，回复只对关注该话题的人显示为未读。此操作无法撤销。",
   editFor: "成员可以编辑自己的消息",

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ERJCZKI4.js";import"./part-DRFY6KZH.js";import"./part-X4FWM2IB.js";import"./part-XGOSORXE.js";import"./part-XRRSPGJU.js";import"./part-B5GLDLLO.js";import"./part-WNEGQBXH.js";import"./part-ILQCUQFB.js";import"./part-WASZ4XXH.js";import"./part-HSEWWJ2Z.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BHXNHYEL.js";import"./part-NRKRMGUE.js";import"./part-3MSYEVN2.js";import"./part-5E23FWAF.js";import"./part-HXR5N22G.js";import"./part-HSEWWJ2Z.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-UDYEL4GS.js";import"./part-TPKR47VA.js";import"./part-3R4IIEFJ.js";import"./part-UF7ZA5Z6.js";import"./part-X4FWM2IB.js";import"./part-XGOSORXE.js";import"./part-XRRSPGJU.js";import"./part-B5GLDLLO.js";import"./part-WNEGQBXH.js";import"./part-ILQCUQFB.js";import"./part-WASZ4XXH.js";import"./part-HSEWWJ2Z.js";export{o as Forward};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-SOP6OFBX.js";import"./part-X4FWM2IB.js";import"./part-XGOSORXE.js";import"./part-XRRSPGJU.js";import"./part-B5GLDLLO.js";import"./part-WNEGQBXH.js";import"./part-ILQCUQFB.js";import"./part-WASZ4XXH.js";import"./part-HSEWWJ2Z.js";export{o as notebookOf};

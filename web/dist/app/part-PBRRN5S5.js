@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-3PFS6LIB.js";import"./part-YC35ZZO2.js";import"./part-XKLY7TOA.js";import"./part-73IFU6PU.js";import"./part-HSEWWJ2Z.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
