@@ -4,6 +4,9 @@ use std::sync::atomic::AtomicBool;
 
 use super::*;
 
+/// A packet of a picture between two forwarders: from, to, layer and seq.
+type Crossing = (usize, usize, u32, u64);
+
 /// Forwarders whose numbers are their indexes. All others link the first.
 struct Mesh {
     nodes: Vec<Node>,
@@ -11,8 +14,7 @@ struct Mesh {
     is_last_cut_off: Arc<AtomicBool>,
     /// Nothing reaches the last one, as when its edge no longer has the call.
     is_last_stopped: Arc<AtomicBool>,
-    /// The packets of pictures that have crossed: from, to, layer and seq.
-    pictures: Arc<Mutex<Vec<(usize, usize, u32, u64)>>>,
+    pictures: Arc<Mutex<Vec<Crossing>>>,
 }
 
 impl Mesh {
