@@ -252,6 +252,8 @@ impl Api {
     }
 
     async fn download(&self, group: GroupId, file: ObjectId) -> Result<Response, Failure> {
+        // `download` also serves exports, which get the files of expired messages.
+        self.media()?.describe(group, file).await?;
         let (about, bytes) = self.media()?.download(group, file).await?;
         let size = about.size.to_string();
         // Users choose the content. No browser may show it, also if a server passes the answer on.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
 use folkmoot_wire::entry::files::days_since;
-use folkmoot_wire::proto::{Head, SealedEntry, StoredObject, row};
+use folkmoot_wire::proto::{GetMessages, Head, SealedEntry, StoredObject, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, version};
 use futures_util::future::try_join_all;
@@ -18,6 +18,7 @@ use tokio::time::timeout;
 
 use crate::Media;
 use crate::objects::{FRESH, RECORDS, missing};
+use crate::search::MESSAGES;
 
 /// After a search that did not reach the end of the log, this many of the newest entries are searched.
 const NEWEST_ENTRIES: u64 = 10_000;
@@ -26,7 +27,7 @@ const AFTER_FAILURE: Duration = Duration::from_secs(1);
 /// How long a new record waits for the newest entry of its group.
 const HEAD_WAIT: Duration = Duration::from_secs(2);
 
-/// Whether the file has ended.
+/// Whether members may read the file.
 type Answer = Result<bool, Fault>;
 pub(crate) type LogAnswers = Cache<ObjectId, Answer>;
 
@@ -62,46 +63,89 @@ impl Media {
         }
     }
 
-    /// Whether nobody may read or send this file any longer.
+    /// Whether members may read and send this file: it has not ended, and not all of its messages
+    /// have expired.
     ///
     /// # Errors
     /// When the log cannot tell; `not_found` if the file may have been removed.
-    pub(crate) async fn has_ended(
+    pub(crate) async fn is_readable(
         &self,
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
-    ) -> Result<bool, Fault> {
+    ) -> Answer {
         let answer = Box::pin(async {
-            let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
-            if !record.seqs.is_empty() || age_ms > limits::MEDIA_UNUSED.as_millis() as u64 {
-                return self.ask_log(group, file, record).await;
-            }
-            let head = self.cluster_port.head(group).await?.unwrap_or_default();
-            // The group may have moved to a shard with older rules.
-            let rules = match generation_of(&head) == record.generation {
-                true => record.apply_version,
-                false => 0,
-            };
-            if rules < version::APPLY_MODERATION {
-                let checked = self.check_without_rows(group, file, record, head.seq, rules);
-                return checked.await.map(|()| false);
-            }
-            let seqs = self.missed_entries(group, file, record.made_ms).await?;
-            let Some(&newest) = seqs.last() else {
+            let Some(record) = self.unless_ended(group, file, record).await? else {
                 return Ok(false);
             };
-            let record = Arc::new(StoredObject {
-                seqs,
-                ..StoredObject::clone(record)
-            });
-            let has_ended = self.ask_log(group, file, &record).await?;
-            if !has_ended {
-                self.named(newest, vec![file]);
-            }
-            Ok(has_ended)
+            let is_hidden = self.are_entries_hidden(group, &record.seqs).await;
+            Ok(is_hidden == Ok(false)
+                || self.has_nearby_use(group, file, &record).await?
+                || !is_hidden?
+                || self.has_other_use(group, file, &record).await?)
         });
         self.log_answers.get_with(file, answer).await
+    }
+
+    /// Whether there are entries, and readers see none of them. A copy that is behind hides none.
+    async fn are_entries_hidden(&self, group: GroupId, seqs: &[u64]) -> Result<bool, Fault> {
+        let (earlier, newest) = seqs.split_at(seqs.len().saturating_sub(1));
+        for seqs in newest.chunks(1).chain(earlier.chunks(MESSAGES)) {
+            let wanted = GetMessages {
+                group: group.to_bytes(),
+                seqs: seqs.to_vec(),
+                ..GetMessages::default()
+            };
+            let shown = self.cluster_port.messages(group, wanted.clone(), 0).await?;
+            if shown.entries.iter().any(|entry| !entry.is_erased()) {
+                return Ok(false);
+            }
+            let stored = self.cluster_port.stored_messages(group, wanted).await?;
+            let head = self.cluster_port.head(group).await?.unwrap_or_default();
+            let uncut = seqs.iter().filter(|seq| **seq > head.floor_seq());
+            if stored.entries.len() < uncut.count() {
+                return Ok(false);
+            }
+        }
+        Ok(!seqs.is_empty())
+    }
+
+    /// The record with the entries that it has missed; `None` if the file has ended. A message that
+    /// has expired keeps its file until the cut.
+    pub(crate) async fn unless_ended(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &Arc<StoredObject>,
+    ) -> Result<Option<Arc<StoredObject>>, Fault> {
+        let age_ms = self.cluster_port.wall_ms().saturating_sub(record.made_ms);
+        if !record.seqs.is_empty() || age_ms > limits::MEDIA_UNUSED.as_millis() as u64 {
+            let has_ended = self.ask_log(group, file, record).await?;
+            return Ok((!has_ended).then(|| Arc::clone(record)));
+        }
+        let head = self.cluster_port.head(group).await?.unwrap_or_default();
+        // The group may have moved to a shard with older rules.
+        let rules = match generation_of(&head) == record.generation {
+            true => record.apply_version,
+            false => 0,
+        };
+        if rules < version::APPLY_MODERATION {
+            let checked = self.check_without_rows(group, file, record, head.seq, rules);
+            return checked.await.map(|()| Some(Arc::clone(record)));
+        }
+        let seqs = self.missed_entries(group, file, record.made_ms).await?;
+        let Some(&newest) = seqs.last() else {
+            return Ok(Some(Arc::clone(record)));
+        };
+        let record = Arc::new(StoredObject {
+            seqs,
+            ..StoredObject::clone(record)
+        });
+        if self.ask_log(group, file, &record).await? {
+            return Ok(None);
+        }
+        self.named(newest, vec![file]);
+        Ok(Some(record))
     }
 
     /// For each day since an upload of the last day, the last entry that has named the file.

@@ -18,7 +18,7 @@ use crate::{Media, SEARCH_INTERVAL};
 /// Files that are checked together.
 const FILES_AT_ONCE: usize = 1_000;
 /// Messages in one question.
-const MESSAGES: usize = 100;
+pub(crate) const MESSAGES: usize = 100;
 
 /// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
 /// number always does. Because it may be down, the others also take turns.

@@ -57,7 +57,11 @@ impl MediaService for Media {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault> {
         let media = self.me.upgrade().ok_or(Code::Unavailable)?;
-        let about = self.describe(group, file).await?;
+        // The export of a hold has the files of expired messages. `describe` refuses them.
+        let record = self.listed_record(group, &file).await?;
+        let record = Box::pin(self.unless_ended(group, file, &record)).await?;
+        let record = record.ok_or_else(missing)?;
+        let about = record.attachment.clone().unwrap_or_default();
         let bytes = media.read(file, about.size, 0, about.size).await?;
         Ok((about, bytes))
     }
@@ -103,7 +107,7 @@ impl MediaService for Media {
 impl Media {
     async fn check_one(&self, group: GroupId, one: &Attachment) -> Result<(), Fault> {
         let file = ObjectId::from_slice(&one.object).map_err(|e| invalid(e.to_string()))?;
-        let known = self.record_in(group, &file).await.map_err(not_uploaded)?;
+        let known = self.record_to_send(group, &file).await?;
         let upload = known.attachment.clone().unwrap_or_default();
         if known.seqs.len() >= MESSAGES_MAX && !self.sticker_files(group).await?.contains(&file) {
             let detail = format!("{file}: {MESSAGES_MAX} messages have this file: upload it again");
@@ -123,7 +127,7 @@ impl Media {
             return Ok(());
         }
         let file = ObjectId::from_slice(&one.thumbnail).map_err(|e| invalid(e.to_string()))?;
-        let preview = self.record_in(group, &file).await.map_err(not_uploaded)?;
+        let preview = self.record_to_send(group, &file).await?;
         match preview
             .attachment
             .as_ref()
@@ -140,12 +144,56 @@ impl Media {
         group: GroupId,
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
-        let record = self.record(file).await?;
-        let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
-        match is_listed && !self.has_ended(group, *file, &record).await? {
+        let record = self.listed_record(group, file).await?;
+        match self.is_readable(group, *file, &record).await? {
             true => Ok(record),
             false => Err(missing()),
         }
+    }
+
+    /// The record of a file of this group that is not withdrawn.
+    async fn listed_record(
+        &self,
+        group: GroupId,
+        file: &ObjectId,
+    ) -> Result<Arc<StoredObject>, Fault> {
+        let record = self.record(file).await?;
+        let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
+        is_listed.then_some(record).ok_or_else(missing)
+    }
+
+    /// As `record_in`, without a remembered answer: a recall of a moment ago deletes the file.
+    async fn record_to_send(
+        &self,
+        group: GroupId,
+        file: &ObjectId,
+    ) -> Result<Arc<StoredObject>, Fault> {
+        self.log_answers.invalidate(file).await;
+        self.record_in(group, file).await.map_err(not_uploaded)
+    }
+
+    /// Notes entries that name the file. One that was on its way during the recall of the others
+    /// brings a withdrawn file back.
+    async fn add_entries(&self, file: ObjectId, seqs: Vec<u64>) -> Result<(), Fault> {
+        let mut is_newest = false;
+        let add = |record: &mut StoredObject| {
+            is_newest = seqs.iter().max() > record.seqs.last();
+            record.seqs.extend(&seqs);
+            record.seqs.sort_unstable();
+            record.seqs.dedup();
+            // Any number of messages can have a sticker. The log decides about its end.
+            record.seqs.truncate(MESSAGES_MAX);
+            true
+        };
+        self.records.change(&file, add).await?;
+        let record = self.records.read(&file).await?;
+        if record.withdrawn_ms > 0 && is_newest {
+            let group = GroupId::from_slice(&record.group).map_err(|_| missing())?;
+            let (_, ended) = self.ended_entries(group, &record.seqs).await?;
+            self.release(group, vec![(file, record)], &ended).await?;
+            self.log_answers.invalidate(&file).await;
+        }
+        Ok(())
     }
 
     async fn record(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
@@ -322,15 +370,7 @@ impl Media {
                 Ok(media_reply::What::Object((*record).clone()))
             }
             media_request::What::Name(NameObject { seqs }) => {
-                let add = |record: &mut StoredObject| {
-                    record.seqs.extend(seqs);
-                    record.seqs.sort_unstable();
-                    record.seqs.dedup();
-                    // Any number of messages can have a sticker. The log decides about its end.
-                    record.seqs.truncate(MESSAGES_MAX);
-                    true
-                };
-                self.records.change(&file, add).await?;
+                self.add_entries(file, seqs).await?;
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Unname(UnnameObject { seqs }) => {

@@ -31,6 +31,8 @@ pub(super) struct State {
     pub(super) tentative: Vec<SealedEntry>,
     /// The entries up to this one are cut.
     pub(super) floor: u64,
+    /// The entries up to this one have expired.
+    pub(super) expired: u64,
     /// Rises when the group moves.
     pub(super) generation: u32,
     pub(super) rows: BTreeMap<(GroupId, Bytes), Row>,
@@ -121,7 +123,18 @@ impl ClusterPort for Cluster {
         Ok(self.0.lock().rows.get(&(group, key.to_bytes())).cloned())
     }
 
-    async fn messages(&self, _: GroupId, wanted: GetMessages, _: u64) -> Result<Messages, Fault> {
+    async fn messages(
+        &self,
+        group: GroupId,
+        mut wanted: GetMessages,
+        _: u64,
+    ) -> Result<Messages, Fault> {
+        let expired = self.0.lock().expired;
+        wanted.seqs.retain(|seq| *seq > expired);
+        self.stored_messages(group, wanted).await
+    }
+
+    async fn stored_messages(&self, _: GroupId, wanted: GetMessages) -> Result<Messages, Fault> {
         let state = self.0.lock();
         if state.fails_entries {
             return Err(Code::Unavailable.into());

@@ -417,6 +417,51 @@ async fn a_file_ends_with_its_message_after_a_move_to_a_shard_with_released_rule
 }
 
 #[tokio::test]
+async fn only_an_export_reads_the_file_of_an_expired_message_before_the_cut() {
+    let node = Node::start();
+    let (expired, sent_again) = (node.upload(1).await, node.upload(2).await);
+    let scheduled = node.upload(3).await;
+    node.post(expired).await;
+    node.post_unnoticed(scheduled);
+    let seq = node.post(sent_again).await;
+    node.state().expired = seq;
+    node.post_unnoticed(sent_again);
+    assert_eq!(node.read(expired).await, Err(Code::NotFound));
+    assert_eq!(node.read(scheduled).await, Err(Code::NotFound));
+    assert_eq!(node.read(sent_again).await, Ok(()));
+    node.wait_for_news().await;
+    node.search().await;
+    assert!(node.media.download(group(), expired).await.is_ok());
+}
+
+#[tokio::test]
+async fn a_file_cannot_be_sent_again_right_after_its_recall() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let attachment = [Attachment {
+        object: file.to_bytes(),
+        ..Attachment::default()
+    }];
+    node.media.check(group(), &attachment).await.unwrap();
+    node.recall(node.post(file).await);
+    let refusal = node.media.check(group(), &attachment).await.unwrap_err();
+    assert_eq!(refusal.code, Code::Invalid);
+}
+
+#[tokio::test]
+async fn a_message_that_was_on_its_way_brings_a_withdrawn_file_back() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    node.set_awaited(group(), file, true);
+    node.recall(node.post(file).await);
+    node.search().await;
+    assert_eq!(node.read(file).await, Err(Code::NotFound));
+    node.media.named(node.post_unnoticed(file), vec![file]);
+    node.wait_for_news().await;
+    assert_eq!(node.read(file).await, Ok(()));
+}
+
+#[tokio::test]
 async fn an_upload_that_outlasts_its_end_does_not_replace_the_record() {
     let node = Node::start();
     let file = node.upload(1).await;
