@@ -12,6 +12,7 @@ use folkmoot_wire::limits::calls::{
     UNCONFIRMED,
 };
 use folkmoot_wire::proto::change_call::Change;
+use folkmoot_wire::proto::outcome::Result::Rejected;
 use folkmoot_wire::proto::{CallValue, EndCall, GroupKind, GroupValue, MoveCall, SeatEnd, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{NodeId, UserId};
@@ -20,7 +21,6 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::rights::Holder;
 use super::{Calls, Forwarded};
-use crate::requests::ok_or_refusal;
 
 /// Time between two looks at who is in the call.
 const ROSTER_EVERY: Duration = Duration::from_millis(250);
@@ -148,7 +148,7 @@ impl Calls {
                 }
                 let removal = call.change(Change::Remove(user.to_bytes()));
                 let outcome = self.core.cluster_port.propose(call.group, removal).await;
-                if outcome.and_then(ok_or_refusal).is_ok() {
+                if outcome.is_ok_and(|outcome| !matches!(outcome.result, Some(Rejected(_)))) {
                     stored.insert(user);
                 }
             }

@@ -123,7 +123,7 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
 function WhoMay({ settings, most, isOwner, hasCalls, set }: Part & { most: number; isOwner: boolean; hasCalls: boolean }) {
   const { rules, open, memberCap, members } = settings;
   const ruled = (change: Partial<Rules>): void => void set({ rules: { ...rules, ...change } });
-  const choice = <T,>(label: string, now: T, values: readonly (readonly [T, string])[], choose: (value: T) => void, help?: ReactNode) => (
+  const choice = <const T,>(label: string, now: T, values: readonly (readonly [T, string])[], choose: (value: T) => void, help?: ReactNode) => (
     <div className="question">
       <span>{label}</span>
       <div className="choices" role="radiogroup" aria-label={label}>
