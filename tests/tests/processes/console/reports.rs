@@ -252,6 +252,10 @@ fn each_decision_takes_effect() {
         if code == Code::Muted {
             runtime.block_on(eve.group(id).leave()).expect("left");
         }
+        page(&node, &format!("/v1/cases/{id}/{seq}"), |case| {
+            let allowed = case["allowed"].as_array().expect("a list");
+            case["versions"][0]["deleted"] == true && !allowed.contains(&json!("mute"))
+        });
         decide(seq, "lift");
         runtime.block_on(eve.group(id).join("eve")).expect("no ban");
     }
@@ -285,6 +289,36 @@ fn each_decision_takes_effect() {
     });
     a_person_loses_their_name(&runtime, &node, bob, eve);
     reads_and_decisions_are_audited(&node);
+}
+
+#[test]
+fn a_sweep_closes_its_cases_and_a_disabled_spammer_loses_the_status() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let node = development_node(&folder, &[]);
+    let (id, _) = make_group(&node, "Lounge", "");
+    let [eve, mal, bob] = ["eve", "mal", "bob"].map(|name| member(&runtime, &node, id, name));
+    let [_, seq] = [&eve, &mal].map(|spammer| {
+        let sent = runtime.block_on(spammer.group(id).send("buy pills"));
+        let seq = sent.expect("sent").seq;
+        report(&runtime, &bob, &Report::message(id, seq, Spam));
+        seq
+    });
+    page(&node, "/v1/cases", |queue| queue["open"] == 2);
+    let sweep = format!("/v1/people/{}/sweep", eve.user());
+    post(&node, &sweep, &json!({ "seconds": null }));
+    let queue = page(&node, "/v1/cases", |_| true);
+    assert_eq!(texts(&queue["cases"], "id"), [format!("{id}/{seq}")]);
+
+    let status = || {
+        let details = runtime.block_on(bob.people().details(&[mal.user()]));
+        details.expect("an answer")[&mal.user()].status.clone()
+    };
+    let set = runtime.block_on(mal.people().set_status("buy pills"));
+    set.expect("a status");
+    assert_eq!(status(), "buy pills");
+    let decision = json!({ "decision": "remove_all", "disable": true });
+    post(&node, &format!("/v1/cases/{id}/{seq}/decide"), &decision);
+    until("an empty status", || status().is_empty().then_some(()));
 }
 
 fn a_person_loses_their_name(runtime: &Runtime, node: &Node, reporter: &Client, author: &Client) {

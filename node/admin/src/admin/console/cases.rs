@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use super::lookup::{Lookup, joined};
 use crate::access::Caller;
 use crate::admin::state::{Admin, Refusal};
-pub(in crate::admin) use decisions::decide;
+pub(in crate::admin) use decisions::{close_swept_cases, decide};
 use found::Case;
 
 #[derive(Deserialize)]
@@ -83,7 +83,13 @@ pub(in crate::admin) async fn show(
     answer["author"]["erased"] = json!(author.map(|person| person.erased_ms > 0));
     let allowed = decisions::allowed(&admin, &caller, &case, &current).into_iter();
     answer["allowed"] = allowed.map(shown::decision_name).collect();
-    Ok(lookup.answer(joined(answer, shown::evidence(case.subject, &copies?))))
+    let mut answer = joined(answer, shown::evidence(case.subject, &copies?));
+    if current.is_deleted {
+        for version in answer["versions"].as_array_mut().into_iter().flatten() {
+            version["deleted"] = json!(true);
+        }
+    }
+    Ok(lookup.answer(answer))
 }
 
 /// Serves the copy of a file. Of one that could not be copied, serves the original while it exists.

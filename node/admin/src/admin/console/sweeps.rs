@@ -10,6 +10,7 @@ use folkmoot_wire::{Code, Fault, UserId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::cases::close_swept_cases;
 use super::lookup::Lookup;
 use super::person_access::target;
 use crate::access::Caller;
@@ -71,6 +72,7 @@ pub(in crate::admin) async fn begin(
         cluster.wall_ms().saturating_sub(back_ms),
     );
     erasure::begin_sweep(port, user, since_ms).await?;
+    close_swept_cases(&admin, &caller, user, since_ms).await?;
     Ok(answer(user, erasure::progress(port, user).await?))
 }
 

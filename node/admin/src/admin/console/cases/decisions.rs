@@ -33,7 +33,7 @@ use crate::admin::console::groups::act;
 use crate::admin::console::lookup::Lookup;
 use crate::admin::state::{Admin, Refusal};
 
-/// How long `remove_all` goes through the queue for other cases of its author.
+/// How long the start of a sweep goes through the queue for other cases of its author.
 const OTHER_CASES_WAIT: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
@@ -96,7 +96,7 @@ pub(super) fn allowed(
             Decision::Remove,
             is_message || (group.self_user().is_some() && acts_on_author),
         ),
-        (Decision::Mute, on_member),
+        (Decision::Mute, on_member && !current.has_left),
         (Decision::Ban, on_member),
         (Decision::Disable, acts_on_author),
         (Decision::RemoveAll, acts_on_author),
@@ -158,12 +158,11 @@ pub(in crate::admin) async fn decide(
     let current = case.current(&lookup).await;
     let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case, &current))?;
     let now_ms = lookup.cluster.wall_ms();
-    let person = caller.user.map(|user| user.to_string());
     let verdict = CaseVerdict {
         id: lookup.cluster.cluster_port.stamp()?.as_u64(),
         decision: decision as i32,
         text: wanted.reason.unwrap_or_default().trim().to_owned(),
-        by: person.or_else(|| caller.key.clone()).unwrap_or_default(),
+        by: name_of(&caller),
         until_ms: match decision {
             Decision::Mute => now_ms + ms.unwrap_or(DAY_MS),
             Decision::Ban => ms.map_or(0, |ms| now_ms + ms),
@@ -181,14 +180,97 @@ pub(in crate::admin) async fn decide(
     Box::pin(measures.take(&verdict, since_ms)).await?;
     if decision == Decision::RemoveAll {
         // These come first, so that they do not push this case out of the author's history.
-        let closing = Box::pin(measures.close_others(&verdict, since_ms));
-        if !matches!(timeout(OTHER_CASES_WAIT, closing).await, Ok(Ok(()))) {
-            tracing::warn!("other cases of a swept author may stay open");
-        }
+        let swept = Swept {
+            author: measures.author()?,
+            since_ms,
+            except: Some(case.subject),
+        };
+        swept.close_cases(&admin, &caller, &verdict).await;
     }
     let open = note(&lookup, &case, &verdict, true).await?;
     let id = case.subject.to_string();
     Ok(lookup.answer(json!({ "id": id, "decision": wanted.decision, "open": open })))
+}
+
+fn name_of(caller: &Caller) -> String {
+    let person = caller.user.map(|user| user.to_string());
+    person.or_else(|| caller.key.clone()).unwrap_or_default()
+}
+
+/// For a sweep that has begun outside a case.
+pub(in crate::admin) async fn close_swept_cases(
+    admin: &Admin,
+    caller: &Caller,
+    author: UserId,
+    since_ms: u64,
+) -> Result<(), Fault> {
+    let verdict = CaseVerdict {
+        id: admin.running.node.cluster.cluster_port.stamp()?.as_u64(),
+        by: name_of(caller),
+        ..CaseVerdict::default()
+    };
+    let swept = Swept {
+        author,
+        since_ms,
+        except: None,
+    };
+    swept.close_cases(admin, caller, &verdict).await;
+    Ok(())
+}
+
+/// The messages that a sweep removes.
+struct Swept {
+    author: UserId,
+    since_ms: u64,
+    /// The case that has decided it.
+    except: Option<Subject>,
+}
+
+impl Swept {
+    /// Closes the cases about these messages. One that fails stays in the queue, and so does one with
+    /// an answer, which somebody has to read.
+    async fn close_cases(&self, admin: &Admin, caller: &Caller, verdict: &CaseVerdict) {
+        let removal = CaseVerdict {
+            decision: Decision::Remove as i32,
+            disables: false,
+            ..verdict.clone()
+        };
+        let lookup = &Lookup::new(admin);
+        let closing = Box::pin(async {
+            let mut next = Some(String::new());
+            while let Some(page) = next {
+                let (cases, fields) = queue::read(lookup, caller, &page).await?;
+                let mut closings = Vec::new();
+                for case in &cases {
+                    if !self.closes(case) {
+                        continue;
+                    }
+                    let measures = Measures {
+                        admin,
+                        lookup,
+                        caller,
+                        case,
+                    };
+                    closings.push(measures.close_swept(&removal, self.since_ms));
+                }
+                for fault in join_all(closings).await.into_iter().filter_map(Result::err) {
+                    tracing::warn!(%fault, "a case of a swept author stays open");
+                }
+                next = fields["next"].as_str().map(str::to_owned);
+            }
+            Ok::<(), Fault>(())
+        });
+        if !matches!(timeout(OTHER_CASES_WAIT, closing).await, Ok(Ok(()))) {
+            tracing::warn!("cases of a swept author may stay open");
+        }
+    }
+
+    fn closes(&self, case: &Case) -> bool {
+        case.author() == Some(self.author)
+            && Some(case.subject) != self.except
+            && case.subject.seq > 0
+            && case.values().all(|value| value.answer.is_empty())
+    }
 }
 
 /// Notes the decision in each region. Returns whether news keeps the case open.
@@ -263,6 +345,9 @@ impl Measures<'_> {
             }
             Decision::RemoveAll => {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
+                if verdict.disables {
+                    profile::clear_picture_and_status(self.lookup, self.author()?).await?;
+                }
             }
             Decision::Remove if seq == 0 => {
                 Box::pin(profile::clear(self.lookup, self.author()?)).await?;
@@ -353,35 +438,6 @@ impl Measures<'_> {
         let hlc = self.port().stamp()?.as_u64();
         let op = Op::Freeze(Freeze { frozen, hlc });
         self.lookup.change(self.case.subject.group, op).await
-    }
-
-    /// Closes the cases about the author's other messages since this time. One that fails stays in
-    /// the queue, and so does one with an answer, which somebody has to read.
-    async fn close_others(&self, verdict: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
-        let removal = CaseVerdict {
-            decision: Decision::Remove as i32,
-            disables: false,
-            ..verdict.clone()
-        };
-        let mut next = Some(String::new());
-        while let Some(page) = next {
-            let (cases, fields) = queue::read(self.lookup, self.caller, &page).await?;
-            let mut closings = Vec::new();
-            for case in &cases {
-                if case.author() == self.case.author()
-                    && case.subject != self.case.subject
-                    && case.subject.seq > 0
-                    && case.values().all(|value| value.answer.is_empty())
-                {
-                    closings.push(Measures { case, ..*self }.close_swept(&removal, since_ms));
-                }
-            }
-            for fault in join_all(closings).await.into_iter().filter_map(Result::err) {
-                tracing::warn!(%fault, "another case of a swept author stays open");
-            }
-            next = fields["next"].as_str().map(str::to_owned);
-        }
-        Ok(())
     }
 
     /// Does not rely on the sweep, because the reporters hear at once that the message is gone.

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use folkmoot_ports::evidence::evidence_of;
-use folkmoot_ports::{all_messages, cases};
+use folkmoot_ports::evidence::{evidence_of, one_message};
+use folkmoot_ports::{ClusterPort, all_messages, cases, member_of};
 use folkmoot_wire::limits::reports::CASE_HISTORY;
 use folkmoot_wire::proto::{
-    CaseId, CaseValue, CaseVerdict, Evidence, GroupValue, PersonValue, row,
+    CaseId, CaseValue, CaseVerdict, Evidence, GroupValue, PersonValue, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -56,6 +56,10 @@ pub(super) struct Case {
 pub(super) struct Current {
     pub author: Option<PersonValue>,
     pub group: Option<GroupValue>,
+    /// The author of the message is known to be no member of its group.
+    pub has_left: bool,
+    /// The message is known to be recalled, or to have expired.
+    pub is_deleted: bool,
 }
 
 /// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
@@ -128,11 +132,29 @@ impl Case {
                 _ => None,
             }
         };
-        let (author, group) =
-            tokio::join!(Box::pin(author), Box::pin(lookup.group(self.subject.group)));
+        let Subject { group, seq } = self.subject;
+        let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
+        let has_left = async {
+            let key = RowKey::Member(self.author().filter(|_| seq > 0)?);
+            let row = lookup.in_group(group, port.row(group, key)).await.ok()?;
+            Some(member_of(row).is_err())
+        };
+        let is_deleted = async {
+            let read = (seq > 0).then(|| port.messages(group, one_message(group, seq), 0))?;
+            let found = lookup.in_group(group, read).await.ok()?;
+            Some(found.entries.iter().all(SealedEntry::is_erased))
+        };
+        let (author, group, has_left, is_deleted) = tokio::join!(
+            Box::pin(author),
+            Box::pin(lookup.group(group)),
+            Box::pin(has_left),
+            Box::pin(is_deleted)
+        );
         Current {
             author,
             group: group.ok(),
+            has_left: has_left == Some(true),
+            is_deleted: is_deleted == Some(true),
         }
     }
 

@@ -9,18 +9,25 @@ use folkmoot_wire::{Fault, UserId};
 
 use crate::admin::console::lookup::Lookup;
 
+pub(super) async fn clear_picture_and_status(
+    lookup: &Lookup<'_>,
+    user: UserId,
+) -> Result<(), Fault> {
+    let details = Op::SetDetails(SetDetails {
+        hlc: lookup.cluster.cluster_port.stamp()?.as_u64(),
+        picture: Some(Bytes::new()),
+        status: Some(String::new()),
+        ..SetDetails::default()
+    });
+    lookup.change(user.self_group(), details).await
+}
+
 /// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
 /// the member changes one, and it would show the old nick to the group once more.
 pub(super) async fn clear(lookup: &Lookup<'_>, user: UserId) -> Result<(), Fault> {
     let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
     let (own, id) = (user.self_group(), user.to_string());
-    let details = Op::SetDetails(SetDetails {
-        hlc: port.stamp()?.as_u64(),
-        picture: Some(Bytes::new()),
-        status: Some(String::new()),
-        ..SetDetails::default()
-    });
-    lookup.change(own, details).await?;
+    clear_picture_and_status(lookup, user).await?;
     let Some(row::Value::Person(held)) = lookup.row(own, RowKey::Person).await? else {
         return Ok(());
     };
