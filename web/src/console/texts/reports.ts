@@ -95,7 +95,10 @@ export const reports = {
   muteFor: text("A mute lasts", "禁言时长"),
   banFor: text("A ban lasts", "封禁时长"),
   forEver: text("for ever", "永久"),
-  alsoDisable: text("Also disable the author when removing everything", "移除全部消息时同时停用作者"),
+  alsoDisable: text(
+    "Also disable the author when removing everything, and delete their picture and status",
+    "移除全部消息时同时停用作者，并删除其头像和状态",
+  ),
   decide: text("Decide", "处理"),
   decisions: {
     dismiss: text("Dismiss", "驳回"),

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use axum::response::Response;
-use folkmoot_ports::evidence;
+use folkmoot_ports::{MediaService, evidence};
 use folkmoot_wire::{Code, Fault, ObjectId};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -113,5 +113,9 @@ pub(in crate::admin) async fn file(
         }
     }
     let (group, file) = source.ok_or_else(missing)?;
+    if group == case.subject.group {
+        // This refuses the original of a message that has expired.
+        media.describe(group, file).await?;
+    }
     Ok(media.response(group, file).await?)
 }

@@ -346,7 +346,11 @@ impl Measures<'_> {
             Decision::RemoveAll => {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
                 if verdict.disables {
-                    profile::clear_picture_and_status(self.lookup, self.author()?).await?;
+                    let cleared = profile::clear_picture_and_status(self.lookup, self.author()?);
+                    let detail = "the author is disabled and the sweep has begun, but picture and status are still there: decide it again";
+                    cleared
+                        .await
+                        .map_err(|fault| Fault::new(fault.code, detail))?;
                 }
             }
             Decision::Remove if seq == 0 => {
@@ -443,10 +447,10 @@ impl Measures<'_> {
     /// Does not rely on the sweep, because the reporters hear at once that the message is gone.
     async fn close_swept(self, removal: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
         let copies = self.case.evidence(self.lookup).await?;
-        let header = copies
-            .iter()
-            .find_map(|(_, copy)| copy.versions.first()?.decode_header().ok());
-        if header.is_some_and(|header| header.time_ms() >= since_ms) {
+        let is_swept = (copies.iter().flat_map(|(_, copy)| &copy.versions))
+            .filter_map(|version| version.decode_header().ok())
+            .any(|header| header.time_ms() >= since_ms);
+        if is_swept {
             Box::pin(self.remove_message()).await?;
             note(self.lookup, self.case, removal, false).await?;
         }

@@ -136,11 +136,14 @@ impl Case {
         let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
         let has_left = async {
             let key = RowKey::Member(self.author().filter(|_| seq > 0)?);
-            let row = lookup.in_group(group, port.row(group, key)).await.ok()?;
-            Some(member_of(row).is_err())
+            let row = lookup.in_group(group, port.row(group, key)).await.ok()??;
+            Some(member_of(Some(row)).is_err())
         };
         let is_deleted = async {
-            let read = (seq > 0).then(|| port.messages(group, one_message(group, seq), 0))?;
+            // An old copy lacks the message too.
+            let head = (seq > 0).then(|| lookup.in_group(group, port.head(group)))?;
+            head.await.ok()?.filter(|head| head.seq >= seq)?;
+            let read = port.messages(group, one_message(group, seq), 0);
             let found = lookup.in_group(group, read).await.ok()?;
             Some(found.entries.iter().all(SealedEntry::is_erased))
         };
