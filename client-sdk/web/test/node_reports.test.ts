@@ -78,6 +78,7 @@ async function noticeOf({ reports }: Folkmoot, at = 0) {
 test("reporter and author learn the decision, and the banned author answers once", async () => {
   const { ann, bob, group, seq } = await chat("ban");
   for (let times = 0; times < 2; times++) await ann.reports.send({ group, seq }, "harassment", "a casino again");
+  await assert.rejects(ann.reports.send({ group, seq }, "spam", "and pills"), { name: "already_exists" });
   const { reasons, comments } = await caseOf(group, seq);
   assert.deepEqual([reasons, comments[0]?.text], [{ harassment: 1 }, "a casino again"]);
   await node.post(`/v1/cases/${group}/${seq}/decide`, { decision: "ban", seconds: 3_600, reason: "Be kind" });
@@ -196,6 +197,7 @@ test("the name of an erased person leaves the view, the list and the store of a 
   await eventually(() => !names(ann.conversations.list), "the list without it");
   await eventually(() => !tea.members.has(user), "the leave");
   assert.equal((await ann.people.details([user])).get(user)?.erased, true);
+  await assert.rejects(ann.people.ask(user), /no such user/);
   await eventually(() => !names(conversations.list), "that line without the name");
   const end = await tea.send("goodbye").done;
   for (const file of ["erase", "new"]) {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::consent::is_friend;
+use folkmoot_ports::kinds;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
     command, row, server_frame,
@@ -125,7 +126,9 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
             let after = wait.as_millis() as u64 + 1;
             return Err(Fault::from(Code::TooManyRequests).retry_after(after));
         }
-        if !exists(&**cluster_port, user).await? {
+        if !exists(&**cluster_port, user).await?
+            || kinds::person(&**cluster_port, user).await?.erased_ms > 0
+        {
             return Err(no_such_user());
         }
         session.require_reach(user).await?;

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use folkmoot_ports::cases::{self, NewReport};
 use folkmoot_ports::entrance;
+use folkmoot_ports::evidence::own_region;
 use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
 use folkmoot_wire::proto::{
@@ -89,7 +90,31 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         core.options.media.as_deref(),
         core.report_quota.copying(group, seq),
     );
-    cases::file(&*core.cluster_port, media, new, copying).await
+    let report = new.report.clone();
+    cases::file(&*core.cluster_port, media, new, copying).await?;
+    check_kept(session, group, seq, &report).await
+}
+
+/// An open case keeps only the first report of a person, who must not believe that it has another.
+async fn check_kept(
+    session: &Session,
+    group: GroupId,
+    seq: u64,
+    report: &CaseReport,
+) -> Result<(), Fault> {
+    let port = &*session.core.cluster_port;
+    let record = GroupId::reports(own_region(port)?);
+    let case = cases::read(port, record, group, seq).await?;
+    let mut own = case.filter(|case| case.open).unwrap_or_default().reports;
+    own.retain(|kept| kept.reporter == report.reporter);
+    let is_same = |kept: &CaseReport| {
+        kept.reason == report.reason && (report.text.is_empty() || kept.text == report.text)
+    };
+    if own.is_empty() || own.iter().any(is_same) {
+        return Ok(());
+    }
+    let detail = "you have reported this already, and the moderators see only your first report";
+    Err(Fault::new(Code::AlreadyExists, detail))
 }
 
 /// The first entry that the user sees. `None`: the user sees only a name and a picture.

@@ -46,13 +46,16 @@ export function Report({ target, name, person, asksForContext = false, onClose }
   const copied = isMessage ? ofMessage : "user" in target ? "person" : isSealed ? "encryptedGroup" : "group";
   const send = async (): Promise<void> => {
     if (reason === undefined) return;
+    let isKept = true;
     try {
       await client.reports.send(isMessage ? { ...target, withContext } : target, reason, text.trim());
     } catch (error) {
-      throw error instanceof FolkmootError && error.code === Code.TooManyRequests ? new Error(w.tooMany) : error;
+      const code = error instanceof FolkmootError ? error.code : undefined;
+      if (code !== Code.AlreadyExists) throw code === Code.TooManyRequests ? new Error(w.tooMany) : error;
+      isKept = false;
     }
     onClose();
-    tell(w.sent);
+    tell(isKept ? w.sent : w.alreadySent);
     if (blocks && person) attempt(() => client.people.block(person, true));
   };
   const option = (label: string, isOn: boolean, set: (isOn: boolean) => void) => (

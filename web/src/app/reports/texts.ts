@@ -29,6 +29,7 @@ const en = {
   whoKnows: "Only they learn that the report is yours.",
   send: "Send report",
   sent: "The moderators have your report. You get a notice when they have decided.",
+  alreadySent: "You have reported this already. The moderators see only your first report.",
   tooMany: "You have sent many reports. Try again later.",
   notices: "Notices from the moderators",
   unseen: (count: number): string =>
@@ -89,6 +90,7 @@ const zh: typeof en = {
   whoKnows: "只有审核员知道举报人是你。",
   send: "提交举报",
   sent: "举报已提交，审核员处理后会通知你。",
+  alreadySent: "你已经举报过了。审核员只会看到你的第一次举报。",
   tooMany: "你提交的举报太多，请稍后再试。",
   notices: "审核员的通知",
   unseen: (count) => `你有 ${count} 条审核员的通知。`,

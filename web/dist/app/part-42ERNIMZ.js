@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-VBKTKZ3U.js";import"./part-MLCPIEHB.js";import"./part-FZVRBOPV.js";import"./part-WMXUL6CA.js";import"./part-R47PEJ7L.js";import"./part-HUMILC2R.js";import"./part-NSYJC5QL.js";import"./part-CSCZCKUF.js";import"./part-A22GAWK5.js";import"./part-U2VPRJIP.js";export{r as NamedEmoji,o as StickerPicture};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-NHOCUO7U.js";import"./part-HDI3K3J7.js";import"./part-EF2VIAHO.js";import"./part-2U6O2ODQ.js";import"./part-U2VPRJIP.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-5NKXQJJ2.js";import"./part-SWI7HLTK.js";import"./part-FZVRBOPV.js";import"./part-WMXUL6CA.js";import"./part-R47PEJ7L.js";import"./part-HUMILC2R.js";import"./part-NSYJC5QL.js";import"./part-CSCZCKUF.js";import"./part-A22GAWK5.js";import"./part-U2VPRJIP.js";export{m as Departure,o as banInWords,r as useBan};

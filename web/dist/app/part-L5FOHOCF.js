@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-4WEHLAI7.js";import"./part-WGGO3W6C.js";import"./part-3MSYEVN2.js";import"./part-2EZS3Y2G.js";import"./part-7IKEYLVH.js";import"./part-U2VPRJIP.js";export{r as ApproveLink,o as PasteLink};
