@@ -95,7 +95,7 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
     check_kept(session, group, seq, &report).await
 }
 
-/// An open case keeps only the first report of a person, who must not believe that it has another.
+/// A case keeps only the first report of a person, who must not believe that it has another.
 async fn check_kept(
     session: &Session,
     group: GroupId,
@@ -105,7 +105,7 @@ async fn check_kept(
     let port = &*session.core.cluster_port;
     let record = GroupId::reports(own_region(port)?);
     let case = cases::read(port, record, group, seq).await?;
-    let mut own = case.filter(|case| case.open).unwrap_or_default().reports;
+    let mut own = case.unwrap_or_default().reports;
     own.retain(|kept| kept.reporter == report.reporter);
     let is_same = |kept: &CaseReport| {
         kept.reason == report.reason && (report.text.is_empty() || kept.text == report.text)

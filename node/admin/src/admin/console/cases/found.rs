@@ -134,15 +134,19 @@ impl Case {
         };
         let Subject { group, seq } = self.subject;
         let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
+        // A copy that has not reached the message lacks it and its author too.
+        let reaches_message = || async move {
+            let head = (seq > 0).then(|| lookup.in_group(group, port.head(group)))?;
+            head.await.ok()?.filter(|head| head.seq >= seq)
+        };
         let has_left = async {
-            let key = RowKey::Member(self.author().filter(|_| seq > 0)?);
-            let row = lookup.in_group(group, port.row(group, key)).await.ok()??;
-            Some(member_of(Some(row)).is_err())
+            reaches_message().await?;
+            let key = RowKey::Member(self.author()?);
+            let row = lookup.in_group(group, port.row(group, key)).await.ok()?;
+            Some(member_of(row).is_err())
         };
         let is_deleted = async {
-            // An old copy lacks the message too.
-            let head = (seq > 0).then(|| lookup.in_group(group, port.head(group)))?;
-            head.await.ok()?.filter(|head| head.seq >= seq)?;
+            reaches_message().await?;
             let read = port.messages(group, one_message(group, seq), 0);
             let found = lookup.in_group(group, read).await.ok()?;
             Some(found.entries.iter().all(SealedEntry::is_erased))
