@@ -131,7 +131,7 @@ pub struct GroupSettings {
     pub threads_apart: bool,
     /// Whether members pin messages, and not only admins.
     pub members_pin: bool,
-    /// Who may start a call.
+    /// The members who may start a call.
     pub callers: Callers,
     /// What the application has turned off in this group.
     pub off: Vec<GroupFeature>,

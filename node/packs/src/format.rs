@@ -154,7 +154,7 @@ record! {
         data: String,
         threads_apart: bool,
         members_pin: bool,
-        /// Who starts calls, by its number in the protocol.
+        /// The setting `callers`, as its number in the protocol.
         callers: i32,
         /// The features that are off, by their numbers in the protocol.
         off: Vec<i32>,

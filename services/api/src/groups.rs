@@ -63,7 +63,7 @@ impl Feature {
     ];
 }
 
-/// Who may start a call, among those who may post.
+/// The members who may start a call. They also need the right to post.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Callers {

@@ -44,7 +44,7 @@ pub struct Choice {
 }
 
 impl Choice {
-    /// What another node has said about a track.
+    /// The state of a track, as another node reports it.
     pub fn from_wire(layers: &[OfferedLayer]) -> Self {
         Self {
             bits: std::array::from_fn(|n| layers.get(n)?.bits),

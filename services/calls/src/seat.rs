@@ -36,7 +36,7 @@ impl Default for Received {
     }
 }
 
-/// What belongs to a seat at another node, which has decided what it may send.
+/// The state of a seat at another node. That node checks its rights.
 #[derive(Debug)]
 struct Remote {
     node: NodeId,

@@ -14,7 +14,7 @@ pub const UNANSWERED: u32 = 2;
 pub const FIRST_PAUSE_MS: u64 = 120_000;
 /// Each further call doubles the pause, up to this.
 pub const LONGEST_PAUSE_MS: u64 = 8 * FIRST_PAUSE_MS;
-/// After this time without a call, the count begins anew.
+/// After this time without a call, apply resets the count.
 pub const UNANSWERED_KEPT_MS: u64 = 24 * 3_600_000;
 /// Connections to calls that a user can make in a minute, with the same answer beyond it.
 pub const JOINS_PER_MINUTE: u32 = 30;

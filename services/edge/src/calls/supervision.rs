@@ -38,7 +38,7 @@ const FIND_OTHERS: Duration = TAKE_OVER_AFTER.saturating_add(Duration::from_mill
 
 /// Why a node no longer has a call.
 enum Ending {
-    /// The call goes on elsewhere, or has ended already.
+    /// Another node continues the call, or has ended it.
     Here(SeatEnd),
     /// This node ends it, unless the row no longer names the given node.
     Everywhere(NodeId),
@@ -279,7 +279,7 @@ impl Calls {
             match timeout(ROWS_WAIT, holder.rights(&self.core, call.group, group)).await {
                 Ok(Ok((rights, _))) => self.forwarder.set_rights(call, seat, rights),
                 Ok(Err(fault)) if !fault.code.temporary() => self.forwarder.remove(call, seat),
-                // A running call goes on through a short outage.
+                // A short outage ends no seat.
                 _ => {}
             }
         };
