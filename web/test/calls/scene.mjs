@@ -114,12 +114,12 @@ export async function startScene(t) {
   for (const name of ["ann", "bob"]) await api("POST", `groups/${direct}/messages?as=sub:${name}`, { text: "Hello" });
 
   /** Opens the app at a new computer. `before` gets the user while the browser is still empty. */
-  async function person(name, { isFirefox = false, camera, before } = {}) {
+  async function person(name, { isFirefox = false, camera, height = 800, before } = {}) {
     const computer = await network.addComputer();
     const Kind = isFirefox
       ? firefoxIn(computer)
       : withCamera(inside(computer, Browser, trusting(files.authority)), camera);
-    const user = Object.assign(await User.start(t, Kind, "about:blank", 1280, 800), { computer });
+    const user = Object.assign(await User.start(t, Kind, "about:blank", 1280, height), { computer });
     await before?.(user);
     await user.browser.go(`${APP}#name=${name}`);
     await user.choose(".entry", "Hello");

@@ -72,7 +72,8 @@ const lastAre = (looks, count, has) => looks.length >= count && looks.slice(-cou
 
 test("a call on a weak line", { timeout: 600_000 }, async (t) => {
   const { person } = await startScene(t);
-  const [ann, bob] = await Promise.all([person("ann", { camera: CAMERA }), person("bob")]);
+  // In a lower window, the app would not ask for the largest layer.
+  const [ann, bob] = await Promise.all([person("ann", { camera: CAMERA }), person("bob", { height: 1200 })]);
   await call(ann, bob, "Accept");
   await Promise.all([hears(bob), watches(bob)]);
   await bob.browser.value("void (window.first = peer)");
