@@ -63,6 +63,7 @@ async function caseOf(group: string, seq: number) {
   const response = await fetch(`http://${node.admin}/v1/cases/${group}/${seq}`);
   return (await response.json()) as {
     open: boolean;
+    allowed: string[];
     reasons: object;
     quote: string;
     comments: { text: string }[];
@@ -240,4 +241,37 @@ test("a list drops the last line of a spammer whose recalls fill more than a pag
   await onPhone("sweep", token, (client) =>
     eventually(() => client.conversations.loaded && !showsSpam(client), "the list without it"),
   );
+});
+
+test("a second report says that it is not kept, also for an edit and in a closed case", async () => {
+  const { ann, bobs, group, seq } = await chat("twice");
+  const edit = await bobs.moderation.edit(seq, "buy today");
+  await ann.reports.send({ group, seq }, "spam", "pills");
+  await assert.rejects(ann.reports.send({ group, seq: edit }, "spam", "and more"), { name: "already_exists" });
+  await node.post(`/v1/cases/${group}/${seq}/decide`, { decision: "dismiss" });
+  await assert.rejects(ann.reports.send({ group, seq }, "spam", "look again"), { name: "already_exists" });
+  assert.equal((await caseOf(group, seq)).open, false);
+});
+
+test("a short ban does not end a longer one of another case, but a case corrects its own", async () => {
+  const { ann, bob, bobs, group, seq } = await chat("long");
+  const second = await bobs.send("buy more").done;
+  for (const one of [seq, second]) await ann.reports.send({ group, seq: one }, "spam");
+  const ban = (one: number, seconds?: number) =>
+    node.post(`/v1/cases/${group}/${one}/decide`, { decision: "ban", seconds });
+  const endOf = (one: number) => bob.reports.notices.find((notice) => notice.seq === one)?.endsAt;
+  await ban(seq);
+  await ban(second, 3_600);
+  await eventually(() => bob.reports.notices.some((notice) => notice.seq === second), "the second notice");
+  assert.equal(endOf(second), undefined);
+  await ban(second, 3_600);
+  await eventually(() => endOf(second) !== undefined, "a ban with an end");
+});
+
+test("a case offers no mute for somebody who has left", async () => {
+  const { ann, bob, group, seq } = await chat("left");
+  await ann.reports.send({ group, seq }, "spam");
+  assert.ok((await caseOf(group, seq)).allowed.includes("mute"));
+  await bob.leaveGroup(group);
+  await eventually(async () => !(await caseOf(group, seq)).allowed.includes("mute"), "the case without a mute");
 });

@@ -128,11 +128,12 @@ pub async fn report_by_rule(
         proof: Bytes::new(),
         judged: task.entry.clone(),
     };
-    file(port, media, new, &Mutex::new(())).await
+    file(port, media, new, &Mutex::new(())).await.map(drop)
 }
 
 /// Files a report, with the evidence if its case lacks it. Reports that share `copying` copy one
-/// after the other, so that a crowd copies a message only once.
+/// after the other, so that a crowd copies a message only once. Returns the seq of the case: for an
+/// edit, that of its message.
 ///
 /// # Errors
 /// `target_not_found` for a message that the reporter cannot see, `invalid` for their own, `busy` if
@@ -142,7 +143,7 @@ pub async fn file(
     media: Option<&dyn MediaService>,
     new: NewReport,
     copying: &Mutex<()>,
-) -> Result<(), Fault> {
+) -> Result<u64, Fault> {
     let record = GroupId::reports(own_region(port)?);
     let mut filing = Filing {
         port,
@@ -172,7 +173,7 @@ pub async fn file(
         let copies = awaited_files::copy(port, media, record, (group, seq), files);
         let _ = timeout(EVIDENCE_WAIT, copies).await;
     }
-    Ok(())
+    Ok(filing.new.seq)
 }
 
 struct Filing<'a> {

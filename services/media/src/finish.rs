@@ -137,7 +137,7 @@ impl Media {
         stored.map_err(|error| failed(&error))?;
         // Last, because each attempt makes another one.
         if let Some(preview) = picture.preview {
-            attachment.thumbnail = self.store_preview(upload, preview).await?.to_bytes();
+            attachment.thumbnail = self.store_preview(file, upload, preview).await?.to_bytes();
         }
         let record = self.record_of(upload, attachment).await;
         self.records.write(&file, record.clone()).await?;
@@ -175,6 +175,7 @@ impl Media {
 
     async fn store_preview(
         &self,
+        original: ObjectId,
         upload: &StoredUpload,
         preview: Preview,
     ) -> Result<ObjectId, Fault> {
@@ -191,9 +192,11 @@ impl Media {
         let name = object_name(&id);
         let stored = self.records.objects.put(&name, bytes).await;
         stored.map_err(|error| failed(&error))?;
-        self.records
-            .write(&id, self.record_of(upload, attachment).await)
-            .await?;
+        let record = StoredObject {
+            original: original.to_bytes(),
+            ..self.record_of(upload, attachment).await
+        };
+        self.records.write(&id, record).await?;
         Ok(id)
     }
 }

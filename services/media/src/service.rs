@@ -96,6 +96,25 @@ impl MediaService for Media {
         });
     }
 
+    async fn end_picture(&self, picture: ObjectId) -> Result<(), Fault> {
+        let media = self.me.upgrade().ok_or(Code::Unavailable)?;
+        let has_left = self.cluster_port.placement().has_left(self.owner(&picture));
+        let record = match self.record(&picture).await {
+            Err(_) if has_left && !self.records.objects.is_shared() => return Ok(()),
+            Err(fault) if fault.code == Code::NotFound => return Ok(()),
+            record => record?,
+        };
+        // The original comes first, because only the record of the preview names it.
+        for file in (ObjectId::from_slice(&record.original).into_iter()).chain([picture]) {
+            let what = media_request::What::Unname(UnnameObject { seqs: vec![0] });
+            match media.tell_owner(file, what).await {
+                Err(fault) if fault.code != Code::NotFound => return Err(fault),
+                _ => self.records.forget(&file).await,
+            }
+        }
+        Ok(())
+    }
+
     async fn answer(&self, request: MediaRequest) -> Reply {
         let file = ObjectId::from_slice(&request.object).map_err(|e| invalid(e.to_string()))?;
         let this = self.me.upgrade().ok_or(Code::Unavailable)?;

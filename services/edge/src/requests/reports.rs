@@ -91,7 +91,7 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         core.report_quota.copying(group, seq),
     );
     let report = new.report.clone();
-    cases::file(&*core.cluster_port, media, new, copying).await?;
+    let seq = cases::file(&*core.cluster_port, media, new, copying).await?;
     check_kept(session, group, seq, &report).await
 }
 

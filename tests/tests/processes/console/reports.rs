@@ -321,6 +321,54 @@ fn a_sweep_closes_its_cases_and_a_disabled_spammer_loses_the_status() {
     until("an empty status", || status().is_empty().then_some(()));
 }
 
+/// The number of finished files that the only node of a cluster has.
+fn count_files(node: &Node) -> usize {
+    let entries = |folder| std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let files = entries(node.data.join("media/1")).flat_map(|folder| entries(folder.path()));
+    files
+        .filter(|file| file.path().extension().is_none())
+        .count()
+}
+
+#[test]
+fn not_even_its_owner_reads_a_removed_picture() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let node = development_node(&folder, &[]);
+    let [eve, bob] =
+        ["eve", "bob"].map(|name| runtime.block_on(connect(&node, name, Carrier::Quic)));
+    let (user, path) = (eve.user(), folder.path().join("a.png"));
+    image::RgbImage::new(700, 500)
+        .save(&path)
+        .expect("a picture");
+    let set_picture = || {
+        runtime.block_on(async {
+            let mut upload = Upload::open(&path).await.expect("a file");
+            eve.people()
+                .set_picture(Some(&mut upload))
+                .await
+                .expect("her picture");
+            let mut details = eve.people().details(&[user]).await.expect("an answer");
+            details.remove(&user).expect("eve").picture
+        })
+    };
+    let reported = set_picture();
+    report(&runtime, &bob, &Report::person(user, Spam));
+    let present = set_picture();
+    // Each picture has a preview, and the case has a copy.
+    until("five files", || (count_files(&node) == 5).then_some(()));
+
+    let decide = format!("/v1/cases/{}/0/decide", user.self_group());
+    post(&node, &decide, &json!({ "decision": "remove" }));
+    for picture in [reported, present] {
+        let read = runtime.block_on(eve.people().download_picture(user, &picture));
+        assert_eq!(
+            read.err().and_then(|error| error.code()),
+            Some(Code::NotFound)
+        );
+    }
+    until("only the copy", || (count_files(&node) == 1).then_some(()));
+}
+
 fn a_person_loses_their_name(runtime: &Runtime, node: &Node, reporter: &Client, author: &Client) {
     let user = author.user();
     report(runtime, reporter, &Report::person(user, Spam));

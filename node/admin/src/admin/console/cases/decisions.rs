@@ -14,7 +14,7 @@ use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
-    MuteBody, RecallAll, SealedEntry, outcome, row,
+    MemberAuthority, MemberStatus, MuteBody, RecallAll, SealedEntry, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
@@ -158,23 +158,28 @@ pub(in crate::admin) async fn decide(
     let current = case.current(&lookup).await;
     let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case, &current))?;
     let now_ms = lookup.cluster.wall_ms();
-    let verdict = CaseVerdict {
-        id: lookup.cluster.cluster_port.stamp()?.as_u64(),
-        decision: decision as i32,
-        text: wanted.reason.unwrap_or_default().trim().to_owned(),
-        by: name_of(&caller),
-        until_ms: match decision {
-            Decision::Mute => now_ms + ms.unwrap_or(DAY_MS),
-            Decision::Ban => ms.map_or(0, |ms| now_ms + ms),
-            _ => 0,
-        },
-        disables: decision == Decision::Disable || wanted.disable,
-    };
     let measures = Measures {
         admin: &admin,
         lookup: &lookup,
         caller: &caller,
         case: &case,
+    };
+    let until_ms = match decision {
+        Decision::Mute => {
+            Box::pin(measures.end_of(decision, now_ms + ms.unwrap_or(DAY_MS))).await?
+        }
+        Decision::Ban => {
+            Box::pin(measures.end_of(decision, ms.map_or(0, |ms| now_ms + ms))).await?
+        }
+        _ => 0,
+    };
+    let verdict = CaseVerdict {
+        id: lookup.cluster.cluster_port.stamp()?.as_u64(),
+        decision: decision as i32,
+        text: wanted.reason.unwrap_or_default().trim().to_owned(),
+        by: name_of(&caller),
+        until_ms,
+        disables: decision == Decision::Disable || wanted.disable,
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
     Box::pin(measures.take(&verdict, since_ms)).await?;
@@ -346,15 +351,26 @@ impl Measures<'_> {
             Decision::RemoveAll => {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
                 if verdict.disables {
-                    let cleared = profile::clear_picture_and_status(self.lookup, self.author()?);
-                    let detail = "the author is disabled and the sweep has begun, but picture and status are still there: decide it again";
+                    let cleared = Box::pin(profile::clear_picture_and_status(
+                        self.admin,
+                        self.lookup,
+                        self.case,
+                        self.author()?,
+                    ));
+                    let detail = "the author is disabled and the sweep has begun, but picture or status may still be there: decide it again";
                     cleared
                         .await
                         .map_err(|fault| Fault::new(fault.code, detail))?;
                 }
             }
             Decision::Remove if seq == 0 => {
-                Box::pin(profile::clear(self.lookup, self.author()?)).await?;
+                Box::pin(profile::clear(
+                    self.admin,
+                    self.lookup,
+                    self.case,
+                    self.author()?,
+                ))
+                .await?;
             }
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,
@@ -397,19 +413,48 @@ impl Measures<'_> {
         Ok(())
     }
 
+    /// The author's rights in the group of the case.
+    async fn authority(&self) -> Result<MemberAuthority, Fault> {
+        let (group, key) = (self.case.subject.group, RowKey::Member(self.author()?));
+        let read = self.port().row_at_home(group, key);
+        Ok(
+            match self
+                .lookup
+                .in_group(group, read)
+                .await?
+                .and_then(|found| found.value)
+            {
+                Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
+                _ => MemberAuthority::default(),
+            },
+        )
+    }
+
+    /// When a new mute or ban ends; 0: never. It does not shorten one that was decided elsewhere,
+    /// but a case can correct its own.
+    async fn end_of(&self, decision: Decision, wanted_ms: u64) -> Result<u64, Fault> {
+        let authority = self.authority().await?;
+        let present_ms = match decision {
+            Decision::Mute if authority.muted_until_ms > 0 => authority.muted_until_ms,
+            Decision::Ban if authority.status() == MemberStatus::Banned => {
+                authority.banned_until_ms
+            }
+            _ => return Ok(wanted_ms),
+        };
+        let is_own = |one: &&CaseVerdict| one.decision() == decision && one.until_ms == present_ms;
+        Ok(match (present_ms, wanted_ms) {
+            _ if in_force(self.case).iter().any(is_own) => wanted_ms,
+            (0, _) | (_, 0) => 0,
+            _ => present_ms.max(wanted_ms),
+        })
+    }
+
     async fn end_mute(&self) -> Result<(), Fault> {
         match self.on_member(Kind::Mute, MuteBody::default()).await {
             Err(fault) if fault.code == Code::Invalid => {}
             ended => return ended,
         }
-        let (group, key) = (self.case.subject.group, RowKey::Member(self.author()?));
-        let found = self
-            .lookup
-            .in_group(group, self.port().row_at_home(group, key))
-            .await?;
-        if let Some(row::Value::Member(member)) = found.and_then(|found| found.value)
-            && member.authority.unwrap_or_default().muted_until_ms > self.port().wall_ms()
-        {
+        if self.authority().await?.muted_until_ms > self.port().wall_ms() {
             let detail = "the mute stays: it cannot end while the author is banned from the group, or owns it";
             return Err(Fault::new(Code::Invalid, detail));
         }

@@ -1,33 +1,62 @@
 //! Removes what a reported person shows of themselves.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::evidence::original_files;
+use folkmoot_ports::media::files_of_row;
+use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, UserId};
 
+use super::found::Case;
 use crate::admin::console::lookup::Lookup;
+use crate::admin::state::Admin;
 
+/// Also ends the files of the present picture and of the reported ones. Their owner could otherwise
+/// read them for a day, and so could all who have one of the owner's links.
 pub(super) async fn clear_picture_and_status(
+    admin: &Admin,
     lookup: &Lookup<'_>,
+    case: &Case,
     user: UserId,
 ) -> Result<(), Fault> {
+    let (port, own) = (&*lookup.cluster.cluster_port, user.self_group());
+    let person = lookup.in_group(own, port.row_at_home(own, RowKey::Person));
+    let mut pictures = BTreeSet::from_iter(person.await?.into_iter().flat_map(files_of_row));
+    if case.subject.group == own {
+        for (_, copy) in case.evidence(lookup).await? {
+            pictures.extend(original_files(&copy));
+        }
+    }
     let details = Op::SetDetails(SetDetails {
-        hlc: lookup.cluster.cluster_port.stamp()?.as_u64(),
+        hlc: port.stamp()?.as_u64(),
         picture: Some(Bytes::new()),
         status: Some(String::new()),
         ..SetDetails::default()
     });
-    lookup.change(user.self_group(), details).await
+    lookup.change(own, details).await?;
+    if let Some((media, _)) = &admin.running.node.media {
+        for picture in pictures {
+            media.end_picture(picture).await?;
+        }
+    }
+    Ok(())
 }
 
 /// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
 /// the member changes one, and it would show the old nick to the group once more.
-pub(super) async fn clear(lookup: &Lookup<'_>, user: UserId) -> Result<(), Fault> {
+pub(super) async fn clear(
+    admin: &Admin,
+    lookup: &Lookup<'_>,
+    case: &Case,
+    user: UserId,
+) -> Result<(), Fault> {
     let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
     let (own, id) = (user.self_group(), user.to_string());
-    clear_picture_and_status(lookup, user).await?;
+    clear_picture_and_status(admin, lookup, case, user).await?;
     let Some(row::Value::Person(held)) = lookup.row(own, RowKey::Person).await? else {
         return Ok(());
     };
