@@ -17,6 +17,9 @@ use folkmoot_wire::{Fault, NodeId, UserId};
 use super::sockets::Addresses;
 use crate::config::Config;
 
+/// A port that nothing uses. It only gives the forwarder a name inside its relay.
+const RELAY_ONLY_PORT: u16 = u16::MAX;
+
 /// The forwarder of this node.
 pub struct NodeForwarder {
     pub forwarder: Arc<Forwarder>,
@@ -43,6 +46,7 @@ pub(super) fn start(
     if addresses.is_empty() {
         addresses.push(at.advertise.addr);
     }
+    add_addresses_for_chromium(&mut addresses);
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
     let options = Options {
         addresses,
@@ -65,6 +69,33 @@ pub(super) fn start(
         forwarder,
         relay_url: format!("turns:{}?transport=tcp", at.advertise),
     })))
+}
+
+/// Chromium ignores a port below 1024, except for 80 and 443 at a public address.
+fn is_ignored_by_chromium(address: SocketAddr) -> bool {
+    let is_private = match address.ip().to_canonical() {
+        IpAddr::V4(ip) => {
+            let is_shared = matches!(ip.octets(), [100, 64..=127, ..]);
+            ip.is_private() || ip.is_loopback() || ip.is_link_local() || is_shared
+        }
+        IpAddr::V6(ip) => ip.is_unique_local() || ip.is_loopback() || ip.is_unicast_link_local(),
+    };
+    address.port() < 1_024 && (is_private || !matches!(address.port(), 80 | 443))
+}
+
+/// Without an address that it accepts, Chromium does not even try the relay.
+fn add_addresses_for_chromium(addresses: &mut Vec<SocketAddr>) {
+    if !addresses.iter().copied().all(is_ignored_by_chromium) {
+        return;
+    }
+    tracing::info!(
+        ?addresses,
+        "Chromium sends no UDP to this port, so its calls pass through HTTPS: a port from 1024 on avoids that"
+    );
+    for mut address in addresses.clone() {
+        address.set_port(RELAY_ONLY_PORT);
+        addresses.push(address);
+    }
 }
 
 fn id_of(CallId { group, seq }: CallId) -> folkmoot_calls::CallId {
@@ -144,3 +175,6 @@ impl port::Forwarder for NodeForwarder {
         Some((CallId { group, seq }, node, traffic))
     }
 }
+
+#[cfg(test)]
+mod tests;
