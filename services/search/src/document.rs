@@ -32,7 +32,8 @@ impl Document {
             }
         }
         let mut parts = Vec::new();
-        if !content.fallback {
+        // Nobody has written the text of a call.
+        if !content.fallback && header.holds & folkmoot_wire::entry::holds::CALL == 0 {
             parts.push(content.text.as_str());
         }
         parts.extend(content.attachments.iter().map(|file| file.name.as_str()));
