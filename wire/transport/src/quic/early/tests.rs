@@ -1,5 +1,6 @@
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,7 +12,7 @@ use tokio::sync::watch;
 use crate::pki::{ClusterCa, ClusterId};
 use crate::port::{Connection, Dial, FramedStream, Listener};
 use crate::quic::tests::{ANY, HOUR, identity, now};
-use crate::quic::{QuicConfig, QuicEndpoint, QuicOptions, client_config, options};
+use crate::quic::{OtherDatagrams, QuicConfig, QuicEndpoint, QuicOptions, client_config, options};
 use crate::tls::{self, EdgeCertificate, Trust};
 
 const NAME: &str = "localhost";
@@ -158,4 +159,75 @@ async fn a_peer_with_a_certificate_gets_no_ticket() {
     let connection = peer.dial_client(edge.local(), NAME).await.unwrap();
     exchange(&*connection, &edge).await;
     assert!(peer.dial_early(edge.local(), NAME, HOUR).await.is_err());
+}
+
+/// Whether a datagram has gone to the calls.
+#[derive(Debug, Default)]
+struct Diverted(AtomicBool);
+
+impl OtherDatagrams for Diverted {
+    fn receive(&self, _: SocketAddr, _: Option<IpAddr>, _: &[u8]) {
+        self.0.store(true, Relaxed);
+    }
+}
+
+/// Answers the first frame of each stream.
+async fn answer_all(edge: Arc<QuicEndpoint>) {
+    while let Some(connection) = edge.accept().await {
+        tokio::spawn(async move {
+            while let Ok(Some(mut stream)) = connection.accept().await {
+                if let Ok(Some(frame)) = stream.rx.recv().await {
+                    _ = stream.tx.send(frame).await;
+                    _ = stream.tx.finish().await;
+                }
+            }
+        });
+    }
+}
+
+async fn is_answered(connection: &dyn Connection) -> bool {
+    let Ok(mut stream) = connection.open().await else {
+        return false;
+    };
+    stream.tx.send(HELLO).await.is_ok() && matches!(stream.rx.recv().await, Ok(Some(_)))
+}
+
+#[tokio::test]
+async fn a_device_returns_with_a_ticket_that_lets_it_clear_the_fixed_bit() {
+    let (setup, diverted) = (Setup::new(), Arc::new(Diverted::default()));
+    let edge = |identity, other_datagrams| {
+        let config = QuicConfig {
+            bind: ANY,
+            edge: Some(setup.certificate.clone()),
+            identity,
+            trust: None,
+            options: QuicOptions {
+                other_datagrams,
+                ..QuicOptions::default()
+            },
+        };
+        QuicEndpoint::bind(config).unwrap()
+    };
+    // An endpoint that is no node allows it, as the nodes of releases without calls do.
+    let released = edge(None, None);
+    let others: Arc<dyn OtherDatagrams> = diverted.clone();
+    let upgraded = edge(Some(identity(&setup.ca, 1, now(), HOUR)), Some(others));
+    let address = upgraded.local();
+    tokio::spawn(answer_all(upgraded));
+
+    // A device clears the bit by chance, in every second packet.
+    for _ in 0..64 {
+        let device = setup.device(&released).await;
+        // As the SDK: the early stream, then another one, and then a connection without the ticket.
+        let early = device.dial_early(address, NAME, Duration::from_millis(400));
+        let early = early.await.unwrap();
+        if !is_answered(&*early).await && !is_answered(&*early).await {
+            let usual = device.dial_client(address, NAME).await.unwrap();
+            assert!(is_answered(&*usual).await);
+        }
+        if diverted.0.load(Relaxed) {
+            return;
+        }
+    }
+    panic!("no device has cleared the bit");
 }
