@@ -10,7 +10,7 @@
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
-# make calls        calls with closed UDP, on weak lines, with Firefox and with aiortc; CALLS='https weak' for parts
+# make calls        calls in real browsers: closed UDP, weak lines, regions, crashes, crowds; CALLS='https weak' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
 # make wasm         compiles client-sdk/keys for the TypeScript SDK, with a second Rust
 # make package      the optimised program in artifacts/, as a Debian package and as an archive

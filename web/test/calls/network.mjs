@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -56,12 +56,23 @@ function passOn(port) {
   socket.on("error", () => {}).on("close", () => process.exit());
 }
 
+/** Undefined if the process has ended. */
+function networkOf(pid) {
+  try {
+    return readlinkSync(`/proc/${pid}/ns/net`);
+  } catch {
+    return undefined;
+  }
+}
+
 class Computer {
   /** The router's end of the line to this computer. */
   #line;
+  #pid;
 
   constructor(number, pid) {
     this.#line = `line${number}`;
+    this.#pid = pid;
     this.address = `198.18.${number}.77`;
     /** The words that make `nsenter` start a program here. */
     this.entry = ["--target", String(pid), "--net"];
@@ -120,6 +131,30 @@ class Computer {
   get dropped() {
     const counters = run(`nft list table inet ${this.#line}`).matchAll(/counter packets (\d+)/g);
     return [...counters].reduce((sum, [, packets]) => sum + Number(packets), 0);
+  }
+
+  /** Drops TCP and QUIC to all other ports. The packets of calls pass: they lack the fixed bit of QUIC. */
+  keepChatAt(port) {
+    this.#drop("prerouting", `iifname ${this.#line} tcp dport != ${port}`);
+    this.#drop("prerouting", `iifname ${this.#line} udp dport != ${port} @th,65,1 1`);
+  }
+
+  /** Loses every tenth packet of UDP from this computer. */
+  loseUploads() {
+    this.#drop("prerouting", `iifname ${this.#line} meta l4proto udp numgen inc mod 10 == 0`);
+  }
+
+  /** Stops all programs of this computer and cuts its line, while the clock goes on. Returns a function that wakes it. */
+  sleep() {
+    const own = networkOf(this.#pid);
+    const programs = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && networkOf(name) === own);
+    this.#drop("prerouting", `iifname ${this.#line}`);
+    this.#drop("postrouting", `oifname ${this.#line}`);
+    for (const pid of programs) process.kill(Number(pid), "SIGSTOP");
+    return () => {
+      for (const pid of programs) process.kill(Number(pid), "SIGCONT");
+      run(`nft delete table inet ${this.#line}`);
+    };
   }
 
   /** Loses this share of the packets to this computer. */

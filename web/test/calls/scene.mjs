@@ -1,21 +1,17 @@
 // A node as an operator runs it: with a name, on the port 443, and with a certificate from an authority. Ann and Bob
 // have a direct conversation there.
-import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "../browser.mjs";
 import { Firefox } from "../firefox.mjs";
 import { apiOf, User } from "../user.mjs";
+import { admin, ChatNode, until } from "./chat_node.mjs";
 import { mediaScript, SMALL_CAMERA, withCamera } from "./media.mjs";
 import { Network, NODE_NAME, run } from "./network.mjs";
 
 export const APP = `https://${NODE_NAME}/`;
 /** The node's port for programs on its machine. */
 export const LOCAL = "127.0.0.1:7080";
-const ADMIN = "127.0.0.1:7445";
 
 /** Returns the paths of the authority's certificate, and of the node's certificate and key. */
 function makeCertificates(folder) {
@@ -29,49 +25,16 @@ function makeCertificates(folder) {
   return { authority, certificate, key };
 }
 
-/** Calls the admin API. */
-async function admin(path, body) {
-  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-  const answer = await fetch(`http://${ADMIN}/v1/${path}`, request);
-  assert.ok(answer.ok, `${path}: ${answer.ok || (await answer.text())}`);
-  return answer.json();
-}
+export const tokenOf = async (subject) => (await admin(0, "client-token", { subject })).token;
 
-export const tokenOf = async (subject) => (await admin("client-token", { subject })).token;
-
-/** Returns a function that calls the HTTP API. The node has no way out, so it reaches no push service. */
-async function startNode(t, folder, { certificate, key }) {
-  const flags = Object.entries({
-    data: join(folder, "data"),
-    listen: "0.0.0.0:443",
-    advertise: `${NODE_NAME}:443`,
-    gossip: "0.0.0.0:7444",
-    admin: ADMIN,
-    "local-http": LOCAL,
-    certificate,
-    "certificate-key": key,
-    acme: "off",
-    "link-previews": "off",
-    "sign-in-by-name": "anywhere",
-  }).map(([name, value]) => `--${name}=${value}`);
-  run("env", process.env.FOLKMOOT, "init", ...flags);
-  const node = spawn(process.env.FOLKMOOT, ["start", ...flags], { stdio: ["ignore", "ignore", "pipe"] });
-  const ended = once(node, "exit");
-  let log = "";
-  node.stderr.on("data", (data) => {
-    log += data;
-  });
-  t.after(async () => {
-    node.kill("SIGKILL");
-    await ended;
-  });
+/** Starts a node for each list of flags. Returns them, and a function that calls the HTTP API of the first. */
+async function startNodes(t, folder, files, lists) {
+  const nodes = lists.map((flags, index) => new ChatNode(t, index, folder, files, flags));
+  for (const node of nodes) await node.begin();
   // A node makes keys as soon as it knows that all nodes support them.
   const wanted = { name: "test", scopes: ["users", "groups", "messages"] };
-  for (let turn = 0; turn < 600 && node.exitCode === null; turn++) {
-    const made = await admin("keys", wanted).catch(() => sleep(100));
-    if (made !== undefined) return apiOf({ node: { local: LOCAL, key: () => made.key } });
-  }
-  assert.fail(`the node did not start:\n${log}`);
+  const { key } = await until("a key for the HTTP API", () => admin(0, "keys", wanted).catch(() => {}));
+  return { nodes, api: await apiOf({ node: { local: LOCAL, key: () => key } }) };
 }
 
 /** A class of browsers that run in this computer. `prepare` gets their home folder and flags, and returns the flags. */
@@ -82,6 +45,17 @@ const inside = (computer, Kind, prepare = (_, flags) => flags) =>
       const address = await super.launch("nsenter", words, printed);
       await computer.reach(Number(new URL(address).port));
       return address;
+    }
+
+    close() {
+      this.closing ??= super.close();
+      return this.closing;
+    }
+
+    /** Ends the browser without a goodbye. */
+    kill() {
+      this.process.kill("SIGKILL");
+      return this.close();
     }
   };
 
@@ -103,29 +77,50 @@ const firefoxIn = (computer) => ({
   },
 });
 
-export async function startScene(t) {
+/** `flags` has a list for each node. */
+export async function startScene(t, flags = [[]]) {
   const network = new Network(t);
   const files = makeCertificates(network.folder);
-  const api = await startNode(t, network.folder, files);
+  const { nodes, api } = await startNodes(t, network.folder, files, flags);
   await api("POST", "users", { sub: "ann", name: "Ann" });
   await api("POST", "users", { sub: "bob", name: "Bob" });
   const { id: direct } = await api("POST", "direct-chats", { members: ["sub:ann", "sub:bob"] });
   // A call rings only those who have written in the conversation, friends and colleagues.
   for (const name of ["ann", "bob"]) await api("POST", `groups/${direct}/messages?as=sub:${name}`, { text: "Hello" });
 
-  /** Opens the app at a new computer. `before` gets the user while the browser is still empty. */
-  async function person(name, { isFirefox = false, camera, height = 800, before } = {}) {
+  /** Starts a browser at a new computer. */
+  async function stranger({ isFirefox = false, camera, height = 800 } = {}) {
     const computer = await network.addComputer();
     const Kind = isFirefox
       ? firefoxIn(computer)
       : withCamera(inside(computer, Browser, trusting(files.authority)), camera);
-    const user = Object.assign(await User.start(t, Kind, "about:blank", 1280, height), { computer });
+    return Object.assign(await User.start(t, Kind, "about:blank", 1280, height), { computer });
+  }
+
+  /**
+   * Opens the app of the node `at` there, and the conversation whose entry `shows` this text. `before` gets the user
+   * while the browser is still empty.
+   */
+  async function person(name, { before, at = nodes[0], shows = "Hello", ...kind } = {}) {
+    const user = await stranger(kind);
+    // All nodes are equally near here, and the app would move between them.
+    if (nodes.length > 1) user.computer.keepChatAt(at.port);
     await before?.(user);
-    await user.browser.go(`${APP}#name=${name}`);
-    await user.choose(".entry", "Hello");
+    await user.browser.go(`${at.url}#name=${name}`);
+    await user.choose(".entry", shows);
     return user;
   }
-  return { network, direct, person };
+
+  /** Makes a group of Ann, Bob and these new users. */
+  async function group(name, others) {
+    const { id } = await api("POST", "groups", { name, owner: "sub:ann", members: ["sub:bob"], member_cap: 1_000 });
+    for (const sub of others) {
+      await api("POST", "users", { sub, name: sub });
+      await api("POST", `groups/${id}/members`, { members: [`sub:${sub}`] });
+    }
+    return id;
+  }
+  return { network, nodes, api, authority: files.authority, direct, stranger, person, group };
 }
 
 /** The caller begins a video call, and the other one presses this button. */
@@ -137,4 +132,16 @@ export async function call(caller, other, answer = "With video") {
 export async function hangUp(user, other) {
   await user.press("Hang up", ".call");
   await Promise.all([user, other].map((one) => one.lacks(".call")));
+}
+
+/** Begins a call in the open group. With more than 10 members, it rings nobody. */
+export async function startGroupCall(user) {
+  await user.press("Voice call", ".conversation-head");
+  await user.press("Start the call", "dialog");
+  await user.reads("Nobody else is here yet", ".call");
+}
+
+export async function joinGroupCall(user) {
+  await user.press("Join", ".call-banner");
+  await user.press("Join", "dialog");
 }
