@@ -54,8 +54,8 @@ const start = [...needed, join(app, "style.css"), "src/app/public/index.html"].r
 if (start > START_MOST) throw new Error(`the app loads ${start} bytes at its start, but at most ${START_MOST} are allowed`);
 console.log(`The app loads ${start} bytes at its start.`);
 copyAutomerge(app);
-// The SDK's encryption looks for these two beside its script.
-await build({ ...options, entryPoints: { "keys-worker": join(sdk, "src/encryption/worker.ts") }, outdir: app });
+// The SDK's encryption looks for these three beside its script.
+await build({ ...options, entryPoints: { "keys-worker": join(sdk, "src/encryption/worker.ts"), "call-worker": join(sdk, "src/calls/worker.ts") }, outdir: app });
 copyFileSync(join(sdk, "wasm/keys.wasm"), join(app, "keys.wasm"));
 for (const file of writeEmoji(app)) made.metafile.inputs[file] = {};
 for (const name of readdirSync("src/app/public")) copyFileSync(join("src/app/public", name), join(app, name));

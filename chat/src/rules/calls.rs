@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
     Role, RunningCall, StoredDue, UnansweredCalls,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, UserId, safeguard, version, without};
 
 use super::{encrypted, posting, reactions};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
@@ -39,8 +39,12 @@ pub fn running_call(group: &GroupValue, seq: u64) -> Result<RunningCall, Fault> 
 ///
 /// # Errors
 /// `forbidden` in a direct conversation, where nobody only listens: a block mutes the other member.
-/// The same after an admin has removed the member from the running call.
+/// The same after an admin has removed the member from the running call, and while the member has no
+/// keys of an encrypted conversation.
 pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Result<bool, Fault> {
+    if member.waits_for_keys() {
+        return Err(encrypted::not_let_in());
+    }
     if (group.call).is_some_and(|call| call.seq == member.removed_from_call) {
         let detail = "an admin has removed you from this call";
         return Err(Fault::new(Code::Forbidden, detail));
@@ -81,7 +85,6 @@ pub(super) fn check_start(group: &Group, request: &Request, actor: &Actor) -> Ch
         return Ok(());
     }
     let value = &actor.group;
-    encrypted::refuse_feature(group, "calls")?;
     if value.kind() == GroupKind::Self_ {
         return refuse(Code::Forbidden, "nobody can call themselves");
     }
@@ -191,6 +194,7 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
             } else if !check.was_missing {
                 add_check(group, &call, check.seen_ms, true);
             } else {
+                without!(HomeEndsCalls => { return done() });
                 let end =
                     |line: &mut CallValue| line.ended_ms = check.seen_ms.max(line.answered_ms);
                 finish(group, value, call.seq, end)?;
@@ -230,7 +234,8 @@ fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupVal
     if answer.accept {
         may_talk(&value, &member.authority, now_ms)?;
     }
-    if before != RingAnswer::None && own.ring_device != answer.device && !answer.joins {
+    let is_second = before != RingAnswer::None && own.ring_device != answer.device;
+    if safeguard!(OneDeviceAnswers, is_second && !answer.joins) {
         return refuse(Code::AlreadyExists, "another device has answered");
     }
     if before == RingAnswer::Accepted {

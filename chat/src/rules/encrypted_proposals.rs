@@ -33,9 +33,8 @@ fn plain_in(append: &Append) -> Option<&'static str> {
     let kind = append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS);
     match (kind, Kind::try_from(kind)) {
         (APPEND_PACKET, _) => Some("red packets"),
-        (APPEND_CALL, _) => Some("calls"),
         (_, Ok(Kind::Notice)) => Some("notices"),
-        (APPEND_POLL, _) | (_, Ok(Kind::Message | Kind::Action | Kind::Edit)) => {
+        (APPEND_POLL | APPEND_CALL, _) | (_, Ok(Kind::Message | Kind::Action | Kind::Edit)) => {
             without!(OnlyEncrypted => { return None; });
             let is_opaque = append.cipher == Cipher::Mls as i32 && append.encrypted.is_some();
             (!is_opaque).then_some("messages that no member's device has encrypted")

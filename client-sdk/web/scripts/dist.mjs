@@ -22,6 +22,7 @@ export async function distFiles() {
     ...(await javascript("react-native.js", { alias: { ws: "./scripts/without-ws.mjs" }, plugins: [nativeInflate] })),
     ...(await javascript("encryption.js", { entryPoints: ["src/encryption/module.ts"] })),
     ...(await javascript("keys-worker.js", { entryPoints: ["src/encryption/worker.ts"] })),
+    ...(await javascript("call-worker.js", { entryPoints: ["src/calls/worker.ts"] })),
     ["keys.wasm", readFileSync(join(root, "wasm/keys.wasm"))],
     ["keys-licenses.txt", readFileSync(join(root, "wasm/licenses.txt"))],
   ]);

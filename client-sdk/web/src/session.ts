@@ -62,10 +62,10 @@ export function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K
 const isArrayBuffer = (data: unknown): data is ArrayBuffer =>
   Object.prototype.toString.call(data) === "[object ArrayBuffer]";
 
-/** Whether a request names an encrypted conversation, or makes one. */
-export function isForEncrypted({ value }: Request): boolean {
+/** Whether a request names an encrypted conversation, or makes one. A service worker asks about a call without keys. */
+export function isForEncrypted({ value, case: name }: Request): boolean {
   const { group, encrypted } = value as { group?: Uint8Array; encrypted?: boolean };
-  return Boolean(encrypted) || (group !== undefined && isEncrypted(group));
+  return Boolean(encrypted) || (group !== undefined && isEncrypted(group) && name !== "getCall");
 }
 
 export interface SessionGate {

@@ -29,6 +29,11 @@ impl Readers {
         self.0.has(DeviceId(device.device))
     }
 
+    /// Whether a device may learn of this conversation.
+    pub fn may_know(&self, device: &PushDevice, group: GroupId) -> bool {
+        !group.is_encrypted() || self.has(device)
+    }
+
     /// The conversations of which a device may learn.
     pub fn conversations<'a>(
         &self,

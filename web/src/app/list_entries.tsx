@@ -207,7 +207,8 @@ export function Entry({
               <Icon name="thread" size={18} />
             </span>
           )}
-          {mentions + mentionsAll > 0 && (
+          {/* In a direct chat, all is for the user, and each call is a mention. */}
+          {mentions + mentionsAll > 0 && peer === undefined && (
             <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>
               @
             </span>

@@ -171,7 +171,7 @@ async function notify(push: Push): Promise<void> {
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
   await worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } });
   // The browser may have ended the worker that followed the ring.
-  if (group !== null && seq !== undefined && body === CALL_TEXT) await closeRings(group, seq);
+  if (group !== null && seq !== undefined && text === CALL_TEXT) await closeRings(group, seq);
 }
 
 /** The last push. A recall must not overtake the message that is still being opened. */

@@ -6,6 +6,8 @@ use std::time::Duration;
 pub const RING_MS: u64 = 45_000;
 /// Members whom one call can ring. Beyond it: `too_large`.
 pub const RUNG: usize = 50;
+/// Size of the encrypted message of a call, in bytes. Beyond it: `too_large`.
+pub const MESSAGE_BYTES: usize = 1_024;
 /// Calls that a user can start in a minute. Beyond it: `too_many_requests`.
 pub const STARTS_PER_MINUTE: u32 = 6;
 /// Calls in a row that ring in vain, after which their caller has to wait in that conversation...

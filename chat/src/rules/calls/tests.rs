@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{
 
 use super::*;
 use crate::dues;
+use crate::rules::encrypted::tests::{Chat, FORBIDDEN, OLD_KEY, REKEY_FIRST, seq};
 use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 
 /// The seq of the call in a group of three.
@@ -271,4 +272,50 @@ fn the_owner_decides_who_starts_calls() {
 fn the_released_rules_refuse_a_call() {
     let mut home = new_home(version::APPLY_LAST_RELEASE);
     assert_eq!(ring(&mut home, user(2)), Got::No(Code::Invalid));
+}
+
+fn start_with(chat: &mut Chat, message: Append) -> Got {
+    chat.send(Append {
+        kind: APPEND_CALL,
+        call: Some(NewCall::default()),
+        ..message
+    })
+}
+
+fn start_encrypted(chat: &mut Chat, by: u8, key: u64) -> Got {
+    let message = chat.message(by, key);
+    start_with(chat, message)
+}
+
+#[test]
+fn an_encrypted_conversation_takes_a_call_only_with_a_message_of_its_current_key() {
+    let mut chat = Chat::of_three();
+    let plain = chat.home.fresh(user(1), Kind::Message);
+    assert_eq!(start_with(&mut chat, plain), FORBIDDEN);
+    seq(chat.act(Kind::Ban, 1, 3));
+    assert_eq!(start_encrypted(&mut chat, 1, 1), REKEY_FIRST);
+    seq(chat.rekey(2, &[], &[(3, 1)]));
+    assert_eq!(start_encrypted(&mut chat, 1, 1), OLD_KEY);
+    assert_eq!(chat.home.group_value(chat.id).call, None);
+    let call = seq(start_encrypted(&mut chat, 1, 2));
+    assert!(running_call(&chat.home.group_value(chat.id), call).is_ok());
+}
+
+#[test]
+fn a_member_takes_part_in_a_call_only_after_a_rekey_has_let_them_in() {
+    let mut chat = Chat::of_three();
+    seq(chat.home.join(chat.id, user(4)));
+    assert_eq!(start_encrypted(&mut chat, 4, 1), FORBIDDEN);
+    let join = Op::ChangeCall(ChangeCall {
+        seq: seq(start_encrypted(&mut chat, 1, 1)),
+        change: Some(Change::Answer(AnswerCall {
+            user: user(4).to_bytes(),
+            device: 1,
+            accept: true,
+            joins: true,
+        })),
+    });
+    assert_eq!(chat.run(join.clone()), FORBIDDEN);
+    seq(chat.rekey(1, &[(4, 1)], &[]));
+    assert_eq!(chat.run(join), Got::Done);
 }

@@ -59,11 +59,17 @@ fn only_commands_without_a_readable_text_pass() {
         settings("secret"),
         by_application(Kind::Message as i32 | APPEND_EXPIRING, Vec::new()),
         by_application(APPEND_POLL, Vec::new()),
+        by_application(APPEND_CALL, Vec::new()),
         Op::Tell(Tell::default()),
     ] {
         assert_eq!(refuse_plain(&op).unwrap_err().code, Code::Forbidden);
     }
-    for op in [settings(""), Op::Append(Chat::of_three().message(1, 1))] {
+    let message = Chat::of_three().message(1, 1);
+    let call = Append {
+        kind: APPEND_CALL,
+        ..message.clone()
+    };
+    for op in [settings(""), Op::Append(message), Op::Append(call)] {
         assert_eq!(refuse_plain(&op), Ok(()));
     }
 }

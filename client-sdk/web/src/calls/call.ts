@@ -12,10 +12,11 @@ import {
   SeatEnd,
 } from "../gen/folkmoot/v1/call_channel_pb.ts";
 import { type CallSeat, JoinCallSchema, LeaveCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
-import { groupIdBytes } from "../ids.ts";
-import { Link } from "./link.ts";
+import { groupIdBytes, isEncrypted } from "../ids.ts";
+import { Link, type LinkHooks } from "./link.ts";
 import { personOf } from "./read.ts";
 import { type NewCall, startCall } from "./requests.ts";
+import { Sealer } from "./sealer.ts";
 import type {
   CallEnd,
   CallOptions,
@@ -42,6 +43,7 @@ const PULSE_MS = 1_000;
 const RENEW_MS = 5_000;
 /** The goodbye gets this time to leave the device. */
 const GOODBYE_MS = 500;
+const SHUT_OUT: readonly number[] = [Code.Forbidden, Code.Banned, Code.NotFound];
 
 export type CallEvents = {
   /** Any field of the call has changed. */
@@ -59,6 +61,8 @@ export class Call extends Emitter<CallEvents> {
   readonly group: string;
   /** Seq of the call's message. */
   readonly seq: number;
+  /** The conversation is encrypted, so only the devices of its members hear and see the call. */
+  readonly isSealed: boolean;
   state: CallState = "connecting";
   end: CallEnd | undefined;
   /** Why a node has refused this device, or why the last attempt to connect has failed. */
@@ -87,6 +91,7 @@ export class Call extends Emitter<CallEvents> {
   readonly #listeners: (() => void)[];
   #tracks: CallTracks;
   #link: Link | undefined;
+  #sealer: Sealer | undefined;
   #places: readonly CallPlace[] = [];
   #wanted: readonly WantedPicture[] | undefined;
   /** How often an admin has muted this seat. */
@@ -101,6 +106,7 @@ export class Call extends Emitter<CallEvents> {
     super();
     this.group = group;
     this.seq = seq;
+    this.isSealed = isEncrypted(group);
     this.#client = client;
     this.#options = options;
     this.#tracks = options.tracks ?? {};
@@ -123,7 +129,8 @@ export class Call extends Emitter<CallEvents> {
 
   /**
    * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
-   * is rung by a caller who cannot talk. Rejects like a message, and with `forbidden` in an encrypted conversation.
+   * is rung by a caller who cannot talk. Rejects like a message. In an encrypted conversation, the name of the error can
+   * also be `cannot_seal`, if the browser is too old, or the `access` of its keys.
    */
   static async start(client: Folkmoot, group: string, options: NewCall & CallOptions = {}): Promise<Call> {
     const seq = await startCall(client, group, options, options.random);
@@ -133,6 +140,11 @@ export class Call extends Emitter<CallEvents> {
   /** Joins the call of this message. If that fails, the call ends, and `end` says why. */
   static join(client: Folkmoot, { group, seq }: { group: string; seq: number }, options: JoinOptions = {}): Call {
     return new Call(client, group, seq, options);
+  }
+
+  /** A sealed call sends nothing at the moment: it waits for its first key, or for one that a former member lacks. */
+  get waitsForKey(): boolean {
+    return this.isSealed && this.#sealer?.sends !== true;
   }
 
   /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
@@ -209,7 +221,7 @@ export class Call extends Emitter<CallEvents> {
 
   #renew(): void {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat });
+    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
     this.#client.request({ case: "joinCall", value }, "callSeat").catch((error: unknown) => {
       if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
     });
@@ -248,10 +260,10 @@ export class Call extends Emitter<CallEvents> {
     this.error = undefined;
     this.#link = undefined;
     try {
-      const link: Link = new Link(this.#options, {
-        opened: () => this.#opened(link),
-        heard: (what) => this.#hear(what),
-      });
+      if (this.isSealed) this.#sealer ??= await this.#startSealer();
+      if (this.isSealed && this.end !== undefined) return this.#sealer?.close();
+      const hooks: LinkHooks = { opened: () => this.#opened(link), heard: (what) => this.#hear(what) };
+      const link = new Link(this.#options, hooks, this.#sealer);
       this.#link = link;
       await link.connect((offer) => this.#join(offer), CONNECT_MS);
       await link.closed;
@@ -261,9 +273,20 @@ export class Call extends Emitter<CallEvents> {
     }
   }
 
+  /** One for all connections, so that it knows the frames that it has opened before. */
+  #startSealer(): Promise<Sealer> {
+    return Sealer.start(this.#client, this.group, this.seq, {
+      changed: () => this.emit("change", this),
+      failed: (error) => {
+        this.error = error;
+        this.#giveUp(SHUT_OUT.includes(error.code) ? "removed" : "refused");
+      },
+    });
+  }
+
   #endsByError(): boolean {
     if (this.error === undefined || this.error.temporary) return false;
-    const isShutOut = ([Code.Forbidden, Code.Banned, Code.NotFound] as number[]).includes(this.error.code);
+    const isShutOut = SHUT_OUT.includes(this.error.code);
     if (this.error.code === Code.TargetNotFound) this.#finish("over");
     else this.#giveUp(isShutOut && this.state === "reconnecting" ? "removed" : "refused");
     return true;
@@ -271,7 +294,7 @@ export class Call extends Emitter<CallEvents> {
 
   async #join(offer: string): Promise<CallSeat> {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat });
+    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
     const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
     if (given.seat !== this.seat) this.#mutes = 0;
     this.seat = given.seat;
@@ -339,6 +362,7 @@ export class Call extends Emitter<CallEvents> {
     link?.send({});
     if (hasGoodbye) setTimeout(() => link?.close(), GOODBYE_MS);
     else link?.close();
+    this.#sealer?.close();
     for (const remove of this.#listeners) remove();
     this.end = why;
     this.sounds = [];

@@ -3,6 +3,7 @@ import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/p
 import { type FromForwarder, FromForwarderSchema, ToForwarderSchema } from "../gen/folkmoot/v1/call_channel_pb.ts";
 import type { CallSeat } from "../gen/folkmoot/v1/calls_pb.ts";
 import { shortOffer } from "./offer.ts";
+import type { Sealer } from "./sealer.ts";
 import type { CallOptions, CallSource, CallTracks } from "./types.ts";
 
 /** The receiving tracks. */
@@ -47,8 +48,8 @@ export class Link {
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #interrupted: ReturnType<typeof setTimeout> | undefined;
 
-  /** Throws if the platform has no WebRTC. */
-  constructor(options: CallOptions, hooks: LinkHooks) {
+  /** Throws if the platform has no WebRTC. With a `sealer`, no frame passes in either direction without it. */
+  constructor(options: CallOptions, hooks: LinkHooks, sealer?: Sealer) {
     const Peer = (options.RTCPeerConnection ?? globalThis.RTCPeerConnection) as typeof RTCPeerConnection | undefined;
     if (Peer === undefined) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
     this.closed = new Promise((resolve) => {
@@ -58,11 +59,14 @@ export class Link {
     this.#peer = peer;
     for (const [source, kind, sendEncodings] of SOURCES) {
       const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...(sendEncodings && { sendEncodings }) });
+      sealer?.attach(sender, source);
       this.#senders.set(source, sender);
     }
     const pictures = Math.min(options.pictures ?? PICTURES_MAX, PICTURES_MAX);
     for (let at = 0; at < VOICES + pictures; at++) {
-      this.#places.push(peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" }));
+      const place = peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" });
+      sealer?.attach(place.receiver, at < VOICES ? "voice" : "picture");
+      this.#places.push(place);
     }
     this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
     this.#channel.binaryType = "arraybuffer";

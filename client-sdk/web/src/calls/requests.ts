@@ -4,8 +4,9 @@ import { fullJitter } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { asError, Code, closedError, FolkmootError, LocalCode } from "../errors.ts";
 import { AnswerRingSchema, StartCallSchema } from "../gen/folkmoot/v1/calls_pb.ts";
-import { groupIdBytes, newClientMsgId, userIdBytes } from "../ids.ts";
+import { groupIdBytes, isEncrypted, newClientMsgId, userIdBytes } from "../ids.ts";
 import { readCall } from "./read.ts";
+import { checkSealing } from "./sealer.ts";
 
 /** A person waits for these requests, so they give up soon. */
 const ATTEMPTS = 5;
@@ -25,8 +26,10 @@ async function insist<T>(work: () => Promise<T>, random?: () => number): Promise
 
 /** Resolves with false if the call has ended, or another device of this user has answered first. */
 export async function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean): Promise<boolean> {
-  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept });
+  const seals = accept && isEncrypted(group);
+  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals });
   try {
+    if (seals) await insist(() => checkSealing(client, group));
     await insist(() => client.request({ case: "answerRing", value }, "ok"));
     return true;
   } catch (error) {
@@ -55,6 +58,7 @@ export async function startCall(
   const checkWanted = (): void => {
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
+  if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
   const ping = { $typeName: "folkmoot.v1.Ping" } as const;
   const { stamp } = await insist(() => client.request({ case: "ping", value: ping }, "pong"), random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };

@@ -3,7 +3,7 @@ import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
 import { asError } from "../errors.ts";
 import type { Group } from "../group.ts";
-import { isDirect, isEncrypted } from "../ids.ts";
+import { isDirect } from "../ids.ts";
 import { type CallInfo, readCall } from "./read.ts";
 import { answerRing } from "./requests.ts";
 
@@ -73,12 +73,13 @@ export class Rings extends Emitter<RingsEvents> {
 
   /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
   check(group: string): void {
-    if (!isEncrypted(group)) void this.#ask(group);
+    void this.#ask(group);
   }
 
   /**
    * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
-   * with false if the call has ended, or another device was first.
+   * with false if the call has ended, or another device was first. If this device cannot seal the calls of an encrypted
+   * conversation, it rejects as `Call.start` does, and the other devices ring on.
    */
   accept(call: CallInfo): Promise<boolean> {
     return this.#answer(call, true);

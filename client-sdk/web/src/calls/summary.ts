@@ -1,7 +1,7 @@
 /** What the message of a call says about it. This module does no I/O. */
 import type { Entry } from "../entry.ts";
 import type { CallValue } from "../gen/folkmoot/v1/entry_pb.ts";
-import { HOLDS_CALL } from "../limits.ts";
+import { CALL_TEXT, HOLDS_CALL } from "../limits.ts";
 
 /** The call that a message has begun. Times are in milliseconds since 1970. */
 export interface CallSummary {
@@ -22,7 +22,9 @@ export interface CallSummary {
 /** By their numbers in the protocol. */
 const ANSWERS = [undefined, "accepted", "declined"] as const;
 
-export const beginsCall = ({ header }: Entry): boolean => (header.holds & HOLDS_CALL) !== 0 && !header.cipher;
+/** No signature covers the bit, so an encrypted message also needs the text. */
+export const beginsCall = ({ header, text }: Entry): boolean =>
+  (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
 
 /** `own` is a `RingAnswer`. */
 export const summaryOf = (told?: CallValue, own = 0): CallSummary => ({

@@ -9,6 +9,15 @@ export type CallTrack = typeof globalThis extends { MediaStreamTrack: { prototyp
 export type CallSource = "microphone" | "camera" | "screen" | "screenSound";
 export type CallTracks = { readonly [Source in CallSource]?: CallTrack | undefined };
 
+/** @internal The key of a sealed call. */
+export interface CallKey {
+  /** Of the group key. */
+  readonly number: number;
+  readonly baseKey: Uint8Array;
+  /** False: it only opens frames, because a former member has it. */
+  readonly sends: boolean;
+}
+
 export interface CallOptions {
   /** The class to use, such as that of `react-native-webrtc`. Default: that of the browser. */
   readonly RTCPeerConnection?: (new (configuration: never) => unknown) | undefined;

@@ -8,6 +8,7 @@ import { SealedEntrySchema } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { type Message, messageOf } from "../view.ts";
+import { CallKeys } from "./call_keys.ts";
 import type { Device } from "./device.ts";
 import { isFromReader } from "./entries.ts";
 import { type Context, needSession } from "./host.ts";
@@ -32,6 +33,7 @@ function encrypted(group: string): string {
 
 export class Api extends Emitter<EncryptionEvents> implements Encryption {
   keyEvents: readonly KeyEvent[] = [];
+  readonly calls: CallKeys;
   readonly #context: Context;
   readonly #device: Device;
   readonly #trees: Trees;
@@ -45,6 +47,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     this.#trees = trees;
     this.#sweep = sweep;
     this.#opener = opener;
+    this.calls = new CallKeys(context, trees);
   }
 
   override emit<K extends keyof EncryptionEvents>(name: K, event: EncryptionEvents[K]): void {

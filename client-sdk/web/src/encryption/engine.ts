@@ -75,6 +75,7 @@ export class Engine {
         this.#opener.retry(status.group); // it may have further readers
         this.encryption.emit("status", status);
       },
+      changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
     });
     this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", undefined));
     this.#inbound = new Inbound(context, device, this.#opener);

@@ -1,4 +1,4 @@
-/** `@folkmoot/client/encryption`. Bundlers find the two files beside it by these forms of `new URL`. */
+/** `@folkmoot/client/encryption`. Bundlers find the three files beside it by these forms of `new URL`. */
 import { startInThread } from "./in_thread.ts";
 import type { KeysPort } from "./types.ts";
 import type { WorkerAnswer, WorkerCall } from "./worker.ts";
@@ -32,4 +32,9 @@ export async function startKeys(): Promise<KeysPort> {
       }),
     close: () => end("the worker was stopped"),
   };
+}
+
+/** The client calls this for each call. */
+export function startSealing(): unknown {
+  return new Worker(new URL("./call-worker.js", import.meta.url), { type: "module" });
 }

@@ -2,11 +2,12 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import { asError, Code, encryptionError, FolkmootError, protocolError } from "../errors.ts";
-import type { Send, Settled } from "../gen/folkmoot/v1/client_pb.ts";
+import type { StartCall } from "../gen/folkmoot/v1/calls_pb.ts";
+import { type Send, SendSchema, type Settled } from "../gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, Kind, PollRulesSchema } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
-import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdText } from "../ids.ts";
-import { OUTBOX_MAX } from "../limits.ts";
+import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdBytes, userIdText } from "../ids.ts";
+import { CALL_TEXT, OUTBOX_MAX } from "../limits.ts";
 import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
 import type { Device } from "./device.ts";
 import { boundOf, WRITTEN } from "./entries.ts";
@@ -24,6 +25,7 @@ const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
   "getMembers", "getGroup", "getSettings", "getProfile", "getBan", "digestRows", "updateSelf", "setGroupData",
   "watchPresence", "typing", "endPoll", "previewGroup", "joinBy", "changeInvite", "getInvites",
   "getBots", "getNotes", "getStickers", "getScheduled", "getGroupKeys", "getKeyCopies", "rekey", "giveUpLeaves",
+  "answerRing", "joinCall", "leaveCall",
 ]);
 /** The same for kinds of entries. */
 // biome-ignore format: a table
@@ -100,6 +102,8 @@ export class Outbound {
         return WRITTEN.has(request.value.kind)
           ? this.#sendMessage(session, group, request.value)
           : this.#sendEvent(session, group, request.value);
+      case "startCall":
+        return this.#startCall(session, group, request.value);
       case "reactTo":
         return sendWith(request, {
           emoji: await sealEmoji(core, trusted(await this.#message(group, request.value.seq)), request.value.emoji),
@@ -203,8 +207,30 @@ export class Outbound {
     return reply;
   }
 
+  /** The message of a call is signed like any other, together with the users whom the node will let it mention. */
+  async #startCall(session: Session, group: string, start: StartCall): Promise<PushBody> {
+    const users = isDirect(group) ? (await this.#trees.update(group)).readers.map(userIdBytes) : start.ring;
+    const ring = users.filter((user) => !sameBytes(user, session.welcome.user));
+    const plain = create(SendSchema, {
+      group: start.group,
+      clientMsgId: start.clientMsgId,
+      kind: Kind.MESSAGE,
+      mentions: ring,
+      body: toBinary(ContentSchema, create(ContentSchema, { text: CALL_TEXT })),
+    });
+    return this.#sendMessage(session, group, plain, ({ body, key, keyCheck }) => ({
+      case: "startCall",
+      value: { ...start, ring, body, key, keyCheck },
+    }));
+  }
+
   /** The home recognizes a repeated message by its id alone, so each attempt takes the newest key. */
-  async #sendMessage(session: Session, group: string, plain: Send): Promise<PushBody> {
+  async #sendMessage(
+    session: Session,
+    group: string,
+    plain: Send,
+    requestOf = (value: Send): Request => ({ case: "send", value }),
+  ): Promise<PushBody> {
     const send = withFilesAndPoll(plain);
     const header = boundOf(send.group, session.welcome.user, this.#context.host.device(), send);
     const id = hex(send.clientMsgId);
@@ -216,7 +242,7 @@ export class Outbound {
       const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
       const value = { ...send, body, cipher: Cipher.MLS, key: BigInt(number), keyCheck: check };
       try {
-        const reply = await session.forward({ case: "send", value });
+        const reply = await session.forward(requestOf(value));
         if (replyOf(reply, "sent").accepted)
           remember(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
         else this.#accepted.delete(id);

@@ -1,11 +1,13 @@
 /** Decides when the keys of a conversation are brought up to date, and encrypts with them. */
 import { create } from "@bufbuild/protobuf";
-import type { Header, Keys } from "../../wasm/keys.ts";
+import type { GroupKey, Header, Keys } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, type FolkmootError } from "../errors.ts";
+import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { GetGroupKeysSchema } from "../gen/folkmoot/v1/keys_pb.ts";
-import { groupIdBytes } from "../ids.ts";
+import { groupIdBytes, PLACED_LEN } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { type Device, noKeys } from "./device.ts";
+import { boundOf } from "./entries.ts";
 import { ask, type Context } from "./host.ts";
 import { askAgainAfter } from "./timers.ts";
 import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.ts";
@@ -42,6 +44,8 @@ interface Active {
 export interface TreeHooks {
   learned(group: string, keys: ReadonlyMap<number, Uint8Array>): Promise<void>;
   checked(status: ConversationKeys): void;
+  /** Without `group`: any may have. `isUnfit`: its key must not be used any more. */
+  changed(group: string | undefined, isUnfit: boolean): void;
 }
 
 export class Trees {
@@ -77,6 +81,7 @@ export class Trees {
 
   /** The keys or the members of an open group may have changed. */
   changed(group: string): void {
+    this.#hooks.changed(group, false);
     const active = this.#active.get(group);
     if (active === undefined) return;
     active.isCurrent = false;
@@ -104,12 +109,14 @@ export class Trees {
   }
 
   allChanged(): void {
+    this.#hooks.changed(undefined, false);
     for (const group of this.#active.keys()) this.changed(group);
   }
 
   /** The home has refused the key. */
   refused(group: string): void {
     this.#oldKeys.add(group);
+    this.#hooks.changed(group, true);
   }
 
   async lastStatus(group: string): Promise<ConversationKeys> {
@@ -141,6 +148,18 @@ export class Trees {
         return seal();
       });
     });
+  }
+
+  /** The key with which a message would be sealed now. Only `seal` tells whether the tree has passed all checks. */
+  async checkedKey(group: string): Promise<GroupKey> {
+    const { core, vault } = this.#context;
+    const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
+    const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
+    const { check } = await this.seal(group, header, new Uint8Array(), 0);
+    const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
+    const { key } = await core.call("describe", { conversation });
+    if (key?.check !== check) throw encryptionError("keys_busy", "the key has just changed: try again", true);
+    return key;
   }
 
   /** The home would refuse an old key, but only after the message has reached its disk. */

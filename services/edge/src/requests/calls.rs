@@ -8,21 +8,23 @@ use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};
 use folkmoot_ports::rings::ring_of;
 use folkmoot_wire::entry::{APPEND_CALL, holds};
-use folkmoot_wire::limits::calls::{JOINS_PER_MINUTE, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE};
+use folkmoot_wire::limits::calls::{
+    JOINS_PER_MINUTE, MESSAGE_BYTES, OFFER_BYTES, RUNG, SEATS, STARTS_PER_MINUTE,
+};
 use folkmoot_wire::proto::call_request::What;
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerCall, AnswerRing, Append, CallInfo, CallReply, ClaimedSession, Content, DescribeCall,
-    GetCall, GroupKind, GroupValue, JoinCall, LeaveCall, LeaveSeat, MoveCall, NewCall, Ok as Done,
-    StartCall, TakeSeat,
+    AnswerCall, AnswerRing, Append, CallInfo, CallReply, Cipher, ClaimedSession, Content,
+    DescribeCall, EncryptedParts, GetCall, GroupKind, GroupValue, JoinCall, LeaveCall, LeaveSeat,
+    MoveCall, NewCall, Ok as Done, StartCall, TakeSeat,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 use prost::Message;
 use tokio::time::Instant;
 
-use super::arguments::{check_count, group_id, too_many, user_id};
+use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use super::ok_or_refusal;
 use super::send::{check_id, new_append};
 use crate::calls::Calls;
@@ -48,15 +50,13 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
         return Err(too_many(&what, wait));
     }
     session.member(group).await?;
-    let content = Content {
-        text: FALLBACK_TEXT.to_owned(),
-        fallback: true,
-        ..Content::default()
-    };
+    let (body, cipher, encrypted) = message_of(group, &request)?;
     let append = Append {
         client_msg_id: request.client_msg_id,
         kind: APPEND_CALL,
-        body: content.encode_to_vec().into(),
+        body,
+        cipher: cipher as i32,
+        encrypted,
         holds: holds::CALL,
         mentions: rung(session, group, &request.ring).await?,
         call: Some(NewCall {
@@ -71,6 +71,41 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
         calls.note_start(CallId { group, seq }, session.user).await;
     }
     Ok(reply)
+}
+
+/// The body of a call's message. In an encrypted conversation, only a member's device can write one.
+fn message_of(
+    group: GroupId,
+    request: &StartCall,
+) -> Result<(Bytes, Cipher, Option<Box<EncryptedParts>>), Fault> {
+    check_seals(group, !request.body.is_empty())?;
+    if group.is_encrypted() {
+        check_count("bytes of the body", request.body.len(), MESSAGE_BYTES)?;
+        let parts = EncryptedParts {
+            key: request.key,
+            key_check: request.key_check,
+            ..EncryptedParts::default()
+        };
+        return Ok((request.body.clone(), Cipher::Mls, Some(Box::new(parts))));
+    }
+    if !request.body.is_empty() {
+        return Err(invalid("body: only for calls in encrypted conversations"));
+    }
+    let content = Content {
+        // Without `fallback`: released clients hide such a text, and would show an empty message.
+        text: FALLBACK_TEXT.to_owned(),
+        ..Content::default()
+    };
+    Ok((content.encode_to_vec().into(), Cipher::None, None))
+}
+
+/// A node cannot tell sealed frames from others. This keeps a client from sending plain ones by mistake.
+fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
+    if group.is_encrypted() && !seals {
+        let detail = "the conversation is encrypted, and this client does not encrypt calls";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
 }
 
 /// The users whom a new call rings.
@@ -146,6 +181,8 @@ pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Bo
         group: group_id(&request.group)?,
         seq: request.seq,
     };
+    // Accepting ends the ring on the user's other devices, which might have been able to join.
+    check_seals(call.group, request.seals || !request.accept)?;
     propose(session, call, answer_of(session, request.accept, false)).await
 }
 
@@ -165,6 +202,7 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
         group: group_id(&request.group)?,
         seq: request.seq,
     };
+    check_seals(call.group, request.seals)?;
     let cluster_port = &session.core.cluster_port;
     let former = forwarder_of(session, call).await?;
     let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;

@@ -24,7 +24,6 @@ pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
         Request::WriteNote(write) => (&write.group, "notes"),
         Request::AddSticker(add) => (&add.group, "stickers"),
         Request::SendPacket(packet) => (&packet.group, "red packets"),
-        Request::StartCall(start) => (&start.group, "calls"),
         Request::TellMember(tell) => (&tell.group, "private notices"),
         Request::UpdateProfile(update) => (&update.group, "profile that clients edit"),
         Request::ChangeSettings(settings) if settings.change.as_ref().is_some_and(has_text) => {

@@ -10,8 +10,8 @@ use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::calls::{CallId, Forwarder, Joining, Roster, SeatRights};
 use folkmoot_wire::limits::calls::{
-    FIRST_PAUSE_MS, MOVE_PAUSE_MS, ONLY_LISTENERS, RING_MS, SEAT_KEPT, STARTS_PER_MINUTE,
-    TEST_TIME, UNCONFIRMED,
+    FIRST_PAUSE_MS, MESSAGE_BYTES, MOVE_PAUSE_MS, ONLY_LISTENERS, RING_MS, SEAT_KEPT,
+    STARTS_PER_MINUTE, TEST_TIME, UNCONFIRMED,
 };
 use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::client_frame::Request;
@@ -27,6 +27,7 @@ use prost::Message;
 use tokio::time::sleep;
 
 use super::client::{Client, error, hello};
+use super::encrypted::with_group;
 use super::fixtures::SECRET;
 use super::receipts::raise_apply_version;
 use super::responses::responses;
@@ -150,8 +151,8 @@ async fn try_start(client: &mut Client, group: GroupId, ring: Vec<Bytes>) -> Bod
     let start = StartCall {
         group: group.to_bytes(),
         client_msg_id: client.new_id(),
-        camera: false,
         ring,
+        ..StartCall::default()
     };
     client.call(Request::StartCall(start)).await
 }
@@ -175,6 +176,7 @@ async fn join_with(client: &mut Client, call: CallId, seat: u64, offer: &str) ->
         group: call.group.to_bytes(),
         seq: call.seq,
         offer: offer.to_owned(),
+        seals: false,
         seat,
     };
     match client.call(Request::JoinCall(join)).await {
@@ -185,7 +187,12 @@ async fn join_with(client: &mut Client, call: CallId, seat: u64, offer: &str) ->
 
 async fn answer(client: &mut Client, CallId { group, seq }: CallId, accept: bool) {
     let group = group.to_bytes();
-    let answer = Request::AnswerRing(AnswerRing { group, seq, accept });
+    let answer = Request::AnswerRing(AnswerRing {
+        group,
+        seq,
+        accept,
+        seals: false,
+    });
     assert!(matches!(client.call(answer).await, Body::Ok(_)));
 }
 
@@ -452,5 +459,69 @@ async fn a_seat_ends_a_minute_after_its_token_unless_a_new_session_renews_it() {
     assert_eq!(join_with(&mut ann, call, 1, "").await, Ok(1));
     assert_eq!(join_with(&mut ann, call, 2, "").await, Err(Code::NotFound));
     sleep(Duration::from_secs(180)).await;
+    assert_eq!(lists.senders(), [(1, true)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_client_that_seals_takes_part_in_a_call_of_an_encrypted_conversation() {
+    let lists = Arc::new(Lists::default());
+    let (_world, mut ann, mut bob, group) = with_group(EdgeOptions {
+        forwarder: Some(Arc::<Lists>::clone(&lists)),
+        ..EdgeOptions::default()
+    })
+    .await;
+    bob.join(group, "bob").await;
+    sleep(CHECKED).await;
+    ann.rekey(group, 2, Some(&bob)).await;
+    let plain = try_start(&mut ann, group, Vec::new()).await;
+    assert_eq!(error(plain).0, Code::Forbidden);
+    let open = open_direct(&mut ann, &bob).await;
+    let mut start_with = async |group: GroupId, bytes: usize| {
+        let start = StartCall {
+            group: group.to_bytes(),
+            client_msg_id: ann.new_id(),
+            body: vec![0xff; bytes].into(),
+            key: 2,
+            key_check: 2,
+            ..StartCall::default()
+        };
+        ann.call(Request::StartCall(start)).await
+    };
+    assert_eq!(error(start_with(open, 200).await).0, Code::Invalid);
+    let long = start_with(group, MESSAGE_BYTES + 1).await;
+    assert_eq!(error(long).0, Code::TooLarge);
+    let Body::Sent(sent) = start_with(group, 200).await else {
+        panic!("no call");
+    };
+
+    let seq = sent.seq;
+    let requests = |seals| {
+        let answer = AnswerRing {
+            group: group.to_bytes(),
+            seq,
+            accept: true,
+            seals,
+        };
+        let join = JoinCall {
+            group: group.to_bytes(),
+            seq,
+            offer: "v=0".to_owned(),
+            seat: 0,
+            seals,
+        };
+        [Request::AnswerRing(answer), Request::JoinCall(join)]
+    };
+    for request in requests(false) {
+        assert_eq!(error(bob.call(request).await).0, Code::Forbidden);
+    }
+    assert!(lists.senders().is_empty());
+    answer(&mut bob, CallId { group, seq }, false).await;
+    for request in requests(true) {
+        let reply = bob.call(request).await;
+        assert!(
+            matches!(reply, Body::Ok(_) | Body::CallSeat(_)),
+            "{reply:?}"
+        );
+    }
     assert_eq!(lists.senders(), [(1, true)]);
 }

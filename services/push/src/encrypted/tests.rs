@@ -38,6 +38,12 @@ fn a_device_without_the_own_keys_neither_sees_nor_counts_encrypted_conversations
     all.insert(normal, Conversation::default());
     assert_eq!(*readers.conversations(&reader, &all), all);
     assert!(readers.conversations(&other, &all).keys().eq([&normal]));
+    let rung_in = |device| {
+        all.keys()
+            .filter(|group| readers.may_know(device, **group))
+            .count()
+    };
+    assert_eq!((rung_in(&reader), rung_in(&other)), (2, 1));
     let unread = Unread {
         badge: 5,
         encrypted: 3,

@@ -9,7 +9,7 @@ import { useMute } from "../group/muted.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
-import { type Group, isEncrypted, Role } from "../sdk.ts";
+import { type Group, Role } from "../sdk.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
 import { useHasCalls, usePhone } from "./phone.ts";
 import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
@@ -24,7 +24,7 @@ function useMayCall(group: Group): boolean {
   const isAllowed = conversation !== undefined && mayWrite && mute === undefined && !blocked;
   const isCaller =
     useRole(group) >= Role.ADMIN ? settings?.callers !== "nobody" : (settings?.callers ?? "everybody") === "everybody";
-  return hasCalls && isAllowed && isCaller && !isAlone && !isEncrypted(group.id);
+  return hasCalls && isAllowed && isCaller && !isAlone;
 }
 
 export function CallButtons({ group }: { group: Group }) {

@@ -29,8 +29,12 @@ export interface Plan {
 export type Size = "bar" | "half" | "full";
 
 function explainFailure(error: unknown): string {
-  const mustWait = error instanceof FolkmootError && error.code === Code.SlowMode;
-  return mustWait ? words().mustWait(Math.ceil(error.retryAfterMs / 60_000)) : t.somethingFailed(reason(error));
+  if (!(error instanceof FolkmootError)) return t.somethingFailed(reason(error));
+  const w = words();
+  if (error.code === Code.SlowMode) return w.mustWait(Math.ceil(error.retryAfterMs / 60_000));
+  if (error.code === Code.GroupFull) return w.full;
+  const notSealed: Record<string, string> = w.notSealed;
+  return notSealed[error.name] ?? t.somethingFailed(reason(error));
 }
 
 export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
@@ -185,7 +189,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   async #explainEnd({ end = "over", error, group, seq }: Call): Promise<string | undefined> {
     const w = words();
     if (end === "left") return undefined;
-    if (end === "refused") return error?.code === Code.GroupFull ? w.full : t.somethingFailed(reason(error));
+    if (end === "refused") return explainFailure(error);
     if (end !== "over" || !this.isRinging) return w[end];
     const known = this.#summary;
     const summary = known?.endedAt ? known : await readCallSummary(this.#chat.client, group, seq).catch(() => known);

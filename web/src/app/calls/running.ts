@@ -1,10 +1,10 @@
 /** Who is in the call of a group, for those who are not. */
 import { useEffect, useState } from "react";
 import { type CallInfo, readCall } from "../../../../client-sdk/web/src/calls/read.ts";
-import { useChat } from "../chat.ts";
+import { useChat, useConversation } from "../chat.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { isolated, useNamesIn } from "../names.ts";
-import type { Group, GroupSettings } from "../sdk.ts";
+import { type Group, type GroupSettings, isDirect } from "../sdk.ts";
 import { words } from "./texts.ts";
 
 /** No push says who comes and goes. */
@@ -39,12 +39,17 @@ export function useRunningCall(group: Group, seq: number | undefined): CallInfo 
   return call?.seq === seq ? call : undefined;
 }
 
-/** Such as "Call: Ann, Cem and 3 more". */
+/** Such as "Call: Ann, Cem and 3 more", or in a direct chat "Ann is calling". */
 export function useWhoIsIn(group: Group, call: CallInfo | undefined): string {
   const nameOf = useNamesIn(group);
+  const peer = useConversation(group.id)?.peer;
   const { people = [], seats = 0 } = call ?? {};
   const users = [...new Map(people.map(({ user, name }) => [user, name]))];
   const names = users.slice(0, NAMED_MOST).map(([user, name]) => isolated(nameOf(user, name)));
+  if (isDirect(group.id)) {
+    const waits = users.length === 1 && users[0]?.[0] === peer;
+    return waits ? words().calls(names.join("")) : words().isRunning;
+  }
   const more = users.length - names.length + Math.max(0, seats - people.length);
   return names.length === 0 ? words().isRunning : words().inCall(names, more);
 }

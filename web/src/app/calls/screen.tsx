@@ -4,6 +4,7 @@ import { useConversation } from "../chat.ts";
 import { PHONE, useEvents, useMedia } from "../hooks.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
+import { Icon } from "../parts/icon.tsx";
 import { Dialog, tell, useBackCloses } from "../parts/popover.tsx";
 import { length } from "../preferences.ts";
 import { go, onRoute, routeNow } from "../route.ts";
@@ -44,6 +45,7 @@ function stateInWords({ call, devices, isRinging, isDirect }: OwnCall): string {
   if (call.state === "reconnecting") return w.reconnecting;
   if (isRinging) return w.ringing;
   if (call.state !== "connected") return w.connecting;
+  if (call.waitsForKey) return w.waitsForKey;
   return call.seats > 1 ? "" : isDirect ? w.connecting : w.alone;
 }
 
@@ -124,6 +126,7 @@ export function CallScreen({ own }: { own: OwnCall }) {
   const [chosenLayout, chooseLayout] = useState<"grid" | "speaker">();
   const hasScreen = call?.people.some(({ seat, screen }) => screen && seat !== call.seat) === true;
   const showsSpeaker = chosenLayout === undefined ? hasScreen : chosenLayout === "speaker";
+  const hasPictures = own.devices.isOn("camera") || call?.people.some(({ camera, screen }) => camera || screen);
   const isBar = size === "bar";
   const covers = size === "full" || (isNarrow && !isBar);
   const state = stateInWords(own);
@@ -141,7 +144,7 @@ export function CallScreen({ own }: { own: OwnCall }) {
   return (
     <section
       ref={box}
-      className={`call is-${covers ? "full" : size}`}
+      className={`call is-${covers ? "full" : size}${hasPictures ? "" : " is-voices"}`}
       role={covers ? "main" : undefined}
       tabIndex={-1}
       aria-label={w.callWith(title)}
@@ -159,6 +162,12 @@ export function CallScreen({ own }: { own: OwnCall }) {
             </button>
           </strong>
           <small>
+            {call?.isSealed && (
+              <span className="call-sealed" title={w.sealed}>
+                <Icon name="lock" size={12} />
+                <span className={isNarrow && isBar ? "unseen" : undefined}>{w.sealed} · </span>
+              </span>
+            )}
             <span role="status">{state}</span>
             {state === "" && since !== undefined && <Clock since={since} />}
           </small>

@@ -103,6 +103,18 @@ const en = {
   lost: "The connection to the call was lost.",
   unreachable: "The call cannot connect. This network or the server's firewall blocks it.",
 
+  sealed: "End-to-end encrypted",
+  waitsForKey: "Waiting for the key…",
+  notSealed: {
+    cannot_seal: "This browser cannot encrypt calls. Update it, or use another one.",
+    no_encryption: "This page cannot open encrypted conversations, and so cannot take part in their calls.",
+    no_keys: "This device does not have your keys, so it cannot take part in this encrypted call.",
+    waiting: "A member has to let you into this conversation before you can take part in its calls.",
+    unconfirmed: "A member’s safety number has changed. Check it in the conversation before you call or join.",
+    alone: "The other person has no device with keys, so you cannot call them here.",
+    stuck: "The keys of this conversation are unusable. It has no calls until an admin restarts them.",
+  },
+
   test: "Test calls",
   testing: "Testing…",
   ways: {
@@ -211,6 +223,18 @@ const zh: typeof en = {
   full: "通话人数已满。",
   lost: "与通话的连接已中断。",
   unreachable: "无法连接通话。当前网络或服务器的防火墙阻止了连接。",
+
+  sealed: "端到端加密",
+  waitsForKey: "正在等待密钥…",
+  notSealed: {
+    cannot_seal: "此浏览器无法加密通话。请更新浏览器，或换一个浏览器。",
+    no_encryption: "此页面无法打开加密会话，因此无法参加其中的通话。",
+    no_keys: "本设备没有你的密钥，因此无法参加这次加密通话。",
+    waiting: "需要有成员先让你进入此会话，你才能参加其中的通话。",
+    unconfirmed: "有成员的安全码已变化。请先在会话中核对，再发起或加入通话。",
+    alone: "对方没有带密钥的设备，因此无法在这里通话。",
+    stuck: "此会话的密钥已无法使用。管理员重置密钥之前无法通话。",
+  },
 
   test: "测试通话",
   testing: "正在测试…",

@@ -26,7 +26,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
   const settings = useSettings(group);
   const role = useRole(group);
   const [asks, setAsks] = useState(false);
-  const hasCalls = useChat().client.welcome?.calls === true && !isEncrypted(group.id);
+  const hasCalls = useChat().client.welcome?.calls === true;
   if (settings === undefined) return <p className="panel-help">{t.loading}</p>;
   const set = async (change: SettingsChange): Promise<boolean> => {
     try {

@@ -1,0 +1,115 @@
+/** Seals and opens the frames of one device in one call. `docs/protocol-calls.md` has the format. */
+import { type Bytes, decrypt, deriveKey, encrypt, type FrameKey, joined, numberOf, readHeader } from "./sframe.ts";
+import type { CallKey, CallSource } from "./types.ts";
+
+/** After a rekey, the frames of those who have not followed it yet open for this time. */
+const OLD_KEY_MS = 10_000;
+const KEYS_MAX = 16;
+/** For each key. A further one replaces the one that was opened longest ago. */
+const STREAMS_MAX = 2_000;
+/** A frame may arrive so many counters late. The layers of a camera share one counter. */
+const WINDOW = 1_024n;
+
+/** Their numbers in a KID. */
+const TRACKS: readonly CallSource[] = ["microphone", "camera", "screen", "screenSound"];
+
+export const isPicture = (source: CallSource): boolean => source === "camera" || source === "screen";
+export const isKeyFrame = (frame: Uint8Array): boolean => ((frame[0] ?? 1) & 1) === 0;
+/** Forwarders and browsers read the first bytes of VP8 before anybody has opened the frame. */
+const clearBytes = (frame: Bytes, isVideo: boolean): number => (!isVideo ? 0 : isKeyFrame(frame) ? 10 : 3);
+const drawn = (bytes: number): bigint => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
+
+interface Sent {
+  readonly key: Promise<FrameKey>;
+  counter: bigint;
+}
+
+interface Received {
+  readonly key: FrameKey;
+  highest: bigint;
+  /** Bit n: the counter `highest` - n was opened. */
+  seen: bigint;
+}
+
+interface Held {
+  /** The lowest 16 bits of the number of the group key. */
+  readonly number: bigint;
+  readonly baseKey: Bytes;
+  readonly sent: Map<CallSource, Sent>;
+  readonly received: Map<bigint, Received>;
+  /** A `Date.now()`, because timers stand still while a device sleeps. */
+  until: number;
+}
+
+/** Notes a counter. False if it has come before, or is too old to tell. */
+function isNew(stream: Received, counter: bigint): boolean {
+  const ahead = counter - stream.highest;
+  if (ahead > 0n) {
+    stream.seen = ahead < WINDOW ? BigInt.asUintN(Number(WINDOW), stream.seen << ahead) : 0n;
+    stream.highest = counter;
+  }
+  const age = stream.highest - counter;
+  if (age >= WINDOW || (stream.seen >> age) & 1n) return false;
+  stream.seen |= 1n << age;
+  return true;
+}
+
+export class Frames {
+  /** The newest first. */
+  #keys: Held[] = [];
+  #sends = false;
+  readonly #lacksKey: () => void;
+
+  /** Calls `lacksKey` for each frame that names a key which this device does not have. */
+  constructor(lacksKey: () => void) {
+    this.#lacksKey = lacksKey;
+  }
+
+  take({ number, baseKey, sends }: CallKey): void {
+    const [newest] = this.#keys;
+    this.#sends = sends;
+    if (newest?.baseKey.join() === baseKey.join()) return;
+    if (newest !== undefined) newest.until = Date.now() + OLD_KEY_MS;
+    const streams = { sent: new Map(), received: new Map() };
+    const held = { number: BigInt(number) & 0xffffn, baseKey: baseKey.slice(), until: Infinity, ...streams };
+    this.#keys = [held, ...this.#keys].slice(0, KEYS_MAX);
+  }
+
+  /** Undefined: the frame must not leave. */
+  async seal(source: CallSource, frame: Bytes): Promise<Bytes | undefined> {
+    const [held, clear] = [this.#keys[0], clearBytes(frame, isPicture(source))];
+    if (held === undefined || !this.#sends || frame.length <= clear) return undefined;
+    // Drawn, because a node could give two devices the same seat, and a page forgets its counters.
+    const stream = held.sent.get(source) ?? {
+      key: deriveKey(held.baseKey, (drawn(5) << 24n) | (BigInt(TRACKS.indexOf(source)) << 16n) | held.number),
+      counter: drawn(7),
+    };
+    held.sent.set(source, stream);
+    const [counter, start] = [stream.counter++, frame.subarray(0, clear)];
+    return joined(start, await encrypt(await stream.key, counter, start, frame.subarray(clear)));
+  }
+
+  /** Undefined: the frame must not be played. */
+  async open(isVideo: boolean, frame: Bytes): Promise<{ kid: bigint; plain: Bytes } | undefined> {
+    const clear = clearBytes(frame, isVideo);
+    const [start, sealed] = [frame.subarray(0, clear), frame.subarray(clear)];
+    const header = readHeader(sealed);
+    if (header === undefined) return undefined;
+    const { kid, counter } = header;
+    const source = TRACKS[Number((kid >> 16n) & 0xffn)];
+    if (source === undefined || isPicture(source) !== isVideo) return undefined;
+    this.#keys = this.#keys.filter(({ until }) => Date.now() < until);
+    const held = this.#keys.find(({ number }) => number === (kid & 0xffffn));
+    if (held === undefined) return void this.#lacksKey();
+    const { received, baseKey } = held;
+    const key = received.get(kid)?.key ?? (await deriveKey(baseKey, kid));
+    const plain = await decrypt(key, header, start, sealed);
+    if (plain === undefined) return undefined;
+    // Only now, so that nobody without the key can push a stream out.
+    const stream = received.get(kid) ?? { key, highest: counter, seen: 0n };
+    received.delete(kid);
+    received.set(kid, stream);
+    if (received.size > STREAMS_MAX) received.delete(received.keys().next().value as bigint);
+    return isNew(stream, counter) ? { kid, plain: joined(start, plain) } : undefined;
+  }
+}

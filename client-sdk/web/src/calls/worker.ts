@@ -1,0 +1,67 @@
+/** The worker of a sealed call. Each frame passes it, between the codec and the network. */
+import { Frames, isKeyFrame } from "./frames.ts";
+import type { Bytes } from "./sframe.ts";
+import type { CallKey, CallSource } from "./types.ts";
+
+/** What a track is for: it sends a source, or it is a place. */
+export type Purpose = CallSource | "voice" | "picture";
+export type WorkerNews = "ready" | "lacksKey";
+
+interface Frame {
+  data: ArrayBuffer;
+}
+
+interface Transformer {
+  readonly options: { readonly purpose: Purpose };
+  readonly readable: ReadableStream<Frame>;
+  readonly writable: WritableStream<Frame>;
+  sendKeyFrameRequest?(): Promise<void>;
+}
+
+/** The shortest time between two requests for a newer key. */
+const ASK_MS = 2_000;
+
+const tell = (news: WorkerNews): void => postMessage(news);
+let askedAt = -Infinity;
+const frames = new Frames(() => {
+  if (performance.now() - askedAt < ASK_MS) return;
+  askedAt = performance.now();
+  tell("lacksKey");
+});
+
+function changeOf(transformer: Transformer): (frame: Bytes) => Promise<Bytes | undefined> {
+  const { purpose } = transformer.options;
+  if (purpose !== "voice" && purpose !== "picture") return (frame) => frames.seal(purpose, frame);
+  let lastKid: bigint | undefined;
+  return async (frame) => {
+    const opened = await frames.open(purpose === "picture", frame);
+    if (opened === undefined) return undefined;
+    // A rekey can cost frames, and a decoder would wait for them for seconds.
+    if (purpose === "picture" && opened.kid !== lastKid && !isKeyFrame(frame))
+      transformer.sendKeyFrameRequest?.().catch(() => {});
+    lastKid = opened.kid;
+    return opened.plain;
+  };
+}
+
+addEventListener("message", ({ data }: MessageEvent<CallKey>) => frames.take(data));
+
+addEventListener("rtctransform", (event) => {
+  const { transformer } = event as unknown as { transformer: Transformer };
+  const change = changeOf(transformer);
+  const stream = new TransformStream<Frame, Frame>({
+    async transform(frame, next) {
+      const changed = await change(new Uint8Array(frame.data));
+      if (changed === undefined) return;
+      frame.data = changed.buffer;
+      next.enqueue(frame);
+    },
+  });
+  // It ends with its connection.
+  transformer.readable
+    .pipeThrough(stream)
+    .pipeTo(transformer.writable)
+    .catch(() => {});
+});
+
+tell("ready");

@@ -1,0 +1,177 @@
+/** Gives calls their keys. As for messages, they come from a checked tree, and never from a copy, which a node can make. */
+import { create } from "@bufbuild/protobuf";
+import { hkdf } from "@noble/hashes/hkdf.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { concatBytes, utf8ToBytes } from "@noble/hashes/utils.js";
+import type { GroupKey } from "../../wasm/keys.ts";
+import type { CallKey } from "../calls/types.ts";
+import { asError, canSucceedLater, encryptionError, type FolkmootError } from "../errors.ts";
+import { GetGroupKeysSchema } from "../gen/folkmoot/v1/keys_pb.ts";
+import { groupIdBytes } from "../ids.ts";
+import { ask, type Context } from "./host.ts";
+import { checkAccess, type Trees } from "./trees.ts";
+
+/** A call asks the home this often, because a push can be lost, and a closed group gets none. */
+const LOOK_MS = 5_000;
+/** After a leave, a call waits up to this time for each member, so that they do not all rekey at once. */
+const REKEY_MS_EACH = 20;
+const WORKER_MS = 20_000;
+
+/** SFrame's base key for the call of this message. */
+export function baseKeyOf(groupKey: Uint8Array, group: string, seq: number): Uint8Array {
+  const call = new DataView(new ArrayBuffer(8));
+  call.setBigUint64(0, BigInt(seq));
+  const info = concatBytes(utf8ToBytes("folkmoot v1 call"), groupIdBytes(group), new Uint8Array(call.buffer));
+  return hkdf(sha256, groupKey, undefined, info, 32);
+}
+
+/** A message waits in the outbox until somebody has removed such an obstacle. A call does not. */
+async function updateOrRefuse(trees: Trees, group: string): Promise<void> {
+  const status = await trees.update(group);
+  try {
+    checkAccess(status);
+  } catch (error) {
+    const { name, message } = asError(error);
+    throw encryptionError(name, message, false);
+  }
+}
+
+export interface WatchHooks {
+  key(key: CallKey): void;
+  /** This device gets no further key. */
+  failed(error: FolkmootError): void;
+}
+
+/** Follows the key of one call. */
+export class KeyWatch {
+  static #lastId = 0;
+  readonly group: string;
+  isStopped = false;
+  readonly #id = ++KeyWatch.#lastId;
+  readonly #context: Context;
+  readonly #trees: Trees;
+  readonly #seq: number;
+  readonly #hooks: WatchHooks;
+  #key: GroupKey | undefined;
+  #sends = false;
+  /** Counts the news that forbid the key. A key that was fetched before the last one may be the forbidden one. */
+  #refusals = 0;
+  /** Something may have changed that the home does not show, such as the trust in a contact. */
+  #isDoubted = false;
+
+  constructor(context: Context, trees: Trees, group: string, seq: number, hooks: WatchHooks) {
+    this.#context = context;
+    this.#trees = trees;
+    this.group = group;
+    this.#seq = seq;
+    this.#hooks = hooks;
+    this.#run("take", 0, () => this.#take());
+    this.look(LOOK_MS);
+  }
+
+  /** Asks the home whether there is a newer key. */
+  look(afterMs = 0): void {
+    this.#run("check", afterMs, async () => {
+      this.look(LOOK_MS);
+      const value = create(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
+      const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      if (home === undefined) return;
+      const [number, isLeaving] = [this.#key?.number ?? 0, home.leaving.length > 0];
+      if (isLeaving || home.oldest > number) this.#refuse();
+      if (this.#sends && !this.#isDoubted && home.check === this.#key?.check) return;
+      const most = isLeaving ? REKEY_MS_EACH * home.holders.length : 0;
+      this.#run("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#take());
+    });
+  }
+
+  /** `isUnfit`: this device knows that nobody may use the key any more, whatever the home says. */
+  changed(isUnfit: boolean): void {
+    this.#isDoubted = true;
+    if (isUnfit) this.#refuse();
+    this.look();
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  #refuse(): void {
+    this.#refusals++;
+    this.#sends = false;
+    this.#tell();
+  }
+
+  async #take(): Promise<void> {
+    const refusals = this.#refusals;
+    this.#isDoubted = false;
+    try {
+      await updateOrRefuse(this.#trees, this.group);
+      this.#key = await this.#trees.checkedKey(this.group);
+    } catch (error) {
+      this.#isDoubted = true;
+      throw error;
+    }
+    this.#sends = refusals === this.#refusals;
+    this.#tell();
+  }
+
+  #tell(): void {
+    if (this.#key === undefined || this.isStopped) return;
+    const { number, key } = this.#key;
+    this.#hooks.key({ number, baseKey: baseKeyOf(key, this.group, this.#seq), sends: this.#sends });
+  }
+
+  #run(what: string, ms: number, work: () => Promise<void>): void {
+    this.#context.timers.run(`${what} the key of call ${this.#id}`, ms, async () => {
+      try {
+        if (!this.isStopped) await work();
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (canSucceedLater(error)) throw error;
+        this.#refuse();
+        if (!this.isStopped) this.#hooks.failed(error);
+      }
+    });
+  }
+}
+
+export class CallKeys {
+  readonly #context: Context;
+  readonly #trees: Trees;
+  #watches: KeyWatch[] = [];
+
+  constructor(context: Context, trees: Trees) {
+    this.#context = context;
+    this.#trees = trees;
+  }
+
+  /** Rejects unless this device can write in the conversation. */
+  check(group: string): Promise<void> {
+    return updateOrRefuse(this.#trees, group);
+  }
+
+  /** Resolves when the worker that seals frames listens. */
+  async startWorker(): Promise<Worker> {
+    const worker = (await this.#context.host.options.encryption?.())?.startSealing?.() as Worker | undefined;
+    const hasStarted = await new Promise<boolean>((resolve) => {
+      if (worker === undefined) return resolve(false);
+      worker.onmessage = () => resolve(true);
+      worker.onerror = () => resolve(false);
+      setTimeout(resolve, WORKER_MS, false);
+    });
+    if (worker !== undefined && hasStarted) return worker;
+    worker?.terminate();
+    throw encryptionError("not_loaded", "cannot load call-worker.js", true);
+  }
+
+  watch(group: string, seq: number, hooks: WatchHooks): KeyWatch {
+    const watch = new KeyWatch(this.#context, this.#trees, group, seq, hooks);
+    this.#watches = [...this.#watches.filter(({ isStopped }) => !isStopped), watch];
+    return watch;
+  }
+
+  /** The keys or the members of a conversation may have changed; without `group`, those of any. */
+  changed(group: string | undefined, isUnfit: boolean): void {
+    for (const watch of this.#watches) if ((group ?? watch.group) === watch.group) watch.changed(isUnfit);
+  }
+}
