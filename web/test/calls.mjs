@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { hears, watches, withCamera } from "./calls/media.mjs";
-import { office, step, User } from "./user.mjs";
+import { office, step, User, WRITE } from "./user.mjs";
 
 const WithCamera = withCamera(Browser);
 
@@ -66,6 +66,8 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.press("Mute", ".call");
     await ann.sees(`document.querySelector(".call-tile:not(.is-own) [aria-label=Muted]")`, "that Bob is muted");
     await bob.press("Minimize the call", ".call");
+    // A hidden field takes no text.
+    await bob.sees(`document.querySelector("${WRITE}")?.checkVisibility({ visibilityProperty: true })`, "the chat");
     await bob.say("Can you read this?");
     await ann.reads("Can you read this?", ".timeline");
     await bob.shot("call-bar-phone");
