@@ -101,6 +101,7 @@ commands! {
         Tell:           private::send_notice,       APPLY_CHAT, "not all nodes support private notices yet";
         ChangePush:     push::change,               APPLY_CHAT, "not all nodes support push notifications yet";
         ChangePushWithKey: push::change,            APPLY_PUSH_KEYS, "not all nodes support sealed push notifications yet: try again after the upgrade";
+        ChangePushWithCall: push::change_with_call, APPLY_CALLS, "not all nodes support calls yet: try again after the upgrade";
         ChangeBots:     bots::change,               APPLY_CHAT, "not all nodes support webhooks and bots yet";
         EditNote:       notes::edit,                APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
         RemoveNote:     notes::remove,              APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";

@@ -10,6 +10,23 @@ use crate::state::group::Group;
 
 /// Changes how a device of the user of this self group receives push notifications.
 pub(crate) fn change(group: &mut Group, mut change: ChangePush) -> Answer {
+    if let Some(target) = &mut change.target {
+        // Older replicas lose it.
+        target.call.clear();
+    }
+    change_devices(group, change, changed)
+}
+
+/// The same for a target with a token for calls. If that has ended, the device stays.
+pub(crate) fn change_with_call(group: &mut Group, change: ChangePush) -> Answer {
+    change_devices(group, change, changed_with_call)
+}
+
+fn change_devices(
+    group: &mut Group,
+    mut change: ChangePush,
+    changed: fn(&[PushDevice], ChangePush) -> Vec<PushDevice>,
+) -> Answer {
     if group.id().self_user().is_none() {
         return refuse(Code::Invalid, "push notifications belong to a user");
     }
@@ -57,6 +74,25 @@ fn update_devices(
     group.put(RowKey::Push, PushValue { changed, devices })
 }
 
+fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
+    let mut devices = before.to_vec();
+    let token = change.target.as_ref().map_or("", |target| &target.call);
+    for held in &mut devices {
+        // A phone that has forgotten its device must not get two pushes for one call.
+        let loses_it = change.ended || held.device != change.device;
+        if let Some(target) = &mut held.target
+            && loses_it
+            && target.call.eq_ignore_ascii_case(token)
+        {
+            target.call.clear();
+        }
+    }
+    match change.ended {
+        true => devices,
+        false => changed(&devices, change),
+    }
+}
+
 fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
     let mut devices = before.to_vec();
     let device = change.device;
@@ -67,7 +103,14 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
     let has_target =
         |held: &PushDevice| held.device == device && held.target.as_ref() == Some(&target);
     if change.ended {
-        devices.retain(|held| !has_target(held));
+        let without_call = |known: &PushTarget| PushTarget {
+            call: String::new(),
+            ..known.clone()
+        };
+        devices.retain(|held| {
+            held.device != device
+                || held.target.as_ref().map(without_call).as_ref() != Some(&target)
+        });
         return devices;
     }
     if let Some(known) = devices.iter_mut().find(|known| has_target(known)) {

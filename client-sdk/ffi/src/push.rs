@@ -17,6 +17,8 @@ pub(crate) struct PushRegistration {
     pub app: Option<String>,
     /// Whether the token belongs to Apple's service for development.
     pub is_sandbox: bool,
+    /// Apple's token of PushKit.
+    pub call_token: Option<String>,
 }
 
 impl PushRegistration {
@@ -32,6 +34,9 @@ impl PushRegistration {
         }
         if self.is_sandbox {
             device = device.sandbox();
+        }
+        if let Some(token) = self.call_token {
+            device = device.call_token(token);
         }
         let language = match self.language.starts_with("zh") {
             true => "zh",
@@ -54,6 +59,9 @@ pub enum PushRow {
         messages: u64,
         badge: Option<u64>,
         at_ms: u64,
+        /// Only if the message has begun a call that rings: how much longer.
+        ring_ms: Option<u32>,
+        is_video: bool,
     },
     /// Remove these notifications.
     Clear {
@@ -76,6 +84,8 @@ fn open_push(key: Vec<u8>, sealed: String) -> Option<PushRow> {
             messages: push.messages,
             badge: push.badge,
             at_ms: push.at_ms,
+            ring_ms: push.call.map(|call| call.ring_ms),
+            is_video: push.call.is_some_and(|call| call.camera),
         }),
         OpenedPush::Clear(push) => Some(PushRow::Clear {
             tags: push.tags,

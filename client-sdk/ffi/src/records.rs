@@ -78,11 +78,13 @@ macro_rules! words {
 }
 pub(crate) use words;
 
+mod calls;
 mod groups;
 mod messages;
 mod people;
 mod reports;
 
+pub(crate) use calls::Seat;
 pub(crate) use groups::BannedUser;
 
 fn user_id(bytes: &[u8]) -> Option<UserId> {

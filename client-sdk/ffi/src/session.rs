@@ -46,9 +46,9 @@ pub(crate) struct Session {
 }
 
 /// Keeps the client from pausing.
-pub(crate) struct Hold<'a>(&'a Session);
+pub(crate) struct Hold(Arc<Session>);
 
-impl Drop for Hold<'_> {
+impl Drop for Hold {
     fn drop(&mut self) {
         self.0.wishes.send_if_modified(|wishes| {
             wishes.holds -= 1;
@@ -83,13 +83,13 @@ impl Session {
             .send_modify(|wishes| wishes.is_in_front = is_in_front);
     }
 
-    pub(crate) fn hold(&self) -> Hold<'_> {
+    pub(crate) fn hold(self: &Arc<Self>) -> Hold {
         self.wishes.send_if_modified(|wishes| {
             let is_first = !wishes.need_session();
             wishes.holds += 1;
             is_first
         });
-        Hold(self)
+        Hold(self.clone())
     }
 
     pub(crate) fn close(&self, erases_files: bool) {

@@ -15,6 +15,7 @@
 //!
 //! After a change, run `make phones PHONES=generate`.
 
+mod calls;
 mod encryption;
 mod extras;
 mod files;
@@ -45,6 +46,7 @@ fn all() -> impl Iterator<Item = &'static Line> {
         reports::LINES,
         notes::LINES,
         encryption::LINES,
+        calls::LINES,
     ];
     parts.into_iter().flatten()
 }

@@ -20,7 +20,7 @@ class PushToken private constructor(internal val service: String, internal val t
 /** The content of a push. Pushes can overtake each other: compare `sentAtMs` with that of others, not with the clock. */
 sealed interface Push {
     /** Show a notification, in place of the one with the same [tag]. Without a [group], it is about several. */
-    data class Show(
+    data class Show @JvmOverloads constructor(
         val tag: String,
         val title: String,
         val body: String,
@@ -29,6 +29,9 @@ sealed interface Push {
         val messages: Long,
         val badge: Long?,
         val sentAtMs: Long,
+        /** Only if the message [seq] has begun a call that rings: how much longer it rang at [sentAtMs]. */
+        val ringMs: Long? = null,
+        val isVideo: Boolean = false,
     ) : Push
 
     /** The user has read messages elsewhere: remove these notifications. */
@@ -43,7 +46,7 @@ sealed interface Push {
 
         private fun open(key: ByteArray, sealed: String): Push? = when (val row = openPush(key, sealed)) {
             is PushRow.Show -> with(row) {
-                Show(tag, title, body, group, seq?.toLong(), messages.toLong(), badge?.toLong(), atMs.toLong())
+                Show(tag, title, body, group, seq?.toLong(), messages.toLong(), badge?.toLong(), atMs.toLong(), ringMs?.toLong(), isVideo)
             }
             is PushRow.Clear -> Clear(row.tags, row.badge.toLong(), row.atMs.toLong())
             null -> null

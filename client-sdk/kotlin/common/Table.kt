@@ -307,7 +307,8 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
         key: ByteArray,
         language: String,
         app: String? = null,
-        isSandbox: Boolean = false
+        isSandbox: Boolean = false,
+        callToken: String? = null
     ): Unit {
         calls.call(
             "Folkmoot.register_device",
@@ -316,7 +317,8 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
             Datum.Binary(key),
             Datum.Text(language),
             app?.let { Datum.Text(it) } ?: Datum.Absent,
-            Datum.Flag(isSandbox)
+            Datum.Flag(isSandbox),
+            callToken?.let { Datum.Text(it) } ?: Datum.Absent
         )
     }
 
@@ -497,6 +499,14 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     suspend fun keyEvents(): List<String> {
         val result = calls.call("Folkmoot.key_events")
         return result.asItems().map { it.asText() }
+    }
+
+    /**
+     * The calls that ring for this user, and then each later list. In the background, a push reports a call
+     * instead.
+     */
+    fun watchRings(): Flow<List<Ring>> {
+        return calls.stream("Folkmoot.watch_rings").map { it.asItems().map { readRing(it.asItems(), calls) } }
     }
 }
 
@@ -994,12 +1004,13 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         calls.call("Group.rename", Datum.Text(this.id), Datum.Text(name))
     }
 
-    /** Changes the settings that you pass. */
+    /** Changes the settings that you pass. `callers` is one of `everybody`, `admins`, `nobody`. */
     suspend fun configure(
         topic: String? = null,
         open: Boolean? = null,
         memberCap: Int? = null,
-        membersPin: Boolean? = null
+        membersPin: Boolean? = null,
+        callers: String? = null
     ): Unit {
         calls.call(
             "Group.configure",
@@ -1007,7 +1018,8 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
             topic?.let { Datum.Text(it) } ?: Datum.Absent,
             open?.let { Datum.Flag(it) } ?: Datum.Absent,
             memberCap?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent,
-            membersPin?.let { Datum.Flag(it) } ?: Datum.Absent
+            membersPin?.let { Datum.Flag(it) } ?: Datum.Absent,
+            callers?.let { Datum.Text(it) } ?: Datum.Absent
         )
     }
 
@@ -1365,6 +1377,67 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
     suspend fun restartKeys(): Unit {
         calls.call("Group.restart_keys", Datum.Text(this.id))
     }
+
+    /**
+     * Begins a call, and returns its seq. Then join it at once. It rings up to 50 members, or the other one of
+     * a direct conversation. `already_exists`: join the `runningCall`.
+     */
+    suspend fun startCall(video: Boolean = false, ring: List<String> = emptyList()): Long {
+        val result = calls.call(
+            "Group.start_call",
+            Datum.Text(this.id),
+            Datum.Flag(video),
+            Datum.Items(ring.map { Datum.Text(it) })
+        )
+        return result.asLong()
+    }
+
+    /** The call of this group, with the people in it. */
+    suspend fun runningCall(): RunningCall? {
+        val result = calls.call("Group.running_call", Datum.Text(this.id))
+        return result.unlessAbsent()?.let { readRunningCall(it.asItems(), calls) }
+    }
+
+    /**
+     * Ends the ring on all devices of this user. Declining ends a direct call. `already_exists`: another
+     * device was first. `target_not_found`: the call has ended.
+     */
+    suspend fun answerRing(seq: Long, accept: Boolean): Unit {
+        calls.call("Group.answer_ring", Datum.Text(this.id), Datum.Whole(seq.toULong()), Datum.Flag(accept))
+    }
+
+    /**
+     * Takes a seat with an offer in SDP, which also accepts the ring. After a broken connection, pass a new
+     * offer and the id of the `seat`. `target_not_found`: the call has ended.
+     */
+    suspend fun joinCall(seq: Long, offer: String, seat: Long? = null): CallSeat {
+        val result = calls.call(
+            "Group.join_call",
+            Datum.Text(this.id),
+            Datum.Whole(seq.toULong()),
+            Datum.Text(offer),
+            seat?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent
+        )
+        return readCallSeat(result.asItems(), calls)
+    }
+
+    /** Hangs up. Without the id of a `seat`, gives up a call that this device has not joined yet. */
+    suspend fun leaveCall(seq: Long, seat: Long? = null): Unit {
+        calls.call(
+            "Group.leave_call",
+            Datum.Text(this.id),
+            Datum.Whole(seq.toULong()),
+            seat?.let { Datum.Whole(it.toULong()) } ?: Datum.Absent
+        )
+    }
+
+    /**
+     * Returns when this device should stop ringing for the call of a push: the user has answered on any
+     * device, also this one, the call has ended, or 45 seconds are over.
+     */
+    suspend fun waitForRingEnd(seq: Long): Unit {
+        calls.call("Group.wait_for_ring_end", Datum.Text(this.id), Datum.Whole(seq.toULong()))
+    }
 }
 
 /** A user who has asked to join. */
@@ -1432,6 +1505,207 @@ private fun readBannedUser(fields: List<Datum>, calls: Calls) = BannedUser(
     fields[0].asText(),
     fields[1].asText(),
     fields[2].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) }
+)
+
+/** A message of the data channel. It has one of the three, which replaces the earlier one. */
+data class CallNews(
+    val view: CallView?,
+    val places: CallPlaces?,
+    /** `end` is one of `call_ended`, `removed`, `moved`. The last message. After `moved`, join again. */
+    val end: String?,
+)
+
+private fun readCallNews(fields: List<Datum>, calls: Calls) = CallNews(
+    fields[0].unlessAbsent()?.let { readCallView(it.asItems(), calls) },
+    fields[1].unlessAbsent()?.let { readCallPlaces(it.asItems(), calls) },
+    fields[2].unlessAbsent()?.let { it.asText() }
+)
+
+/** One device in a call. */
+data class CallPerson(
+    val seat: Long,
+    val user: String,
+    val name: String,
+    val sendsMicrophone: Boolean,
+    val sendsCamera: Boolean,
+    val sendsScreen: Boolean,
+    val raisesHand: Boolean,
+    val isReconnecting: Boolean,
+)
+
+private fun readCallPerson(fields: List<Datum>, calls: Calls) = CallPerson(
+    fields[0].asLong(),
+    fields[1].asText(),
+    fields[2].asText(),
+    (fields[3] as Datum.Flag).value,
+    (fields[4] as Datum.Flag).value,
+    (fields[5] as Datum.Flag).value,
+    (fields[6] as Datum.Flag).value,
+    (fields[7] as Datum.Flag).value
+)
+
+/** Who is in the receiving track with this `mid`. */
+data class CallPlace(
+    val mid: String,
+    val seat: Long,
+    val isScreen: Boolean,
+)
+
+private fun readCallPlace(fields: List<Datum>, calls: Calls) = CallPlace(
+    fields[0].asText(),
+    fields[1].asLong(),
+    (fields[2] as Datum.Flag).value
+)
+
+data class CallPlaces(
+    /** The receiving tracks that have a source. */
+    val places: List<CallPlace>,
+    /** Seats, the loudest first. */
+    val speaking: List<Long>,
+    /** A wanted picture has stopped, so that the voices stay. */
+    val lacksBandwidth: Boolean,
+)
+
+private fun readCallPlaces(fields: List<Datum>, calls: Calls) = CallPlaces(
+    fields[0].asItems().map { readCallPlace(it.asItems(), calls) },
+    fields[1].asItems().map { it.asLong() },
+    (fields[2] as Datum.Flag).value
+)
+
+/** The place of this device in a call. It has secrets: do not log it. */
+data class CallSeat(
+    val id: Long,
+    /** The remote description, in SDP. */
+    val answer: String,
+    /** A TURN server that leads only to this call, for networks without UDP. */
+    val relayUrl: String,
+    val relayUser: String,
+    val relayPassword: String,
+) {
+    @Transient internal var origin: Origin? = null
+
+    /**
+     * Read this stream during the whole call. It keeps the session in the background, and renews the seat now
+     * and for each new session. Its values count the renewals. It fails if a renewal finds no seat.
+     */
+    fun keepAlive(): Flow<Int> {
+        val (calls, original) = origin.required()
+        return calls.stream("CallSeat.keep_alive", original).map { it.asLong().toInt() }
+    }
+
+    /**
+     * The message for the data channel that says what this device sends. Send it when the channel opens, and
+     * after each change.
+     */
+    suspend fun encodeSignals(
+        microphone: Boolean = false,
+        camera: Boolean = false,
+        screen: Boolean = false,
+        hand: Boolean = false
+    ): ByteArray {
+        val (calls, original) = origin.required()
+        val result = calls.call(
+            "CallSeat.encode_signals",
+            original,
+            Datum.Flag(microphone),
+            Datum.Flag(camera),
+            Datum.Flag(screen),
+            Datum.Flag(hand)
+        )
+        return (result as Datum.Binary).value
+    }
+
+    /**
+     * The message that says whose pictures the app shows, the most important first. Each of the `seats` has
+     * one of the `heights`, in pixels. `screens` says for each whether its screen is meant instead of its
+     * camera.
+     */
+    suspend fun encodePictures(
+        seats: List<Long>,
+        heights: List<Int>,
+        screens: List<Boolean> = emptyList()
+    ): ByteArray {
+        val (calls, original) = origin.required()
+        val result = calls.call(
+            "CallSeat.encode_pictures",
+            original,
+            Datum.Items(seats.map { Datum.Whole(it.toULong()) }),
+            Datum.Items(heights.map { Datum.Whole(it.toULong()) }),
+            Datum.Items(screens.map { Datum.Flag(it) })
+        )
+        return (result as Datum.Binary).value
+    }
+
+    /**
+     * The message that leaves the call. Admins can also mute or remove a `seat`, and end the call. `action` is
+     * one of `leave`, `mute`, `remove`, `end`.
+     */
+    suspend fun encodeAction(action: String, seat: Long = 0): ByteArray {
+        val (calls, original) = origin.required()
+        val result = calls.call("CallSeat.encode_action", original, Datum.Text(action), Datum.Whole(seat.toULong()))
+        return (result as Datum.Binary).value
+    }
+
+    /** Reads a message of the data channel. Null: it is of a newer kind. */
+    suspend fun decode(message: ByteArray): CallNews? {
+        val (calls, original) = origin.required()
+        val result = calls.call("CallSeat.decode", original, Datum.Binary(message))
+        return result.unlessAbsent()?.let { readCallNews(it.asItems(), calls) }
+    }
+}
+
+private fun readCallSeat(fields: List<Datum>, calls: Calls) = CallSeat(
+    fields[0].asLong(),
+    fields[1].asText(),
+    fields[2].asText(),
+    fields[3].asText(),
+    fields[4].asText()
+).apply { origin = fields.getOrNull(5)?.let { Origin(calls, it) } }
+
+/** What the message of a call says about it. */
+data class CallSummary(
+    val isVideo: Boolean,
+    /** When the first other member accepted. */
+    val answeredAt: Instant?,
+    val endedAt: Instant?,
+    /** The caller, and all who have accepted. 0: the state of this call is not known yet. */
+    val people: Int,
+    /** A direct call that the other person has declined. */
+    val isDeclined: Boolean,
+    /**
+     * `ownAnswer` is one of `none`, `accepted`, `declined`. What this user has done, on any device. The caller
+     * has accepted.
+     */
+    val ownAnswer: String,
+)
+
+private fun readCallSummary(fields: List<Datum>, calls: Calls) = CallSummary(
+    (fields[0] as Datum.Flag).value,
+    fields[1].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
+    fields[2].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
+    fields[3].asLong().toInt(),
+    (fields[4] as Datum.Flag).value,
+    fields[5].asText()
+)
+
+/** The people in a call, and the rights of this seat. */
+data class CallView(
+    /** At most 100: this seat, all who send, those with a raised hand, and then others. */
+    val people: List<CallPerson>,
+    val seats: Int,
+    /** If not, this seat only listens. */
+    val maySend: Boolean,
+    val isAdmin: Boolean,
+    /** When it rises, an admin has turned the microphone off: signal that before you turn it on. */
+    val timesMuted: Int,
+)
+
+private fun readCallView(fields: List<Datum>, calls: Calls) = CallView(
+    fields[0].asItems().map { readCallPerson(it.asItems(), calls) },
+    fields[1].asLong().toInt(),
+    (fields[2] as Datum.Flag).value,
+    (fields[3] as Datum.Flag).value,
+    fields[4].asLong().toInt()
 )
 
 data class Colleague(
@@ -1650,6 +1924,8 @@ data class GroupSettings @JvmOverloads constructor(
     val off: List<String>,
     /** A moderator has frozen the group: nobody can write or join. */
     val isFrozen: Boolean = false,
+    /** `callers` is one of `everybody`, `admins`, `nobody`. Who may start a call, among those who may post. */
+    val callers: String = "everybody",
 ) {
     @Transient internal var origin: Origin? = null
 }
@@ -1676,8 +1952,9 @@ private fun readGroupSettings(fields: List<Datum>, calls: Calls) = GroupSettings
     fields[18].unlessAbsent()?.let { it.asLong() },
     (fields[19] as Datum.Flag).value,
     fields[20].asItems().map { it.asText() },
-    (fields[21] as Datum.Flag).value
-).apply { origin = fields.getOrNull(22)?.let { Origin(calls, it) } }
+    (fields[21] as Datum.Flag).value,
+    fields[22].asText()
+).apply { origin = fields.getOrNull(23)?.let { Origin(calls, it) } }
 
 data class Inbox(
     val groups: List<GroupInbox>,
@@ -1874,6 +2151,8 @@ data class Message @JvmOverloads constructor(
      * have signed it. Mark the message unless they are the current ones.
      */
     val signedWith: String? = null,
+    /** The call that this message has begun. Only timelines have its state. */
+    val call: CallSummary? = null,
 ) {
     @Transient internal var origin: Origin? = null
 
@@ -1937,8 +2216,9 @@ private fun readMessage(fields: List<Datum>, calls: Calls) = Message(
     fields[25].unlessAbsent()?.let { Instant.ofEpochMilli(it.asLong()) },
     fields[26].unlessAbsent()?.let { it.asText() },
     fields[27].unlessAbsent()?.let { it.asText() },
-    fields[28].unlessAbsent()?.let { it.asText() }
-).apply { origin = fields.getOrNull(29)?.let { Origin(calls, it) } }
+    fields[28].unlessAbsent()?.let { it.asText() },
+    fields[29].unlessAbsent()?.let { readCallSummary(it.asItems(), calls) }
+).apply { origin = fields.getOrNull(30)?.let { Origin(calls, it) } }
 
 /** A part of the history, the oldest message first. */
 data class MessagePage(
@@ -2313,6 +2593,49 @@ data class Replies(
 private fun readReplies(fields: List<Datum>, calls: Calls) = Replies(
     fields[0].asItems().map { readMessage(it.asItems(), calls) },
     (fields[1] as Datum.Flag).value
+)
+
+/** A call that rings for this user. */
+data class Ring(
+    val group: String,
+    /** That of its message, which names the call. */
+    val seq: Long,
+    val isVideo: Boolean,
+    val caller: String,
+    val callerName: String,
+    /** The latest end, by the clock of this device. */
+    val until: Instant,
+)
+
+private fun readRing(fields: List<Datum>, calls: Calls) = Ring(
+    fields[0].asText(),
+    fields[1].asLong(),
+    (fields[2] as Datum.Flag).value,
+    fields[3].asText(),
+    fields[4].asText(),
+    Instant.ofEpochMilli(fields[5].asLong())
+)
+
+data class RunningCall(
+    /** That of its message, which names the call. */
+    val seq: Long,
+    val isVideo: Boolean,
+    val startedAt: Instant,
+    /** Whether it still rings for this user. */
+    val isRinging: Boolean,
+    /** The first 50. */
+    val people: List<CallPerson>,
+    /** How many devices are in it. */
+    val seats: Int,
+)
+
+private fun readRunningCall(fields: List<Datum>, calls: Calls) = RunningCall(
+    fields[0].asLong(),
+    (fields[1] as Datum.Flag).value,
+    Instant.ofEpochMilli(fields[2].asLong()),
+    (fields[3] as Datum.Flag).value,
+    fields[4].asItems().map { readCallPerson(it.asItems(), calls) },
+    fields[5].asLong().toInt()
 )
 
 data class SafetyNumber(

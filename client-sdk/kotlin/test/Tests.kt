@@ -217,6 +217,23 @@ private class Tests(val node: Node, val folder: File, val pushes: Channel<String
         listOf(sender, dan).forEach { it.close() }
     }
 
+    suspend fun aCallRingsUntilItIsDeclined() {
+        val (kim, lou) = open("kim") to open("lou")
+        val tea = kim.createGroup("Tea")
+        val lousTea = lou.join(tea.createLink())!!
+        lou.conversations.first { it.isNotEmpty() }
+
+        val seq = tea.startCall(video = true, ring = listOf(lou.connect()))
+        val ring = lou.watchRings().first { it.isNotEmpty() }.single()
+        expect(listOf(ring.seq, ring.caller, ring.isVideo), listOf(seq, kim.connect(), true))
+        expect(codeOf { tea.joinCall(seq, "v=0") }, "invalid")
+        lousTea.answerRing(seq, accept = false)
+        lousTea.waitForRingEnd(seq)
+        tea.leaveCall(seq)
+        expect(lousTea.timeline.first { it.messages.last().call?.endedAt != null }.messages.last().call?.ownAnswer, "declined")
+        listOf(kim, lou).forEach { it.close() }
+    }
+
     fun opensTheSharedExamplesOfPushes() {
         val vectors = File("client-sdk/web/test/push_vectors.json").readText()
         val device = File(folder, "vectors").apply { mkdirs() }
@@ -276,6 +293,7 @@ fun main() {
                 test("a bot answers once") { aBotAnswersOnceAndLearnsOfGaps() }
                 test("each type of the table") { eachTypeOfTheTable() }
                 test("an encrypted chat") { anEncryptedChatKeepsUnsavedKeys() }
+                test("a call rings") { aCallRingsUntilItIsDeclined() }
                 test("Android 8") { theBindingsRunOnAndroid8() }
                 test("two users share a phone") { twoUsersShareAPhoneAndOnlyTheCurrentOneOpensPushes() }
                 test("the shared examples of pushes") { opensTheSharedExamplesOfPushes() }

@@ -19,6 +19,13 @@ __all__ = [
     "Attachment",
     "Attendee",
     "BannedUser",
+    "CallNews",
+    "CallPerson",
+    "CallPlace",
+    "CallPlaces",
+    "CallSeat",
+    "CallSummary",
+    "CallView",
     "Colleague",
     "Contact",
     "Conversation",
@@ -57,6 +64,8 @@ __all__ = [
     "Receipts",
     "RedPacket",
     "Replies",
+    "Ring",
+    "RunningCall",
     "SafetyNumber",
     "ScheduledMessage",
     "SearchHit",
@@ -136,6 +145,209 @@ class BannedUser:
             fields[0].value,
             fields[1].value,
             None if isinstance(fields[2], Datum.ABSENT) else _data.to_time(fields[2])
+        )
+
+
+@dataclass(frozen=True)
+class CallNews:
+    """A message of the data channel. It has one of the three, which replaces the earlier one."""
+    view: CallView | None
+    places: CallPlaces | None
+    end: Literal["call_ended", "removed", "moved"] | None
+    """The last message. After `moved`, join again."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallNews:
+        return CallNews(
+            None if isinstance(fields[0], Datum.ABSENT) else CallView._read(fields[0].value, calls),
+            None if isinstance(fields[1], Datum.ABSENT) else CallPlaces._read(fields[1].value, calls),
+            None if isinstance(fields[2], Datum.ABSENT) else fields[2].value
+        )
+
+
+@dataclass(frozen=True)
+class CallPerson:
+    """One device in a call."""
+    seat: int
+    user: str
+    name: str
+    sends_microphone: bool
+    sends_camera: bool
+    sends_screen: bool
+    raises_hand: bool
+    is_reconnecting: bool
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallPerson:
+        return CallPerson(
+            fields[0].value,
+            fields[1].value,
+            fields[2].value,
+            fields[3].value,
+            fields[4].value,
+            fields[5].value,
+            fields[6].value,
+            fields[7].value
+        )
+
+
+@dataclass(frozen=True)
+class CallPlace:
+    """Who is in the receiving track with this `mid`."""
+    mid: str
+    seat: int
+    is_screen: bool
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallPlace:
+        return CallPlace(fields[0].value, fields[1].value, fields[2].value)
+
+
+@dataclass(frozen=True)
+class CallPlaces:
+    places: tuple[CallPlace, ...]
+    """The receiving tracks that have a source."""
+    speaking: tuple[int, ...]
+    """Seats, the loudest first."""
+    lacks_bandwidth: bool
+    """A wanted picture has stopped, so that the voices stay."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallPlaces:
+        return CallPlaces(
+            tuple(CallPlace._read(item.value, calls) for item in fields[0].value),
+            tuple(item.value for item in fields[1].value),
+            fields[2].value
+        )
+
+
+@dataclass(frozen=True)
+class CallSeat(_data.Kept):
+    """The place of this device in a call. It has secrets: do not log it."""
+    id: int
+    answer: str
+    """The remote description, in SDP."""
+    relay_url: str
+    """A TURN server that leads only to this call, for networks without UDP."""
+    relay_user: str
+    relay_password: str
+
+    def keep_alive(self) -> AsyncIterator[int]:
+        """Read this stream during the whole call. It keeps the session in the background, and renews the seat now
+        and for each new session. Its values count the renewals. It fails if a renewal finds no seat."""
+        calls = _data.origin_of(self).calls
+        return calls.stream("CallSeat.keep_alive", [_data.origin_of(self).datum], lambda result: result.value)
+
+    async def encode_signals(
+        self,
+        microphone: bool = False,
+        camera: bool = False,
+        screen: bool = False,
+        hand: bool = False
+    ) -> bytes:
+        """The message for the data channel that says what this device sends. Send it when the channel opens, and
+        after each change."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("CallSeat.encode_signals", [
+            _data.origin_of(self).datum,
+            Datum.FLAG(value=microphone),
+            Datum.FLAG(value=camera),
+            Datum.FLAG(value=screen),
+            Datum.FLAG(value=hand)
+        ])
+        return result.value
+
+    async def encode_pictures(
+        self,
+        seats: Iterable[int],
+        heights: Iterable[int],
+        screens: Iterable[bool] = ()
+    ) -> bytes:
+        """The message that says whose pictures the app shows, the most important first. Each of the `seats` has
+        one of the `heights`, in pixels. `screens` says for each whether its screen is meant instead of its
+        camera."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("CallSeat.encode_pictures", [
+            _data.origin_of(self).datum,
+            Datum.ITEMS(value=[Datum.WHOLE(value=item) for item in _data.items(seats, "seats")]),
+            Datum.ITEMS(value=[Datum.WHOLE(value=item) for item in _data.items(heights, "heights")]),
+            Datum.ITEMS(value=[Datum.FLAG(value=item) for item in _data.items(screens, "screens")])
+        ])
+        return result.value
+
+    async def encode_action(self, action: Literal["leave", "mute", "remove", "end"], seat: int = 0) -> bytes:
+        """The message that leaves the call. Admins can also mute or remove a `seat`, and end the call."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("CallSeat.encode_action", [
+            _data.origin_of(self).datum,
+            Datum.TEXT(value=action),
+            Datum.WHOLE(value=seat)
+        ])
+        return result.value
+
+    async def decode(self, message: bytes) -> CallNews | None:
+        """Reads a message of the data channel. None: it is of a newer kind."""
+        calls = _data.origin_of(self).calls
+        result = await calls.call("CallSeat.decode", [_data.origin_of(self).datum, Datum.BINARY(value=message)])
+        return None if isinstance(result, Datum.ABSENT) else CallNews._read(result.value, calls)
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallSeat:
+        return CallSeat(
+            fields[0].value,
+            fields[1].value,
+            fields[2].value,
+            fields[3].value,
+            fields[4].value
+        )._keep(fields[5:], calls)
+
+
+@dataclass(frozen=True)
+class CallSummary:
+    """What the message of a call says about it."""
+    is_video: bool
+    answered_at: datetime | None
+    """When the first other member accepted."""
+    ended_at: datetime | None
+    people: int
+    """The caller, and all who have accepted. 0: the state of this call is not known yet."""
+    is_declined: bool
+    """A direct call that the other person has declined."""
+    own_answer: Literal["none", "accepted", "declined"]
+    """What this user has done, on any device. The caller has accepted."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallSummary:
+        return CallSummary(
+            fields[0].value,
+            None if isinstance(fields[1], Datum.ABSENT) else _data.to_time(fields[1]),
+            None if isinstance(fields[2], Datum.ABSENT) else _data.to_time(fields[2]),
+            fields[3].value,
+            fields[4].value,
+            fields[5].value
+        )
+
+
+@dataclass(frozen=True)
+class CallView:
+    """The people in a call, and the rights of this seat."""
+    people: tuple[CallPerson, ...]
+    """At most 100: this seat, all who send, those with a raised hand, and then others."""
+    seats: int
+    may_send: bool
+    """If not, this seat only listens."""
+    is_admin: bool
+    times_muted: int
+    """When it rises, an admin has turned the microphone off: signal that before you turn it on."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> CallView:
+        return CallView(
+            tuple(CallPerson._read(item.value, calls) for item in fields[0].value),
+            fields[1].value,
+            fields[2].value,
+            fields[3].value,
+            fields[4].value
         )
 
 
@@ -375,6 +587,8 @@ class GroupSettings(_data.Kept):
     """What members cannot use, such as `polls`."""
     is_frozen: bool = False
     """A moderator has frozen the group: nobody can write or join."""
+    callers: Literal["everybody", "admins", "nobody"] = "everybody"
+    """Who may start a call, among those who may post."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> GroupSettings:
@@ -400,8 +614,9 @@ class GroupSettings(_data.Kept):
             None if isinstance(fields[18], Datum.ABSENT) else fields[18].value,
             fields[19].value,
             tuple(item.value for item in fields[20].value),
-            fields[21].value
-        )._keep(fields[22:], calls)
+            fields[21].value,
+            fields[22].value
+        )._keep(fields[23:], calls)
 
 
 @dataclass(frozen=True)
@@ -598,6 +813,8 @@ class Message(_data.Kept):
     """The same in English, with what happens next."""
     signed_with: Literal["current", "former", "unconfirmed", "non_reader"] | None = None
     """The keys of its sender that have signed it. Mark the message unless they are the current ones."""
+    call: CallSummary | None = None
+    """The call that this message has begun. Only timelines have its state."""
 
     async def answer(
         self,
@@ -657,8 +874,9 @@ class Message(_data.Kept):
             None if isinstance(fields[25], Datum.ABSENT) else _data.to_time(fields[25]),
             None if isinstance(fields[26], Datum.ABSENT) else fields[26].value,
             None if isinstance(fields[27], Datum.ABSENT) else fields[27].value,
-            None if isinstance(fields[28], Datum.ABSENT) else fields[28].value
-        )._keep(fields[29:], calls)
+            None if isinstance(fields[28], Datum.ABSENT) else fields[28].value,
+            None if isinstance(fields[29], Datum.ABSENT) else CallSummary._read(fields[29].value, calls)
+        )._keep(fields[30:], calls)
 
 
 @dataclass(frozen=True)
@@ -1046,6 +1264,55 @@ class Replies:
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Replies:
         return Replies(tuple(Message._read(item.value, calls) for item in fields[0].value), fields[1].value)
+
+
+@dataclass(frozen=True)
+class Ring:
+    """A call that rings for this user."""
+    group: str
+    seq: int
+    """That of its message, which names the call."""
+    is_video: bool
+    caller: str
+    caller_name: str
+    until: datetime
+    """The latest end, by the clock of this device."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> Ring:
+        return Ring(
+            fields[0].value,
+            fields[1].value,
+            fields[2].value,
+            fields[3].value,
+            fields[4].value,
+            _data.to_time(fields[5])
+        )
+
+
+@dataclass(frozen=True)
+class RunningCall:
+    seq: int
+    """That of its message, which names the call."""
+    is_video: bool
+    started_at: datetime
+    is_ringing: bool
+    """Whether it still rings for this user."""
+    people: tuple[CallPerson, ...]
+    """The first 50."""
+    seats: int
+    """How many devices are in it."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> RunningCall:
+        return RunningCall(
+            fields[0].value,
+            fields[1].value,
+            _data.to_time(fields[2]),
+            fields[3].value,
+            tuple(CallPerson._read(item.value, calls) for item in fields[4].value),
+            fields[5].value
+        )
 
 
 @dataclass(frozen=True)
@@ -1536,7 +1803,8 @@ class FolkmootCalls:
         key: bytes,
         language: str,
         app: str | None = None,
-        is_sandbox: bool = False
+        is_sandbox: bool = False,
+        call_token: str | None = None
     ) -> None:
         """Internal: for `register_push`."""
         calls = self._calls
@@ -1546,7 +1814,8 @@ class FolkmootCalls:
             Datum.BINARY(value=key),
             Datum.TEXT(value=language),
             Datum.ABSENT() if app is None else Datum.TEXT(value=app),
-            Datum.FLAG(value=is_sandbox)
+            Datum.FLAG(value=is_sandbox),
+            Datum.ABSENT() if call_token is None else Datum.TEXT(value=call_token)
         ])
 
     async def remove_push(self) -> None:
@@ -1726,6 +1995,12 @@ class FolkmootCalls:
         calls = self._calls
         result = await calls.call("Folkmoot.key_events", [])
         return [item.value for item in result.value]
+
+    def watch_rings(self) -> AsyncIterator[list[Ring]]:
+        """The calls that ring for this user, and then each later list. In the background, a push reports a call
+        instead."""
+        calls = self._calls
+        return calls.stream("Folkmoot.watch_rings", [], lambda result: [Ring._read(item.value, calls) for item in result.value])
 
 
 class GroupCalls:
@@ -2233,7 +2508,8 @@ class GroupCalls:
         topic: str | None = None,
         open: bool | None = None,
         member_cap: int | None = None,
-        members_pin: bool | None = None
+        members_pin: bool | None = None,
+        callers: Literal["everybody", "admins", "nobody"] | None = None
     ) -> None:
         """Changes the settings that you pass."""
         calls = self._calls
@@ -2242,7 +2518,8 @@ class GroupCalls:
             Datum.ABSENT() if topic is None else Datum.TEXT(value=topic),
             Datum.ABSENT() if open is None else Datum.FLAG(value=open),
             Datum.ABSENT() if member_cap is None else Datum.WHOLE(value=member_cap),
-            Datum.ABSENT() if members_pin is None else Datum.FLAG(value=members_pin)
+            Datum.ABSENT() if members_pin is None else Datum.FLAG(value=members_pin),
+            Datum.ABSENT() if callers is None else Datum.TEXT(value=callers)
         ])
 
     async def set_announcement(self, text: str, since: GroupSettings | None = None) -> None:
@@ -2607,3 +2884,57 @@ class GroupCalls:
         """For admins: makes wholly new keys if the conversation is `stuck`. Nobody loses a message."""
         calls = self._calls
         await calls.call("Group.restart_keys", [Datum.TEXT(value=self.id)])
+
+    async def start_call(self, video: bool = False, ring: Iterable[str] = ()) -> int:
+        """Begins a call, and returns its seq. Then join it at once. It rings up to 50 members, or the other one of
+        a direct conversation. `already_exists`: join the `running_call`."""
+        calls = self._calls
+        result = await calls.call("Group.start_call", [
+            Datum.TEXT(value=self.id),
+            Datum.FLAG(value=video),
+            Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(ring, "ring")])
+        ])
+        return result.value
+
+    async def running_call(self) -> RunningCall | None:
+        """The call of this group, with the people in it."""
+        calls = self._calls
+        result = await calls.call("Group.running_call", [Datum.TEXT(value=self.id)])
+        return None if isinstance(result, Datum.ABSENT) else RunningCall._read(result.value, calls)
+
+    async def answer_ring(self, seq: int, accept: bool) -> None:
+        """Ends the ring on all devices of this user. Declining ends a direct call. `already_exists`: another
+        device was first. `target_not_found`: the call has ended."""
+        calls = self._calls
+        await calls.call("Group.answer_ring", [
+            Datum.TEXT(value=self.id),
+            Datum.WHOLE(value=seq),
+            Datum.FLAG(value=accept)
+        ])
+
+    async def join_call(self, seq: int, offer: str, seat: int | None = None) -> CallSeat:
+        """Takes a seat with an offer in SDP, which also accepts the ring. After a broken connection, pass a new
+        offer and the id of the `seat`. `target_not_found`: the call has ended."""
+        calls = self._calls
+        result = await calls.call("Group.join_call", [
+            Datum.TEXT(value=self.id),
+            Datum.WHOLE(value=seq),
+            Datum.TEXT(value=offer),
+            Datum.ABSENT() if seat is None else Datum.WHOLE(value=seat)
+        ])
+        return CallSeat._read(result.value, calls)
+
+    async def leave_call(self, seq: int, seat: int | None = None) -> None:
+        """Hangs up. Without the id of a `seat`, gives up a call that this device has not joined yet."""
+        calls = self._calls
+        await calls.call("Group.leave_call", [
+            Datum.TEXT(value=self.id),
+            Datum.WHOLE(value=seq),
+            Datum.ABSENT() if seat is None else Datum.WHOLE(value=seat)
+        ])
+
+    async def wait_for_ring_end(self, seq: int) -> None:
+        """Returns when this device should stop ringing for the call of a push: the user has answered on any
+        device, also this one, the call has ended, or 45 seconds are over."""
+        calls = self._calls
+        await calls.call("Group.wait_for_ring_end", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])

@@ -427,6 +427,7 @@ impl ClientBuilder {
         let (changed, _) = broadcast::channel(EVENT_QUEUE);
         let (responses, _) = broadcast::channel(EVENT_QUEUE);
         let (notes, _) = broadcast::channel(EVENT_QUEUE);
+        let (called, _) = broadcast::channel(EVENT_QUEUE);
         let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
         let expiry = Arc::<Expiry>::default();
@@ -466,6 +467,7 @@ impl ClientBuilder {
             changed: changed.clone(),
             responses: responses.clone(),
             notes: notes.clone(),
+            called: called.clone(),
             contacts: contacts.clone(),
             own: own.clone(),
             archive: archive.clone(),
@@ -510,6 +512,7 @@ impl ClientBuilder {
             changed,
             responses,
             notes,
+            called,
             contacts,
             own,
             expiry,

@@ -6,10 +6,12 @@ use folkmoot_wire::UserId;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerRing, CallInfo, CallSeat, GetCall, JoinCall, LeaveCall, StartCall,
+    AnswerRing, CallInfo, CallSeat, FromForwarder, GetCall, JoinCall, LeaveCall, StartCall,
+    ToForwarder, from_forwarder, to_forwarder,
 };
+use prost::Message;
 
-use crate::error::{Result, unexpected_answer};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
 
 impl Group {
@@ -25,6 +27,7 @@ impl Group {
             client_msg_id: Bytes::new(), // the client assigns it
             camera,
             ring: ring.iter().map(UserId::to_bytes).collect(),
+            ..StartCall::default()
         });
         match self.client.call(request).await? {
             Body::Sent(sent) => Ok(sent.seq),
@@ -54,14 +57,18 @@ impl Group {
     /// `already_exists` when another device was first, `target_not_found` when the call has ended.
     pub async fn answer_ring(&self, seq: u64, accept: bool) -> Result<()> {
         let group = self.id.to_bytes();
-        let request = Request::AnswerRing(AnswerRing { group, seq, accept });
+        let request = Request::AnswerRing(AnswerRing {
+            group,
+            seq,
+            accept,
+            seals: false,
+        });
         self.client.call(request).await.map(drop)
     }
 
     /// Takes a seat in a call with an SDP offer. `seat`: that of a broken connection.
     ///
-    /// After each new session, call it with the seat and an empty offer. That renews the seat, which
-    /// otherwise ends a minute after the token of an application.
+    /// After each new session, [renew](Self::renew_seat) the seat.
     ///
     /// # Errors
     /// `target_not_found` when the call has ended, `group_full` when it has 500 seats. Also when the
@@ -71,12 +78,22 @@ impl Group {
             group: self.id.to_bytes(),
             seq,
             offer: offer.to_owned(),
+            seals: false,
             seat: seat.unwrap_or(0),
         });
         match self.client.call(request).await? {
             Body::CallSeat(seat) => Ok(seat),
             other => Err(unexpected_answer(&other)),
         }
+    }
+
+    /// Keeps a seat, which otherwise ends a minute after the token of an application. Call it after
+    /// each [`Event::Connected`](crate::Event::Connected). The connection of the call stays.
+    ///
+    /// # Errors
+    /// `target_not_found` when the call has ended, `not_found` when the seat has.
+    pub async fn renew_seat(&self, seq: u64, seat: u64) -> Result<()> {
+        self.join_call(seq, "", Some(seat)).await.map(drop)
     }
 
     /// Hangs up, or gives up a call in which this device has no seat yet.
@@ -91,4 +108,20 @@ impl Group {
         });
         self.client.call(request).await.map(drop)
     }
+}
+
+/// A binary message for the data channel of a call.
+#[must_use]
+pub fn encode_for_forwarder(what: to_forwarder::What) -> Bytes {
+    ToForwarder { what: Some(what) }.encode_to_vec().into()
+}
+
+/// Reads a message from the data channel of a call. `None`: it is of a newer kind.
+///
+/// # Errors
+/// When it is no message of a forwarder.
+pub fn decode_from_forwarder(message: &[u8]) -> Result<Option<from_forwarder::What>> {
+    let decoded = FromForwarder::decode(message);
+    let unreadable = |error| ClientError::Protocol(format!("a message of a call: {error}"));
+    Ok(decoded.map_err(unreadable)?.what)
 }

@@ -45,6 +45,8 @@ pub(crate) struct Inner {
     pub(crate) responses: broadcast::Sender<Responses>,
     /// Changed notes in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
+    /// Active groups with a call that mentions this user.
+    pub(crate) called: broadcast::Sender<GroupId>,
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
@@ -195,6 +197,10 @@ impl Client {
 
     pub(crate) fn changed_notes(&self) -> &broadcast::Sender<Notes> {
         &self.inner.notes
+    }
+
+    pub(crate) fn called_groups(&self) -> &broadcast::Sender<GroupId> {
+        &self.inner.called
     }
 
     pub(crate) fn changed_contacts(&self) -> &broadcast::Sender<Contacts> {

@@ -2,6 +2,7 @@
 //! and the time, and return actions, so tests can try every order of events.
 
 pub mod backoff;
+pub(crate) mod call_summary;
 pub(crate) mod encrypted_send;
 pub(crate) mod guard;
 pub(crate) mod incoming;

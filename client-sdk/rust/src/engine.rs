@@ -85,6 +85,8 @@ pub(crate) struct Shared {
     pub(crate) responses: broadcast::Sender<Responses>,
     /// Changed notes in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
+    /// Active groups with a call that mentions this user.
+    pub(crate) called: broadcast::Sender<GroupId>,
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
@@ -172,6 +174,7 @@ pub(crate) struct Engine {
     changed: broadcast::Sender<GroupId>,
     responses: broadcast::Sender<Responses>,
     notes: broadcast::Sender<Notes>,
+    called: broadcast::Sender<GroupId>,
     contacts: broadcast::Sender<Contacts>,
     own: Arc<Own>,
     expiry: Arc<Expiry>,
@@ -197,6 +200,7 @@ impl Engine {
             changed,
             responses,
             notes,
+            called,
             contacts,
             own,
             expiry,
@@ -240,6 +244,7 @@ impl Engine {
             changed,
             responses,
             notes,
+            called,
             contacts,
             own,
             expiry,

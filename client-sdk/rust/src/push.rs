@@ -88,6 +88,14 @@ impl PushDevice {
         self.0.sandbox = true;
         self
     }
+
+    /// The token of PushKit of an Apple device, in hexadecimal form. Rings then arrive as VoIP
+    /// pushes, and the app must report each to CallKit.
+    #[must_use]
+    pub fn call_token(mut self, token: impl Into<String>) -> Self {
+        self.0.call = token.into();
+        self
+    }
 }
 
 impl Client {
@@ -109,7 +117,7 @@ impl Client {
     ///
     /// # Errors
     /// `invalid` if the cluster is not set up for this kind of device;
-    /// `unknown_request` for a key, an app or the sandbox until all nodes know them.
+    /// `unknown_request` for a key, an app, the sandbox or a token for calls until all nodes know them.
     pub async fn register_push(&self, device: PushDevice) -> Result<()> {
         // An older edge would ignore the key, and the push service could read the texts.
         if device.0.needs_key_support() && !self.push_offer().await?.accepts_keys {

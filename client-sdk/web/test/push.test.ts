@@ -39,3 +39,10 @@ test("a key goes only to an edge that keeps it", async () => {
   await edge(false).register({ fcm: "phone" });
   assert.equal(sent.length, 2);
 });
+
+test("the token for calls goes with the ordinary one", async () => {
+  const sent: SetPush[] = [];
+  const session = { request: async ({ value }: { value: SetPush }) => sent.push(value) } as unknown as Session;
+  await new Push(() => session).register({ apns: "beef" }, { call: "cafe" });
+  assert.deepEqual(sent.map(({ target }) => [target?.service.value, target?.call]), [["beef", "cafe"]]);
+});

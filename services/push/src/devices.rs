@@ -50,14 +50,28 @@ impl Push {
         matches!(timeout(DIRECTORY_WAIT, owner).await, Ok(Ok(Some(owner))) if owner != user)
     }
 
-    /// See [`folkmoot_ports::push::PushService::claim`]. The former owner stays in the directory
-    /// until its devices are clean, so that a repetition after a failure finds it again.
+    /// See [`folkmoot_ports::push::PushService::claim`].
     pub(crate) async fn take_token(
         &self,
         user: UserId,
         target: &PushTarget,
     ) -> Result<bool, Fault> {
-        let hash = token_hash(target).ok_or(Code::Invalid)?;
+        // Apple can change one token of a phone, and keep the other.
+        if !target.call.is_empty() {
+            self.take_by_hash(user, target, call_token_hash).await?;
+        }
+        self.take_by_hash(user, target, token_hash).await
+    }
+
+    /// The former owner stays in the directory until its devices are clean, so that a repetition
+    /// after a failure finds it again.
+    async fn take_by_hash(
+        &self,
+        user: UserId,
+        target: &PushTarget,
+        hash_of: fn(&PushTarget) -> Option<String>,
+    ) -> Result<bool, Fault> {
+        let hash = hash_of(target).ok_or(Code::Invalid)?;
         let mut former = None;
         for _ in 0..CLAIMS {
             let owner = match self.cluster.claim_token(&hash, user, former).await {
@@ -70,7 +84,7 @@ impl Push {
                 .cluster_port
                 .row_at_home(owner.self_group(), RowKey::Push);
             for device in devices_in(row.await?) {
-                if device.target.as_ref().and_then(token_hash).as_ref() == Some(&hash) {
+                if device.target.as_ref().and_then(hash_of).as_ref() == Some(&hash) {
                     self.remove_device(owner, &device).await?;
                 }
             }
@@ -86,17 +100,29 @@ impl Push {
         }
     }
 
+    /// Tries to remove only the token for calls. After a failure, the next ring tries again.
+    pub(crate) async fn forget_call_token(&self, user: UserId, device: &PushDevice) {
+        let change = command::Op::ChangePushWithCall(end_of(device));
+        if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
+            tracing::debug!(%fault, "cannot remove a refused token for calls now");
+        }
+    }
+
     /// Removes a device, unless it has registered another target since.
     async fn remove_device(&self, user: UserId, device: &PushDevice) -> Result<(), Fault> {
-        let change = command::Op::ChangePush(ChangePush {
-            device: device.device,
-            target: device.target.clone(),
-            ended: true,
-            claimed: false,
-            session: 0,
-        });
+        let change = command::Op::ChangePush(end_of(device));
         self.cluster_port.propose(user.self_group(), change).await?;
         Ok(())
+    }
+}
+
+fn end_of(device: &PushDevice) -> ChangePush {
+    ChangePush {
+        device: device.device,
+        target: device.target.clone(),
+        ended: true,
+        claimed: false,
+        session: 0,
     }
 }
 
@@ -118,7 +144,17 @@ fn token_hash(target: &PushTarget) -> Option<String> {
             format!("other {} {service} {}", service.len(), other.token)
         }
     };
-    Some(BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, token.as_bytes())))
+    Some(hashed(&token))
+}
+
+/// The same for its rings.
+fn call_token_hash(target: &PushTarget) -> Option<String> {
+    let token = target.call.to_ascii_lowercase();
+    (!token.is_empty()).then(|| hashed(&format!("voip {token}")))
+}
+
+fn hashed(token: &str) -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, token.as_bytes()))
 }
 
 #[cfg(test)]

@@ -29,6 +29,7 @@ use crate::gathered::GATHER;
 use crate::notification::{Ringing, describe_ring};
 use crate::phones::has_key;
 use crate::sealed::Payload;
+use crate::services::Sent;
 use crate::{Push, make_room, quiet};
 
 /// Rings that wait, and rings that are followed. Beyond it, users get only the later notification.
@@ -148,7 +149,9 @@ impl Push {
     }
 
     async fn ring(&self, user: UserId, group: GroupId, news: AbsentNews) -> Result<(), Fault> {
-        let devices = self.devices(user).await?;
+        let mut devices = self.devices(user).await?;
+        let readers = self.readers(user, group.is_encrypted()).await?;
+        devices.retain(|device| readers.may_know(device, group));
         let Some(&NewMessage { seq, .. }) = news.messages.first().filter(|_| !devices.is_empty())
         else {
             return Ok(());
@@ -235,9 +238,24 @@ impl Push {
             true => sealer.ring(group, &notification, &ring.caller),
             false => Some(Payload::Plain(notification)),
         };
-        if let Some(payload) = payload {
-            self.send_to(user, device, &payload).await;
+        let Some(payload) = payload else {
+            return;
+        };
+        // Phone apps cannot join sealed calls, so their call screen must not offer them.
+        if !sealer.target.call.is_empty() && !group.is_encrypted() {
+            let sent = self
+                .services
+                .send_voip(sealer.target, &payload, sealer.now_ms)
+                .await;
+            self.note(user, device, &sent);
+            match sent {
+                // A push without an answer may have arrived.
+                Sent::Done | Sent::Later(_) => return,
+                Sent::Ended => self.forget_call_token(user, device).await,
+                Sent::Refused(_) => {}
+            }
         }
+        self.send_to(user, device, &payload).await;
     }
 
     /// Whether the user has not answered, and can still read the message of the call.

@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{PushOffer, PushTarget, WebPush};
 use folkmoot_wire::{Code, Fault, limits};
 use serde_json::Value;
 
-use apns::Apns;
+use apns::{Apns, Token};
 use fcm::Fcm;
 use other::Other;
 
@@ -129,6 +129,10 @@ impl Services {
             let (size, needed) = (target.key.len(), limits::PUSH_KEY_BYTES);
             return invalid(format!("the key has {size} bytes, and needs {needed}"));
         }
+        let is_apple = matches!(target.service, Some(Service::Apns(_)));
+        if !(target.call.is_empty() || (is_apple && apns::is_token(&target.call))) {
+            return invalid("a token for calls needs APNs, and only hexadecimal digits".into());
+        }
         match &target.service {
             Some(Service::Web(_)) if !target.key.is_empty() => {
                 invalid("a browser needs no key: Web Push is sealed already".into())
@@ -150,13 +154,10 @@ impl Services {
                     Err(error) => invalid(refusal(&error)),
                 }
             }
-            Some(Service::Apns(token)) if self.apns.is_some() => {
-                // It becomes a part of the address.
-                match !token.is_empty() && token.bytes().all(|one| one.is_ascii_hexdigit()) {
-                    true => Ok(()),
-                    false => invalid("a token of APNs has only hexadecimal digits".into()),
-                }
-            }
+            Some(Service::Apns(token)) if self.apns.is_some() => match apns::is_token(token) {
+                true => Ok(()),
+                false => invalid("a token of APNs has only hexadecimal digits".into()),
+            },
             Some(Service::Fcm(_)) if self.fcm.is_some() => Ok(()),
             Some(Service::Other(_)) if self.other.is_some() => Ok(()),
             Some(_) => invalid("this cluster is not set up for this push service".into()),
@@ -184,7 +185,8 @@ impl Services {
                 }
             },
             (Some(Service::Apns(device)), _, Some(apns), ..) => {
-                apns.send(device, target, payload, now_ms).await
+                apns.send(Token::Alert(device), target, payload, now_ms)
+                    .await
             }
             (Some(Service::Fcm(device)), _, _, Some(fcm), _) => {
                 fcm.send(device, payload, now_ms).await
@@ -192,8 +194,17 @@ impl Services {
             (Some(Service::Other(device)), .., Some(other)) => {
                 other.send(device, target, payload, id).await
             }
-            _ => Sent::Refused("the node is not set up for this push service".to_owned()),
+            _ => not_set_up(),
         }
+    }
+
+    /// Sends a ring to the target's token for calls.
+    pub async fn send_voip(&self, target: &PushTarget, ring: &Payload, now_ms: u64) -> Sent {
+        let Some(apns) = &self.apns else {
+            return not_set_up();
+        };
+        apns.send(Token::Voip(&target.call), target, ring, now_ms)
+            .await
     }
 
     async fn send_web(
@@ -225,6 +236,10 @@ impl Services {
             .body(body);
         ended(&service, self.web.send(request).await)
     }
+}
+
+fn not_set_up() -> Sent {
+    Sent::Refused("the node is not set up for this push service".to_owned())
 }
 
 /// Why this node does not call the push service of a browser.

@@ -60,6 +60,7 @@ mod recalls;
 mod released;
 mod replay;
 mod retention;
+mod rings;
 mod roaming;
 mod roles;
 mod rows;

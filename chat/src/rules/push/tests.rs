@@ -129,6 +129,52 @@ fn a_key_is_stored_only_when_all_replicas_keep_it() {
 }
 
 #[test]
+fn a_token_for_calls_belongs_to_one_device_and_ends_alone() {
+    let mut home = home();
+    let with_call = |token: &str, call: &str| PushTarget {
+        call: call.into(),
+        ..target(token).expect("a target")
+    };
+    let change_call = |home: &mut Home, device: u64, target: PushTarget, ended: bool| {
+        let change = command::Op::ChangePushWithCall(ChangePush {
+            device,
+            target: Some(target),
+            ended,
+            ..ChangePush::default()
+        });
+        got(&home.quiet(Some(user(1).self_group()), change))
+    };
+    let calls = |home: &Home| -> Vec<String> {
+        let devices = value(home).devices.into_iter();
+        devices.filter_map(|held| Some(held.target?.call)).collect()
+    };
+    home.raise(version::APPLY_PUSH_KEYS);
+    let early = change_call(&mut home, 1, with_call("a", "c1"), false);
+    assert_eq!(early, Got::No(Code::UnknownRequest));
+    change(&mut home, 1, Some(with_call("a", "c1")), false);
+    assert_eq!(calls(&home), [""], "as on an older replica");
+
+    home.raise(version::APPLY_CALLS);
+    change_call(&mut home, 1, with_call("a", "c1"), false);
+    assert_eq!(calls(&home), ["c1"]);
+    change_call(&mut home, 2, with_call("b", "C1"), false);
+    assert_eq!(calls(&home), ["", "C1"]);
+    change_call(&mut home, 2, with_call("b", "c2"), false);
+    change_call(&mut home, 2, with_call("b", "c1"), true);
+    assert_eq!(calls(&home), ["", "c2"], "a late refusal of the old token");
+    change_call(&mut home, 2, with_call("b", "c2"), true);
+    assert_eq!(value(&home).devices[1].target, target("b"));
+
+    change_call(&mut home, 2, with_call("b", "c3"), false);
+    change(&mut home, 2, target("b"), false);
+    assert_eq!(calls(&home), ["", ""], "a target replaces both tokens");
+    change_call(&mut home, 2, with_call("b", "c3"), false);
+    change(&mut home, 2, Some(with_call("b", "c2")), true);
+    assert_eq!(devices(&home), [1], "it ends with the ordinary token");
+    check_laws(&*home.store);
+}
+
+#[test]
 fn the_end_of_all_sessions_removes_the_devices() {
     let mut home = home();
     let set_access = |home: &mut Home, end_sessions: bool| {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_client::proto::{
-    Ban, DirectoryEntry, Member, MemberAuthority, NotifyAbout, Role, Unread, UnreadCount,
+    Ban, Callers, DirectoryEntry, Member, MemberAuthority, NotifyAbout, Role, Unread, UnreadCount,
 };
 use folkmoot_client::{
     AppData, Applicant, Conversation, GroupId, GroupSettings, Invitation, Link, Preview,
@@ -18,6 +18,7 @@ use crate::datum::{Count, Time};
 pub(crate) struct BannedUser(pub(crate) Member);
 
 words! {
+    Callers { Everybody = "everybody", Admins = "admins", Nobody = "nobody" }
     Role { Owner = "owner", Admin = "admin", Member = "member", ReadOnly = "read_only" }
     NotifyAbout { Default = "default", All = "all", Mentions = "mentions", Nothing = "nothing" }
 }
@@ -87,6 +88,8 @@ records! {
             it.off.iter().map(|feature| plain_name(feature.as_str_name(), "GROUP_FEATURE_")).collect(),
         /// A moderator has frozen the group: nobody can write or join.
         #[default(false)] is_frozen: bool = it.frozen,
+        /// Who may start a call, among those who may post.
+        #[default("everybody")] callers: Callers,
     }
     Member(it: Member) {
         user: String = required(user_id(&it.user)),

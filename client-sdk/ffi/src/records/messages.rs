@@ -5,8 +5,8 @@ use folkmoot_client::proto::{
     Attachment, GroupInbox, Kind, LinkPreview, PacketState, Reactor, Receipts, Sticker, ThreadState,
 };
 use folkmoot_client::{
-    AppData, GroupId, Hit, Inbox, Message, MessagePage, Notice, Poll, PollOption, Reaction,
-    RedPacket, Replies, Scheduled, SearchPage, SignedWith, Unreadable, Unsent, UserId,
+    AppData, CallSummary, GroupId, Hit, Inbox, Message, MessagePage, Notice, Poll, PollOption,
+    Reaction, RedPacket, Replies, Scheduled, SearchPage, SignedWith, Unreadable, Unsent, UserId,
 };
 
 use super::{group_id, plain_name, required, unless_empty, user_id};
@@ -65,6 +65,8 @@ records! {
         #[default(None)] unreadable_text: Option<String> = it.unreadable.map(|reason| reason.to_string()),
         /// The keys of its sender that have signed it. Mark the message unless they are the current ones.
         #[default(None)] signed_with: Option<SignedWith>,
+        /// The call that this message has begun. Only timelines have its state.
+        #[default(None)] call: Option<CallSummary>,
     }
     /// A file of a group.
     Attachment(it: Attachment) {

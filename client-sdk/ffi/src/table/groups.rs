@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use folkmoot_client::proto::{DirectoryEntry, MemberSelf, NotifyAbout};
+use folkmoot_client::proto::{Callers, DirectoryEntry, MemberSelf, NotifyAbout};
 use folkmoot_client::{
     Client, Conversation, Group, GroupId, GroupSettings, NewGroup, Rules, Settings, SlashCommand,
     UserId, Webhook,
@@ -50,12 +50,14 @@ lines! { shared;
         configure(
             topic: Option<String> = None, #[swift = "isOpen"] open: Option<bool> = None,
             member_cap: Option<u32> = None, members_pin: Option<bool> = None,
+            callers: Option<Callers> = None,
         ) = {
             let change = Settings::new()
                 .with(topic, Settings::topic)
                 .with(open, Settings::open)
                 .with(member_cap, Settings::member_cap)
-                .with(members_pin, Settings::members_pin);
+                .with(members_pin, Settings::members_pin)
+                .with(callers, Settings::callers);
             group.set(change).await?
         };
         /// Sets the announcement. What others have changed `since` these settings remains.

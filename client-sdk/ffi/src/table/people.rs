@@ -76,9 +76,10 @@ lines! { shared;
         /// Internal: for `register_push`.
         register_device(
             service: String, token: String, key: Bytes, language: String,
-            app: Option<String> = None, is_sandbox: bool = false,
+            app: Option<String> = None, is_sandbox: bool = false, call_token: Option<String> = None,
         ) = {
-            let registration = PushRegistration { service, token, key: key.into(), language, app, is_sandbox };
+            let registration =
+                PushRegistration { service, token, key: key.into(), language, app, is_sandbox, call_token };
             client.register_push(registration.device()?).await?
         };
         /// Ends the push notifications of this device.

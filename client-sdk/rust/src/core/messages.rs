@@ -15,6 +15,7 @@ use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice}
 use folkmoot_wire::{GroupId, UserId, link_preview, without};
 
 use crate::app_data::{self, AppData};
+use crate::core::call_summary::CallSummary;
 use crate::core::packets::RedPacket;
 use crate::core::polls::Poll;
 use crate::core::reactions::{KnownResponses, Reaction, ResponseKeys};
@@ -51,6 +52,8 @@ pub struct Message {
     pub poll: Option<Poll>,
     /// The red packet. [`Group::take`](crate::Group::take) takes a share.
     pub packet: Option<RedPacket>,
+    /// The call that this message has begun. Its text is only for applications that show no calls.
+    pub call: Option<CallSummary>,
     /// How many times the message was forwarded.
     pub forwarded: u32,
     /// The name of its first author, as the sender claims it.
@@ -92,6 +95,7 @@ impl Message {
             data: app_data::parse(&content.data),
             poll: content.poll.as_ref().map(Poll::of),
             packet: content.packet.as_ref().map(RedPacket::of),
+            call: CallSummary::of(&entry),
             attachments: content.attachments,
             preview: content.preview.filter(is_of_page),
             forwarded: content.forwarded,
@@ -155,6 +159,7 @@ impl Message {
             self.preview = None;
             self.poll = None;
             self.packet = None;
+            self.call = None;
             self.forwarded = 0;
             self.entry.body = Bytes::new();
             return Some(Change::Recalled(self.seq()));

@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use folkmoot_wire::proto::{self, Kind};
 
+use super::call_summary::CallSummary;
 use super::messages::{Message, Messages};
 use super::reactions::KnownResponses;
 
@@ -142,15 +143,23 @@ impl Messages {
         if let (Some(packet), Some(value)) = (&mut packet, &known.reactions.packet) {
             packet.update(value, known.own.share_cents);
         }
+        let call = self.all()[at].call.map(|_| {
+            CallSummary::told(
+                known.reactions.call.unwrap_or_default(),
+                known.own.ring_answer(),
+            )
+        });
         let last_reply = Some(last).filter(|_| replies > 0);
         let message = &mut self.messages[at];
         let is_new = message.reactions != reactions
             || message.poll != poll
             || message.packet != packet
+            || message.call != call
             || (message.replies, message.last_reply) != (replies, last_reply);
         message.reactions = reactions;
         message.poll = poll;
         message.packet = packet;
+        message.call = call;
         (message.replies, message.last_reply) = (replies, last_reply);
         is_new
     }

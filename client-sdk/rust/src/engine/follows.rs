@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
     Activate, Activated, Contacts, Deactivate, Deliver, Head, History, LogSlice, Resume,
+    SealedEntry,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::sync::oneshot;
@@ -265,9 +267,26 @@ impl Engine {
         let _ = self.changed.send(group);
     }
 
+    /// The same for [`Rings`](crate::Rings). They ask a node, so the entries need no proof.
+    fn report_calls(&self, group: GroupId, entries: &[SealedEntry]) {
+        let Some(identity) = self.identity.filter(|_| self.called.receiver_count() > 0) else {
+            return;
+        };
+        let user = identity.user.to_bytes();
+        let mut headers = entries
+            .iter()
+            .filter_map(|entry| entry.decode_header().ok());
+        if headers.any(|header| header.holds & holds::CALL != 0 && header.mentions.contains(&user))
+        {
+            // An error means that the last reader has just gone.
+            let _ = self.called.send(group);
+        }
+    }
+
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
         // Also if no reader takes the entries.
         self.report_change(group);
+        self.report_calls(group, &deliver.entries);
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             let output = follow.timeline.deliver(deliver);
             self.pass_on(group, output);
@@ -283,6 +302,7 @@ impl Engine {
     }
 
     pub(super) fn fetched(&mut self, group: GroupId, slice: &LogSlice, now: Duration) {
+        self.report_calls(group, &slice.entries);
         let Some(follow) = self.follows.groups.get_mut(&group) else {
             return;
         };

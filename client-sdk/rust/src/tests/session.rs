@@ -111,6 +111,7 @@ impl World {
             changed: broadcast::Sender::new(1),
             responses: broadcast::Sender::new(1),
             notes: broadcast::Sender::new(1),
+            called: broadcast::Sender::new(1),
             expiry: Arc::default(),
             contacts: broadcast::Sender::new(1),
             own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),

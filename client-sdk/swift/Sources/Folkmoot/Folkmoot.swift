@@ -117,7 +117,8 @@ public final class Folkmoot: Sendable {
             key: key,
             language: Locale.preferredLanguages.first ?? "en",
             app: token.app,
-            isSandbox: token.isSandbox
+            isSandbox: token.isSandbox,
+            callToken: token.callToken
         )
     }
 

@@ -7,11 +7,18 @@ extension Folkmoot {
         let token: String
         var app: String?
         var isSandbox = false
+        var callToken: String?
 
         /// The device token of Apple's push service. The app's bundle id must be in the cluster's `apns_app`.
-        public static func apns(_ deviceToken: Data) -> PushToken {
-            let hex = deviceToken.map { String(format: "%02x", $0) }.joined()
-            return PushToken(service: "apns", token: hex, app: Bundle.main.bundleIdentifier, isSandbox: isDevelopmentBuild)
+        /// With the token of PushKit as `voip`, rings arrive as VoIP pushes, and the app must report each to CallKit.
+        public static func apns(_ deviceToken: Data, voip: Data? = nil) -> PushToken {
+            PushToken(
+                service: "apns",
+                token: hex(deviceToken),
+                app: Bundle.main.bundleIdentifier,
+                isSandbox: isDevelopmentBuild,
+                callToken: voip.map(hex)
+            )
         }
 
         /// A registration token of Firebase Cloud Messaging.
@@ -24,6 +31,10 @@ extension Folkmoot {
             PushToken(service: service, token: token)
         }
     }
+}
+
+private func hex(_ token: Data) -> String {
+    token.map { String(format: "%02x", $0) }.joined()
 }
 
 /// An app that Xcode has started gets tokens of Apple's service for development. Its provisioning profile says so.

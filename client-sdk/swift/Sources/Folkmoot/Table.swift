@@ -317,7 +317,8 @@ extension Folkmoot {
         key: Data,
         language: String,
         app: String? = nil,
-        isSandbox: Bool = false
+        isSandbox: Bool = false,
+        callToken: String? = nil
     ) async throws {
         _ = try await calls.call("Folkmoot.register_device", [
             Datum.text(value: service),
@@ -325,7 +326,8 @@ extension Folkmoot {
             Datum.binary(value: key),
             Datum.text(value: language),
             Datum(optional: app) { Datum.text(value: $0) },
-            Datum.flag(value: isSandbox)
+            Datum.flag(value: isSandbox),
+            Datum(optional: callToken) { Datum.text(value: $0) }
         ])
     }
 
@@ -520,6 +522,12 @@ extension Folkmoot {
         return try result.asItems().map { try $0.asText() }
     }
 
+    /// The calls that ring for this user, and then each later list. In the background, a push reports a call
+    /// instead.
+    public func watchRings() -> AsyncThrowingStream<[Folkmoot.Ring], Error> {
+        return calls.stream("Folkmoot.watch_rings", []) { result, calls in try result.asItems().map { try Folkmoot.Ring($0.asItems(), calls) } }
+    }
+
     /// A user who has asked to join.
     public struct Applicant: Equatable, Sendable {
         public let user: String
@@ -588,6 +596,208 @@ extension Folkmoot {
             user = try fields[0].asText()
             nick = try fields[1].asText()
             until = try fields[2].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
+        }
+    }
+
+    /// A message of the data channel. It has one of the three, which replaces the earlier one.
+    public struct CallNews: Equatable, Sendable {
+        public let view: Folkmoot.CallView?
+        public let places: Folkmoot.CallPlaces?
+        /// `end` is one of `call_ended`, `removed`, `moved`. The last message. After `moved`, join again.
+        public let end: String?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            view = try fields[0].asOptional { try Folkmoot.CallView($0.asItems(), calls) }
+            places = try fields[1].asOptional { try Folkmoot.CallPlaces($0.asItems(), calls) }
+            end = try fields[2].asOptional { try $0.asText() }
+        }
+    }
+
+    /// One device in a call.
+    public struct CallPerson: Equatable, Sendable {
+        public let seat: UInt64
+        public let user: String
+        public let name: String
+        public let sendsMicrophone: Bool
+        public let sendsCamera: Bool
+        public let sendsScreen: Bool
+        public let raisesHand: Bool
+        public let isReconnecting: Bool
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 8 else { throw FolkmootError.wrongAnswer }
+            seat = try fields[0].asWhole()
+            user = try fields[1].asText()
+            name = try fields[2].asText()
+            sendsMicrophone = try fields[3].asFlag()
+            sendsCamera = try fields[4].asFlag()
+            sendsScreen = try fields[5].asFlag()
+            raisesHand = try fields[6].asFlag()
+            isReconnecting = try fields[7].asFlag()
+        }
+    }
+
+    /// Who is in the receiving track with this `mid`.
+    public struct CallPlace: Equatable, Sendable {
+        public let mid: String
+        public let seat: UInt64
+        public let isScreen: Bool
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            mid = try fields[0].asText()
+            seat = try fields[1].asWhole()
+            isScreen = try fields[2].asFlag()
+        }
+    }
+
+    public struct CallPlaces: Equatable, Sendable {
+        /// The receiving tracks that have a source.
+        public let places: [Folkmoot.CallPlace]
+        /// Seats, the loudest first.
+        public let speaking: [UInt64]
+        /// A wanted picture has stopped, so that the voices stay.
+        public let lacksBandwidth: Bool
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            places = try fields[0].asItems().map { try Folkmoot.CallPlace($0.asItems(), calls) }
+            speaking = try fields[1].asItems().map { try $0.asWhole() }
+            lacksBandwidth = try fields[2].asFlag()
+        }
+    }
+
+    /// The place of this device in a call. It has secrets: do not log it.
+    public struct CallSeat: Equatable, Sendable {
+        public let id: UInt64
+        /// The remote description, in SDP.
+        public let answer: String
+        /// A TURN server that leads only to this call, for networks without UDP.
+        public let relayUrl: String
+        public let relayUser: String
+        public let relayPassword: String
+        let origin: Origin?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 5 else { throw FolkmootError.wrongAnswer }
+            id = try fields[0].asWhole()
+            answer = try fields[1].asText()
+            relayUrl = try fields[2].asText()
+            relayUser = try fields[3].asText()
+            relayPassword = try fields[4].asText()
+            origin = fields.dropFirst(5).first.map { Origin(calls: calls, datum: $0) }
+        }
+
+        /// Read this stream during the whole call. It keeps the session in the background, and renews the seat now
+        /// and for each new session. Its values count the renewals. It fails if a renewal finds no seat.
+        public func keepAlive() -> AsyncThrowingStream<Int, Error> {
+            let calls = try Origin.required(origin).calls
+            return calls.stream("CallSeat.keep_alive", [
+                Datum(origin: origin)
+            ]) { result, calls in try Int(clamping: result.asWhole()) }
+        }
+
+        /// The message for the data channel that says what this device sends. Send it when the channel opens, and
+        /// after each change.
+        @discardableResult
+        public func encodeSignals(
+            microphone: Bool = false,
+            camera: Bool = false,
+            screen: Bool = false,
+            hand: Bool = false
+        ) async throws -> Data {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("CallSeat.encode_signals", [
+                Datum(origin: origin),
+                Datum.flag(value: microphone),
+                Datum.flag(value: camera),
+                Datum.flag(value: screen),
+                Datum.flag(value: hand)
+            ])
+            return try result.asData()
+        }
+
+        /// The message that says whose pictures the app shows, the most important first. Each of the `seats` has
+        /// one of the `heights`, in pixels. `screens` says for each whether its screen is meant instead of its
+        /// camera.
+        @discardableResult
+        public func encodePictures(seats: [UInt64], heights: [Int], screens: [Bool] = []) async throws -> Data {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("CallSeat.encode_pictures", [
+                Datum(origin: origin),
+                Datum(list: seats) { Datum.whole(value: $0) },
+                Datum(list: heights) { Datum.whole(value: UInt64(truncatingIfNeeded: $0)) },
+                Datum(list: screens) { Datum.flag(value: $0) }
+            ])
+            return try result.asData()
+        }
+
+        /// The message that leaves the call. Admins can also mute or remove a `seat`, and end the call. `action` is
+        /// one of `leave`, `mute`, `remove`, `end`.
+        @discardableResult
+        public func encodeAction(_ action: String, seat: UInt64 = 0) async throws -> Data {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("CallSeat.encode_action", [
+                Datum(origin: origin),
+                Datum.text(value: action),
+                Datum.whole(value: seat)
+            ])
+            return try result.asData()
+        }
+
+        /// Reads a message of the data channel. Nil: it is of a newer kind.
+        @discardableResult
+        public func decode(_ message: Data) async throws -> Folkmoot.CallNews? {
+            let calls = try Origin.required(origin).calls
+            let result = try await calls.call("CallSeat.decode", [Datum(origin: origin), Datum.binary(value: message)])
+            return try result.asOptional { try Folkmoot.CallNews($0.asItems(), calls) }
+        }
+    }
+
+    /// What the message of a call says about it.
+    public struct CallSummary: Equatable, Sendable {
+        public let isVideo: Bool
+        /// When the first other member accepted.
+        public let answeredAt: Date?
+        public let endedAt: Date?
+        /// The caller, and all who have accepted. 0: the state of this call is not known yet.
+        public let people: Int
+        /// A direct call that the other person has declined.
+        public let isDeclined: Bool
+        /// `ownAnswer` is one of `none`, `accepted`, `declined`. What this user has done, on any device. The caller
+        /// has accepted.
+        public let ownAnswer: String
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 6 else { throw FolkmootError.wrongAnswer }
+            isVideo = try fields[0].asFlag()
+            answeredAt = try fields[1].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
+            endedAt = try fields[2].asOptional { try Date(timeIntervalSince1970: $0.asSeconds()) }
+            people = try Int(clamping: fields[3].asWhole())
+            isDeclined = try fields[4].asFlag()
+            ownAnswer = try fields[5].asText()
+        }
+    }
+
+    /// The people in a call, and the rights of this seat.
+    public struct CallView: Equatable, Sendable {
+        /// At most 100: this seat, all who send, those with a raised hand, and then others.
+        public let people: [Folkmoot.CallPerson]
+        public let seats: Int
+        /// If not, this seat only listens.
+        public let maySend: Bool
+        public let isAdmin: Bool
+        /// When it rises, an admin has turned the microphone off: signal that before you turn it on.
+        public let timesMuted: Int
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 5 else { throw FolkmootError.wrongAnswer }
+            people = try fields[0].asItems().map { try Folkmoot.CallPerson($0.asItems(), calls) }
+            seats = try Int(clamping: fields[1].asWhole())
+            maySend = try fields[2].asFlag()
+            isAdmin = try fields[3].asFlag()
+            timesMuted = try Int(clamping: fields[4].asWhole())
         }
     }
 
@@ -816,10 +1026,12 @@ extension Folkmoot {
         public let off: [String]
         /// A moderator has frozen the group: nobody can write or join.
         public let isFrozen: Bool
+        /// `callers` is one of `everybody`, `admins`, `nobody`. Who may start a call, among those who may post.
+        public let callers: String
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 22 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 23 else { throw FolkmootError.wrongAnswer }
             name = try fields[0].asText()
             topic = try fields[1].asText()
             announcement = try fields[2].asText()
@@ -842,7 +1054,8 @@ extension Folkmoot {
             threadsApart = try fields[19].asFlag()
             off = try fields[20].asItems().map { try $0.asText() }
             isFrozen = try fields[21].asFlag()
-            origin = fields.dropFirst(22).first.map { Origin(calls: calls, datum: $0) }
+            callers = try fields[22].asText()
+            origin = fields.dropFirst(23).first.map { Origin(calls: calls, datum: $0) }
         }
     }
 
@@ -1046,10 +1259,12 @@ extension Folkmoot {
         /// `signedWith` is one of `current`, `former`, `unconfirmed`, `non_reader`. The keys of its sender that
         /// have signed it. Mark the message unless they are the current ones.
         public let signedWith: String?
+        /// The call that this message has begun. Only timelines have its state.
+        public let call: Folkmoot.CallSummary?
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 29 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 30 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             seq = try fields[1].asWhole()
             event = try fields[2].asText()
@@ -1079,7 +1294,8 @@ extension Folkmoot {
             unreadable = try fields[26].asOptional { try $0.asText() }
             unreadableText = try fields[27].asOptional { try $0.asText() }
             signedWith = try fields[28].asOptional { try $0.asText() }
-            origin = fields.dropFirst(29).first.map { Origin(calls: calls, datum: $0) }
+            call = try fields[29].asOptional { try Folkmoot.CallSummary($0.asItems(), calls) }
+            origin = fields.dropFirst(30).first.map { Origin(calls: calls, datum: $0) }
         }
 
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
@@ -1499,6 +1715,51 @@ extension Folkmoot {
             guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
             messages = try fields[0].asItems().map { try Folkmoot.Message($0.asItems(), calls) }
             hasOlder = try fields[1].asFlag()
+        }
+    }
+
+    /// A call that rings for this user.
+    public struct Ring: Equatable, Sendable {
+        public let group: String
+        /// That of its message, which names the call.
+        public let seq: UInt64
+        public let isVideo: Bool
+        public let caller: String
+        public let callerName: String
+        /// The latest end, by the clock of this device.
+        public let until: Date
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 6 else { throw FolkmootError.wrongAnswer }
+            group = try fields[0].asText()
+            seq = try fields[1].asWhole()
+            isVideo = try fields[2].asFlag()
+            caller = try fields[3].asText()
+            callerName = try fields[4].asText()
+            until = try Date(timeIntervalSince1970: fields[5].asSeconds())
+        }
+    }
+
+    public struct RunningCall: Equatable, Sendable {
+        /// That of its message, which names the call.
+        public let seq: UInt64
+        public let isVideo: Bool
+        public let startedAt: Date
+        /// Whether it still rings for this user.
+        public let isRinging: Bool
+        /// The first 50.
+        public let people: [Folkmoot.CallPerson]
+        /// How many devices are in it.
+        public let seats: Int
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 6 else { throw FolkmootError.wrongAnswer }
+            seq = try fields[0].asWhole()
+            isVideo = try fields[1].asFlag()
+            startedAt = try Date(timeIntervalSince1970: fields[2].asSeconds())
+            isRinging = try fields[3].asFlag()
+            people = try fields[4].asItems().map { try Folkmoot.CallPerson($0.asItems(), calls) }
+            seats = try Int(clamping: fields[5].asWhole())
         }
     }
 
@@ -2222,19 +2483,21 @@ extension Folkmoot.Group {
         _ = try await calls.call("Group.rename", [Datum.text(value: self.id), Datum.text(value: name)])
     }
 
-    /// Changes the settings that you pass.
+    /// Changes the settings that you pass. `callers` is one of `everybody`, `admins`, `nobody`.
     public func configure(
         topic: String? = nil,
         isOpen open: Bool? = nil,
         memberCap: Int? = nil,
-        membersPin: Bool? = nil
+        membersPin: Bool? = nil,
+        callers: String? = nil
     ) async throws {
         _ = try await calls.call("Group.configure", [
             Datum.text(value: self.id),
             Datum(optional: topic) { Datum.text(value: $0) },
             Datum(optional: open) { Datum.flag(value: $0) },
             Datum(optional: memberCap) { Datum.whole(value: UInt64(truncatingIfNeeded: $0)) },
-            Datum(optional: membersPin) { Datum.flag(value: $0) }
+            Datum(optional: membersPin) { Datum.flag(value: $0) },
+            Datum(optional: callers) { Datum.text(value: $0) }
         ])
     }
 
@@ -2630,5 +2893,62 @@ extension Folkmoot.Group {
     /// For admins: makes wholly new keys if the conversation is `stuck`. Nobody loses a message.
     public func restartKeys() async throws {
         _ = try await calls.call("Group.restart_keys", [Datum.text(value: self.id)])
+    }
+
+    /// Begins a call, and returns its seq. Then join it at once. It rings up to 50 members, or the other one of
+    /// a direct conversation. `already_exists`: join the `runningCall`.
+    @discardableResult
+    public func startCall(video: Bool = false, ring: [String] = []) async throws -> UInt64 {
+        let result = try await calls.call("Group.start_call", [
+            Datum.text(value: self.id),
+            Datum.flag(value: video),
+            Datum(list: ring) { Datum.text(value: $0) }
+        ])
+        return try result.asWhole()
+    }
+
+    /// The call of this group, with the people in it.
+    @discardableResult
+    public func runningCall() async throws -> Folkmoot.RunningCall? {
+        let result = try await calls.call("Group.running_call", [Datum.text(value: self.id)])
+        return try result.asOptional { try Folkmoot.RunningCall($0.asItems(), calls) }
+    }
+
+    /// Ends the ring on all devices of this user. Declining ends a direct call. `already_exists`: another
+    /// device was first. `target_not_found`: the call has ended.
+    public func answerRing(_ seq: UInt64, accept: Bool) async throws {
+        _ = try await calls.call("Group.answer_ring", [
+            Datum.text(value: self.id),
+            Datum.whole(value: seq),
+            Datum.flag(value: accept)
+        ])
+    }
+
+    /// Takes a seat with an offer in SDP, which also accepts the ring. After a broken connection, pass a new
+    /// offer and the id of the `seat`. `target_not_found`: the call has ended.
+    @discardableResult
+    public func joinCall(_ seq: UInt64, offer: String, seat: UInt64? = nil) async throws -> Folkmoot.CallSeat {
+        let result = try await calls.call("Group.join_call", [
+            Datum.text(value: self.id),
+            Datum.whole(value: seq),
+            Datum.text(value: offer),
+            Datum(optional: seat) { Datum.whole(value: $0) }
+        ])
+        return try Folkmoot.CallSeat(result.asItems(), calls)
+    }
+
+    /// Hangs up. Without the id of a `seat`, gives up a call that this device has not joined yet.
+    public func leaveCall(_ seq: UInt64, seat: UInt64? = nil) async throws {
+        _ = try await calls.call("Group.leave_call", [
+            Datum.text(value: self.id),
+            Datum.whole(value: seq),
+            Datum(optional: seat) { Datum.whole(value: $0) }
+        ])
+    }
+
+    /// Returns when this device should stop ringing for the call of a push: the user has answered on any
+    /// device, also this one, the call has ended, or 45 seconds are over.
+    public func waitForRingEnd(_ seq: UInt64) async throws {
+        _ = try await calls.call("Group.wait_for_ring_end", [Datum.text(value: self.id), Datum.whole(value: seq)])
     }
 }

@@ -12,7 +12,22 @@ public struct FolkmootPush: Decodable, Equatable, Sendable {
     public let seq: UInt64?
     /// The number for the icon. Nil: leave it as it is.
     public let badge: Int?
+    /// Only if the message has begun a call that rings.
+    public let call: Call?
     private let kind: String
+
+    public struct Call: Decodable, Equatable, Sendable {
+        public let seq: UInt64
+        public let isVideo: Bool
+        /// How much longer it rang when the node sent the push.
+        public let ringMs: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case seq
+            case isVideo = "camera"
+            case ringMs = "ring_ms"
+        }
+    }
 
     /// Opens the field `sealed` of a push. Nil: it is for another key, damaged, or not a notification.
     public init?(sealed: String, key: Data) {

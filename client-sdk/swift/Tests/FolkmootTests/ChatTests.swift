@@ -79,6 +79,25 @@ final class ChatTests: XCTestCase {
         }
     }
 
+    func testACallRingsUntilItIsDeclined() async throws {
+        let (ann, bob) = try (newUser(), newUser())
+        let bobId = try await bob.connect()
+        let tea = try await ann.createGroup("Tea")
+        let joined = try await bob.join(tea.createLink())
+        let bobsTea = try XCTUnwrap(joined)
+        _ = try await first(of: bob.conversations) { !$0.isEmpty }
+
+        let seq = try await tea.startCall(video: true, ring: [bobId])
+        let rings = try await first(of: bob.watchRings()) { !$0.isEmpty }
+        expect(rings.map { $0.seq }, [seq])
+        await expect(errorCode { try await tea.joinCall(seq, offer: "v=0") }, "invalid")
+        try await bobsTea.answerRing(seq, accept: false)
+        try await bobsTea.waitForRingEnd(seq)
+        try await tea.leaveCall(seq)
+        let timeline = try await first(of: bobsTea.timeline) { $0.messages.last?.call?.endedAt != nil }
+        expect(timeline.messages.last?.call?.ownAnswer, "declined")
+    }
+
     func testAnEncryptedChatKeepsUnsavedKeys() async throws {
         let (ann, bob) = try (newUser(encryption: "Phone"), newUser(encryption: "Phone"))
         _ = try await (ann.setUpKeys(), bob.setUpKeys())

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_ports::push::PushService;
-use folkmoot_wire::proto::{ChangePush, PushTarget, SetPush, command, server_frame};
+use folkmoot_wire::proto::{ChangePush, SetPush, command, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::ok_or_refusal;
@@ -29,10 +29,10 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         service.offer().await?;
         claimed = service.claim(session.user, target).await?;
     }
-    let target = request.target.as_ref();
-    let op = match target.is_some_and(PushTarget::needs_key_support) {
-        true => command::Op::ChangePushWithKey,
-        false => command::Op::ChangePush,
+    let op = match &request.target {
+        Some(target) if !target.call.is_empty() => command::Op::ChangePushWithCall,
+        Some(target) if target.needs_key_support() => command::Op::ChangePushWithKey,
+        _ => command::Op::ChangePush,
     };
     let change = op(ChangePush {
         device: session.device.0,

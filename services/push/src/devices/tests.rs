@@ -35,6 +35,7 @@ fn targets_have_the_same_hash_if_they_reach_the_same_device() {
         key: vec![7; 32].into(),
         app: "org.example.tea".into(),
         sandbox: true,
+        call: "cafe".into(),
     };
     assert_eq!(token_hash(&in_chinese), hash(Service::Apns("beef".into())));
     assert_eq!(hash(web("a", "old")), hash(web("a", "new")));

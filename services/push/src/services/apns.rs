@@ -41,6 +41,19 @@ pub struct ApnsOptions {
     pub apps: String,
 }
 
+/// One of the two tokens of a device.
+#[derive(Clone, Copy)]
+pub(super) enum Token<'a> {
+    Alert(&'a str),
+    /// That of PushKit. iOS ends an app that shows no call for such a push, so it gets only rings.
+    Voip(&'a str),
+}
+
+/// A token becomes a part of the address.
+pub(super) fn is_token(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|one| one.is_ascii_hexdigit())
+}
+
 pub(super) struct Apns {
     url: Url,
     sandbox_url: Url,
@@ -113,7 +126,7 @@ impl Apns {
 
     pub async fn send(
         &self,
-        device: &str,
+        device: Token<'_>,
         target: &PushTarget,
         payload: &Payload,
         now_ms: u64,
@@ -151,10 +164,19 @@ impl Apns {
     async fn post(
         &self,
         service: &Url,
-        (device, topic): (&str, &str),
+        (device, app): (Token<'_>, &str),
         payload: &Payload,
         now: u64,
     ) -> Option<Explained> {
+        let (device, topic, aps, headers) = match device {
+            Token::Alert(token) => (token, app.to_owned(), aps(payload), headers(payload, now)),
+            Token::Voip(token) => (
+                token,
+                format!("{app}.voip"),
+                json!({}),
+                voip_headers(payload, now),
+            ),
+        };
         let mut url = service.clone();
         url.set_path(&format!("/3/device/{device}"));
         let mut body = match payload {
@@ -163,14 +185,14 @@ impl Apns {
             // iOS sets the number, and starts neither the app nor its extension.
             Payload::Clear { .. } | Payload::Recall { .. } => json!({}),
         };
-        body["aps"] = aps(payload);
+        body["aps"] = aps;
         let mut request = self
             .http
             .post(url)
             .header(AUTHORIZATION, self.authorization(now)?)
             .header("apns-topic", topic)
             .body(body.to_string());
-        for (name, value) in headers(payload, now) {
+        for (name, value) in headers {
             request = request.header(name, value);
         }
         match request.send().await {
@@ -259,6 +281,15 @@ pub(super) fn headers(payload: &Payload, now: u64) -> Vec<(&'static str, String)
     ];
     headers.extend(tag.map(|tag| ("apns-collapse-id", tag.to_owned())));
     headers
+}
+
+fn voip_headers(ring: &Payload, now: u64) -> Vec<(&'static str, String)> {
+    let expiration = now + u64::from(ring.keep_seconds());
+    vec![
+        ("apns-push-type", "voip".to_owned()),
+        ("apns-priority", "10".to_owned()),
+        ("apns-expiration", expiration.to_string()),
+    ]
 }
 
 pub(super) fn outcome(answer: &Explained) -> Sent {

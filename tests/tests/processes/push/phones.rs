@@ -19,6 +19,8 @@ use super::super::people;
 use super::services::{RSA_KEY, WEBHOOK, serve_http2};
 use super::*;
 
+mod voip;
+
 /// A push that a service has received.
 #[derive(Debug, Clone)]
 struct Received {

@@ -1,0 +1,272 @@
+//! Finds the calls for which this device rings, and the end of each ring.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, SystemTime};
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::limits::calls::RING_MS;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GroupSummary, ListGroups};
+use folkmoot_wire::{GroupId, UserId};
+use tokio::sync::broadcast::{self, error::RecvError};
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+use crate::client::Client;
+use crate::error::ClientError;
+use crate::event::{Event, Events};
+use crate::group::Group;
+
+/// How often a ringing device asks whether the call still rings. So its group need not be active.
+const ASK_AGAIN: Duration = Duration::from_millis(700);
+/// An older message rings no more.
+const FRESH_MS: u64 = RING_MS + 15_000;
+/// Questions and rings at once. Further groups wait.
+const TASKS_MAX: usize = 16;
+
+/// A call that rings for this user.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Ring {
+    /// The group.
+    pub group: GroupId,
+    /// The seq of the call's message.
+    pub seq: u64,
+    /// A video call.
+    pub camera: bool,
+    /// Who calls.
+    pub caller: UserId,
+    /// The nick of the caller.
+    pub caller_name: String,
+    /// The latest end, by the clock of this device.
+    pub until: SystemTime,
+}
+
+#[derive(Debug)]
+enum Step {
+    /// These groups may ring.
+    Suspected(Vec<GroupId>),
+    Began(Ring),
+    Ended(GroupId, u64),
+}
+
+/// The calls that ring. It leaves out those of encrypted conversations, which this SDK cannot join.
+///
+/// ```no_run
+/// # async fn run(client: folkmoot_client::Client) {
+/// let mut rings = client.rings();
+/// while rings.next().await.is_some() {
+///     println!("ringing: {:?}", rings.list());
+/// }
+/// # }
+/// ```
+#[derive(Debug)]
+pub struct Rings {
+    client: Client,
+    list: Vec<Ring>,
+    events: Events,
+    called: broadcast::Receiver<GroupId>,
+    /// The groups to ask about. With a seq: only if the mention up to it is not one of all members.
+    waiting: BTreeMap<GroupId, Option<u64>>,
+    /// Whether to look for calls that began without this session.
+    may_have_missed: bool,
+    /// The last call of each group that has rung. A slow answer must not begin it again.
+    rung: BTreeMap<GroupId, u64>,
+    tasks: JoinSet<Option<Step>>,
+}
+
+impl Client {
+    /// The calls that ring for this user, while the client has a session.
+    #[must_use]
+    pub fn rings(&self) -> Rings {
+        Rings {
+            client: self.clone(),
+            list: Vec::new(),
+            events: self.events(),
+            called: self.called_groups().subscribe(),
+            waiting: BTreeMap::new(),
+            may_have_missed: true,
+            rung: BTreeMap::new(),
+            tasks: JoinSet::new(),
+        }
+    }
+
+    /// The groups with an unread mention and a recent entry.
+    async fn recently_mentioned(self) -> Option<Step> {
+        let groups = self.list_groups().await.ok()?;
+        let fresh_ms = self.expiry().now_ms().saturating_sub(FRESH_MS);
+        let may_ring = |group: &&GroupSummary| {
+            let changed = group.head.as_ref().map(|head| Hlc::from_u64(head.hlc));
+            group.mentions > 0 && changed.is_some_and(|time| time.millis() >= fresh_ms)
+        };
+        let groups = groups.iter().filter(may_ring);
+        let ids = groups.filter_map(|summary| GroupId::from_slice(&summary.group).ok());
+        Some(Step::Suspected(ids.collect()))
+    }
+}
+
+impl Rings {
+    /// The calls that ring now, the oldest first.
+    #[must_use]
+    pub fn list(&self) -> &[Ring] {
+        &self.list
+    }
+
+    /// Waits until a ring begins or ends. `None` if the client was closed. If you drop the future,
+    /// no change is lost.
+    pub async fn next(&mut self) -> Option<()> {
+        loop {
+            self.start_tasks();
+            tokio::select! {
+                event = self.events.next() => self.note(&event?),
+                group = self.called.recv() => match group {
+                    Ok(group) => _ = self.waiting.insert(group, None),
+                    Err(RecvError::Lagged(_)) => self.may_have_missed = true,
+                    Err(RecvError::Closed) => return None,
+                },
+                Some(step) = self.tasks.join_next() => {
+                    if step.ok().flatten().is_some_and(|step| self.take(step)) {
+                        return Some(());
+                    }
+                }
+            }
+        }
+    }
+
+    fn note(&mut self, event: &Event) {
+        match event {
+            Event::Bump {
+                group,
+                head,
+                mentioned: true,
+                ..
+            } => {
+                let seq = (!group.is_direct()).then_some(head.seq);
+                let known = self.waiting.entry(*group).or_insert(seq);
+                *known = known.and(seq);
+            }
+            Event::Connected { .. } | Event::Missed(_) => self.may_have_missed = true,
+            _ => {}
+        }
+    }
+
+    fn start_tasks(&mut self) {
+        if self.tasks.len() < TASKS_MAX && std::mem::take(&mut self.may_have_missed) {
+            self.tasks.spawn(self.client.clone().recently_mentioned());
+        }
+        while self.tasks.len() < TASKS_MAX
+            && let Some((group, mention)) = self.waiting.pop_first()
+        {
+            if !group.is_encrypted() {
+                self.tasks
+                    .spawn(self.client.group(group).find_ring(mention));
+            }
+        }
+    }
+
+    /// Returns whether the list has changed.
+    fn take(&mut self, step: Step) -> bool {
+        match step {
+            Step::Suspected(groups) => {
+                self.waiting
+                    .extend(groups.into_iter().map(|group| (group, None)));
+                false
+            }
+            Step::Began(ring) => {
+                let is_newer = |known: &Ring| known.group == ring.group && known.seq > ring.seq;
+                if self.list.iter().any(is_newer)
+                    || self.rung.insert(ring.group, ring.seq) == Some(ring.seq)
+                {
+                    return false;
+                }
+                let (group, seq, until) = (self.client.group(ring.group), ring.seq, ring.until);
+                self.tasks.spawn(async move {
+                    group.follow_ring(seq, until).await;
+                    Some(Step::Ended(group.id, seq))
+                });
+                self.list.retain(|known| known.group != ring.group);
+                self.list.push(ring);
+                true
+            }
+            Step::Ended(group, seq) => {
+                let before = self.list.len();
+                self.list
+                    .retain(|ring| (ring.group, ring.seq) != (group, seq));
+                self.list.len() < before
+            }
+        }
+    }
+}
+
+impl Group {
+    /// Returns when this device should stop ringing for a call, such as one of a push: the user has
+    /// answered on any device, the call has ended, or its time is over. That takes 45 seconds at
+    /// most, also without a connection.
+    pub async fn wait_for_ring_end(&self, seq: u64) {
+        let until = SystemTime::now() + Duration::from_millis(RING_MS);
+        self.follow_ring(seq, until).await;
+    }
+
+    async fn follow_ring(&self, seq: u64, until: SystemTime) {
+        let asking = async {
+            while self.may_ring(seq).await {
+                sleep(ASK_AGAIN).await;
+            }
+        };
+        let waiting = async {
+            // Timers stand still while a device sleeps.
+            while let Ok(left) = until.duration_since(SystemTime::now()) {
+                sleep(left.min(ASK_AGAIN)).await;
+            }
+        };
+        tokio::select! {
+            () = asking => {}
+            () = waiting => {}
+        }
+    }
+
+    async fn may_ring(&self, seq: u64) -> bool {
+        match self.running_call().await {
+            // An old copy of the group still has the call before.
+            Ok(info) => (info.call)
+                .is_some_and(|call| call.seq < seq || (call.seq == seq && info.ring_ms > 0)),
+            Err(error) => error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. }),
+        }
+    }
+
+    /// After a failure, the user sees a missed call.
+    async fn find_ring(self, mention: Option<u64>) -> Option<Step> {
+        if let Some(seq) = mention
+            && self.mentions_only_all(seq).await
+        {
+            return None;
+        }
+        let info = self.running_call().await.ok()?;
+        let call = info.call.filter(|_| info.ring_ms > 0)?;
+        Some(Step::Began(Ring {
+            group: self.id,
+            seq: call.seq,
+            camera: call.camera,
+            caller: UserId::from_slice(&info.caller).ok()?,
+            caller_name: info.caller_name,
+            until: SystemTime::now() + Duration::from_millis(info.ring_ms.into()),
+        }))
+    }
+
+    /// A mention of all in a huge group must not make all members ask for its call.
+    async fn mentions_only_all(&self, seq: u64) -> bool {
+        let request = Request::ListGroups(ListGroups {
+            groups: vec![self.id.to_bytes()],
+            ..ListGroups::default()
+        });
+        let Ok(Body::Groups(answer)) = self.client.call(request).await else {
+            return false;
+        };
+        answer.groups.iter().any(|summary| {
+            let is_current = summary.head.as_ref().is_some_and(|head| head.seq >= seq);
+            let is_this = summary.group == self.id.to_bytes();
+            is_this && is_current && summary.at_all > 0 && summary.mentions == 0
+        })
+    }
+}
