@@ -127,6 +127,10 @@ mod on {
         HistoryEndsKeys = "earlier keys end with a history key";
         RestartWithoutLeaves = "a member restarts a tree in which nobody is left";
         OnlyEncrypted = "an encrypted conversation takes no readable message";
+        OneDeviceAnswers = "only the first device of a user answers a ring";
+        HomeEndsCalls = "the home ends a call that no node forwards";
+        BanEndsSeat = "a ban in the nearest copy ends a seat";
+        SeatNeedsHome = "a seat ends when the home is silent for long";
     }
 
     /// 0 if no safeguard is removed; otherwise the number of the safeguard plus 1.

@@ -2,7 +2,7 @@
 //! with the same deliveries and writes; two seeds must differ.
 
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, Plan};
+use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, FIRST_WITH_CALLS, Plan};
 use folkmoot_tests::sim::run::{Campaign, campaign, run, run_twice};
 use folkmoot_tests::sim::sometimes::State;
 use folkmoot_tests::sim::trace::difference;
@@ -56,6 +56,29 @@ fn only_the_right_devices_read_an_encrypted_history_and_it_repeats() {
         failure::short_report(&history)
     );
     for state in [State::RekeyFirst, State::OldKey, State::DeviceShutOut] {
+        assert!(history.counts.states[state.name()] > 0, "{state:?}");
+    }
+}
+
+#[test]
+fn one_device_answers_bans_end_seats_and_all_calls_end() {
+    let plan = Plan::of(FIRST_WITH_CALLS);
+    let history = match std::env::var_os("FULL_SIZE") {
+        Some(_) => run_twice(&plan).unwrap(),
+        None => run(&plan).unwrap(),
+    };
+    assert!(
+        history.findings.is_empty(),
+        "{}",
+        failure::short_report(&history)
+    );
+    for state in [
+        State::OtherDeviceFirst,
+        State::CallShared,
+        State::SeatAbandoned,
+        State::SeatBanned,
+        State::SeatUnconfirmed,
+    ] {
         assert!(history.counts.states[state.name()] > 0, "{state:?}");
     }
 }

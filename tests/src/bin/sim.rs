@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, Plan};
+use folkmoot_tests::sim::plan::{Cut, FIRST_WITH_CALLS, Plan};
 use folkmoot_tests::sim::report::{json, table};
 use folkmoot_tests::sim::run::{Campaign, History, campaign, elapsed};
 use tracing_subscriber::EnvFilter;
@@ -31,6 +31,9 @@ struct Options {
     /// Take only the seeds with encrypted conversations
     #[arg(long)]
     encrypted: bool,
+    /// Take the seeds with calls, which begin at 1000000000
+    #[arg(long, conflicts_with = "encrypted")]
+    calls: bool,
     /// Print the plan of each seed: all faults with their times
     #[arg(long)]
     plan: bool,
@@ -88,7 +91,10 @@ fn main() -> anyhow::Result<ExitCode> {
         return mutants(names);
     }
     let asked = Campaign {
-        from: options.from,
+        from: match options.calls && options.from < FIRST_WITH_CALLS {
+            true => FIRST_WITH_CALLS + options.from,
+            false => options.from,
+        },
         count: options.seeds,
         cut: options.cut()?,
         once: options.once,

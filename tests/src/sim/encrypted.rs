@@ -62,7 +62,7 @@ pub(super) async fn live(plan: &Plan, world: &mut World, oracle: &Oracle) -> any
         .said
         .iter()
         .filter(|said| matches!(said.outcome, Some(Ok(_))));
-    *oracle.encrypted_messages.lock() = (notes.said.len(), acked.count());
+    *oracle.other_acts.lock() = (notes.said.len(), acked.count());
     Ok(())
 }
 

@@ -11,6 +11,7 @@
 //! | [`person`], [`workload`], [`moderation`], [`raw`] | clients, and their actions |
 //! | [`expiring`], [`moderated`] | operators with limits, holds, word lists and erasures |
 //! | `encrypted`, [`diary`] | the people and checks of the histories with encrypted conversations |
+//! | [`calls`] | the people and forwarders of the histories with calls |
 //! | [`faults`], [`schedule`], [`suffering`], [`lies`] | the faults, their times, and their effects |
 //! | [`oracle`] | the observers; among them [`book`]: requests and answers, [`talk`]: network traffic |
 //! | [`quiet`] | waits for the end of everything under way |
@@ -23,6 +24,7 @@
 //! tokio's, randomness except [`draw`]'s, or a map without an order.
 
 pub mod book;
+pub mod calls;
 pub mod clock;
 mod counted;
 pub mod diary;

@@ -8,7 +8,7 @@ use folkmoot_crdt::mutants::{Mutant, take_out};
 use parking_lot::Mutex;
 
 use super::findings::Finding;
-use super::plan::{Plan, seeds};
+use super::plan::{FIRST_WITH_CALLS, Plan, seeds};
 use super::run::run;
 
 /// A mutant must be noticed within this many seeds.
@@ -24,6 +24,14 @@ const OF_ENCRYPTION: &[Mutant] = &[
     Mutant::HistoryEndsKeys,
     Mutant::RestartWithoutLeaves,
     Mutant::OnlyEncrypted,
+];
+
+/// Only histories with calls can show these.
+const OF_CALLS: &[Mutant] = &[
+    Mutant::OneDeviceAnswers,
+    Mutant::HomeEndsCalls,
+    Mutant::BanEndsSeat,
+    Mutant::SeatNeedsHome,
 ];
 
 /// The result for a mutant.
@@ -45,7 +53,11 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
     let mut tried = Vec::new();
     for mutant in Mutant::ALL.iter().filter(asked) {
         take_out(Some(*mutant));
-        let caught = hunt(OF_ENCRYPTION.contains(mutant));
+        let from = match OF_CALLS.contains(mutant) {
+            true => FIRST_WITH_CALLS,
+            false => 0,
+        };
+        let caught = hunt(from, OF_ENCRYPTION.contains(mutant));
         take_out(None);
         let one = Tried {
             mutant: *mutant,
@@ -58,8 +70,8 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
 }
 
 /// The first seed with a finding, or one soon after it.
-fn hunt(only_encrypted: bool) -> anyhow::Result<Option<(u64, Finding)>> {
-    let next = Mutex::new(seeds(0, only_encrypted).take_while(|seed| *seed < WITHIN));
+fn hunt(from: u64, only_encrypted: bool) -> anyhow::Result<Option<(u64, Finding)>> {
+    let next = Mutex::new(seeds(from, only_encrypted).take_while(|seed| *seed < from + WITHIN));
     let found = AtomicBool::new(false);
     let caught: Mutex<Option<(u64, Finding)>> = Mutex::new(None);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);

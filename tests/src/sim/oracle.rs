@@ -5,9 +5,11 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use super::book::Book;
+use super::calls::Forwarders;
 use super::diary::Diary;
 use super::findings::Findings;
 use super::invariants::appenders::Appenders;
+use super::invariants::calls::Bans;
 use super::invariants::cursors::Cursors;
 use super::invariants::events::Events;
 use super::invariants::holds::Holds;
@@ -36,8 +38,10 @@ pub struct Oracle {
     /// Only in histories with encrypted conversations.
     pub secrets: Option<Arc<Secrets>>,
     pub diary: Diary,
-    /// How many were queued, and how many acknowledged. The book has none of them.
-    pub encrypted_messages: Arc<Mutex<(usize, usize)>>,
+    /// Only in histories with calls.
+    pub forwarders: Option<Arc<Forwarders>>,
+    /// Encrypted messages and requests about calls, which the book lacks: all, and the acknowledged.
+    pub other_acts: Arc<Mutex<(usize, usize)>>,
 }
 
 impl Oracle {
@@ -51,6 +55,11 @@ impl Oracle {
         let secrets = plan
             .is_encrypted()
             .then(|| Arc::new(Secrets::new(findings.under("secrets"))));
+        let diary = Diary::default();
+        let forwarders = plan.has_calls().then(|| {
+            let bans = Bans::new(findings.under("seats"), sometimes.clone());
+            Arc::new(Forwarders::new(bans, sometimes.clone(), diary.clone()))
+        });
         Self {
             trace: Arc::new(Trace::new()),
             appenders: Arc::new(Appenders::new(
@@ -77,8 +86,9 @@ impl Oracle {
             holds: Arc::default(),
             texts: Arc::default(),
             secrets,
-            diary: Diary::default(),
-            encrypted_messages: Arc::default(),
+            diary,
+            forwarders,
+            other_acts: Arc::default(),
             book,
             findings,
             sometimes,

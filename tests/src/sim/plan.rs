@@ -206,13 +206,22 @@ const ENCRYPTED_EVERY: u64 = 13;
 pub const ENCRYPTING_PEOPLE: usize = 6;
 const ENCRYPTING_STEPS: usize = 30;
 
+/// The seeds from this one on have calls, and nothing else.
+pub const FIRST_WITH_CALLS: u64 = 1_000_000_000;
+/// The most calls of one conversation during the faults.
+const CALLING_STEPS: usize = 4;
+
 fn is_encrypted(seed: u64) -> bool {
-    seed % ENCRYPTED_EVERY == FIRST_ENCRYPTED
+    seed < FIRST_WITH_CALLS && seed % ENCRYPTED_EVERY == FIRST_ENCRYPTED
 }
 
 /// The seeds from this one on: all, or those with encrypted conversations.
 pub fn seeds(from: u64, only_encrypted: bool) -> impl Iterator<Item = u64> {
-    (from..).filter(move |seed| !only_encrypted || is_encrypted(*seed))
+    let end = match only_encrypted {
+        true => FIRST_WITH_CALLS,
+        false => u64::MAX,
+    };
+    (from..end).filter(move |seed| !only_encrypted || is_encrypted(*seed))
 }
 
 /// The plan for a group.
@@ -268,6 +277,7 @@ impl Plan {
         };
         let (people, steps) = match is_encrypted(seed) {
             true => (ENCRYPTING_PEOPLE, ENCRYPTING_STEPS),
+            false if seed >= FIRST_WITH_CALLS => (3, CALLING_STEPS),
             false => (3, STEPS),
         };
         Self {
@@ -301,6 +311,12 @@ impl Plan {
         is_encrypted(self.seed)
     }
 
+    /// Whether its people make calls in conversations of their own, and do not talk in `groups`.
+    #[must_use]
+    pub fn has_calls(&self) -> bool {
+        self.seed >= FIRST_WITH_CALLS
+    }
+
     /// Number of people.
     #[must_use]
     pub fn everybody(&self) -> usize {
@@ -317,7 +333,11 @@ impl Plan {
     /// The maximum length of the history; if it takes longer, something hangs.
     #[must_use]
     pub fn longest(&self) -> Duration {
-        Duration::from_secs(if self.is_encrypted() { 900 } else { 600 })
+        Duration::from_mins(match (self.has_calls(), self.is_encrypted()) {
+            (true, _) => 40,
+            (_, true) => 15,
+            _ => 10,
+        })
     }
 }
 

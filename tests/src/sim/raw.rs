@@ -5,6 +5,7 @@
 mod authors;
 mod away;
 mod bumps;
+mod phones;
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -31,6 +32,7 @@ use super::person::Person;
 pub use authors::Author;
 pub use away::looks_away;
 pub use bumps::Watchers;
+pub use phones::Phone;
 
 /// Maximum time for an answer.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -61,6 +63,16 @@ impl Raw {
         token: String,
         features: &[&str],
     ) -> Option<Self> {
+        Self::connect_as(DEVICE, host, addr, token, features).await
+    }
+
+    async fn connect_as(
+        device: u64,
+        host: &SimHost,
+        addr: SocketAddr,
+        token: String,
+        features: &[&str],
+    ) -> Option<Self> {
         let connection = host.dial_client(addr, "node").await.ok()?;
         let stream = connection.open().await.ok()?;
         let mut raw = Self {
@@ -76,7 +88,7 @@ impl Raw {
             version_max: 1,
             token,
             features: features.iter().map(ToString::to_string).collect(),
-            device: DEVICE,
+            device,
             client: "raw".into(),
             ..Hello::default()
         };

@@ -18,15 +18,15 @@ use super::findings::Finding;
 use super::invariants::{End, backup, sessions};
 use super::moderated::Moderated;
 use super::oracle::Oracle;
-use super::plan::{Cut, Plan, seeds};
+use super::plan::{Cut, FIRST_WITH_CALLS, Plan, seeds};
 use super::raw::Watchers;
-use super::sometimes::{Counts, State};
+use super::sometimes::{Counts, OF_CALLS, State};
 use super::suffering::Suffering;
 use super::trace::{Event, difference};
 use super::weather::Weather;
 use super::workload::Crowd;
 use super::world::{World, WorldParts};
-use super::{encrypted, net, quiet, workload};
+use super::{calls, encrypted, net, quiet, workload};
 
 /// The result of one history.
 pub struct History {
@@ -37,7 +37,7 @@ pub struct History {
     pub hash: String,
     pub events: Vec<Event>,
     pub findings: Vec<Finding>,
-    /// What the people did, if their conversations are encrypted.
+    /// What the people did, if they make calls or their conversations are encrypted.
     pub diary: String,
     /// How often each fault and each interesting state occurred.
     pub counts: Counts,
@@ -129,7 +129,7 @@ async fn history(plan: &Plan) -> History {
     let (hash, events) = oracle.trace.finish();
     let pages = oracle.book.pages();
     let acked = |outcome: &Outcome| matches!(outcome, Outcome::Acked(_));
-    let (encrypted, encrypted_acked) = *oracle.encrypted_messages.lock();
+    let (others, others_acked) = *oracle.other_acts.lock();
     History {
         seed: plan.seed,
         cut: plan.cut.clone(),
@@ -139,8 +139,8 @@ async fn history(plan: &Plan) -> History {
         diary: oracle.diary.text(),
         counts: oracle.sometimes.counts(),
         took,
-        acked: pages.acts.iter().filter(|a| acked(&a.outcome)).count() + encrypted_acked,
-        acts: pages.acts.len() + encrypted,
+        acked: pages.acts.iter().filter(|a| acked(&a.outcome)).count() + others_acked,
+        acts: pages.acts.len() + others,
     }
 }
 
@@ -153,6 +153,9 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         start: Instant::now(),
     };
     let mut world = World::found(plan, parts).await.context("the cluster")?;
+    if let Some(forwarders) = &oracle.forwarders {
+        return Box::pin(calls::live(plan, &mut world, oracle, forwarders)).await;
+    }
     if plan.is_encrypted() {
         return Box::pin(encrypted::live(plan, &mut world, oracle)).await;
     }
@@ -243,7 +246,7 @@ pub struct Campaign {
 #[must_use]
 pub fn campaign(asked: &Campaign, show: impl Fn(&History) + Sync) -> Summary {
     let next = Mutex::new(seeds(asked.from, asked.encrypted).take(asked.count as usize));
-    let summary = Mutex::new(Summary::new(!asked.encrypted));
+    let summary = Mutex::new(Summary::new(asked));
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         for _ in 0..threads {
@@ -283,13 +286,15 @@ pub struct Summary {
     hashes: BTreeMap<String, u64>,
     /// Whether no kind of history is left out.
     has_all_kinds: bool,
+    /// Whether these are the histories with calls, which have states of their own.
+    has_calls: bool,
 }
 
 /// With this many seeds, everything should occur.
 pub const ENOUGH: u64 = 100;
 
 impl Summary {
-    fn new(has_all_kinds: bool) -> Self {
+    fn new(asked: &Campaign) -> Self {
         Self {
             seeds: 0,
             violations: 0,
@@ -297,15 +302,17 @@ impl Summary {
             acked: 0,
             counts: Counts::none(),
             hashes: BTreeMap::new(),
-            has_all_kinds,
+            has_all_kinds: !asked.encrypted,
+            has_calls: asked.from >= FIRST_WITH_CALLS,
         }
     }
 
     /// Faults and states that never occurred although there were enough seeds.
     #[must_use]
     pub fn never(&self) -> Vec<&'static str> {
+        let is_due = |name: &&str| name.starts_with(OF_CALLS) == self.has_calls;
         match self.has_all_kinds && self.seeds >= ENOUGH {
-            true => self.counts.never(),
+            true => self.counts.never().into_iter().filter(is_due).collect(),
             false => Vec::new(),
         }
     }

@@ -154,7 +154,23 @@ states! {
     Split = "a shard was split";
     /// The cluster refused to drain a node, because data would be lost.
     DrainRefused = "a drain was refused: the node is needed";
+    CallStarted = "calls: a call started";
+    /// Two devices of a user answered at once, and one was refused.
+    OtherDeviceFirst = "calls: another device answered first";
+    SeatTaken = "calls: a device got a seat";
+    /// A node heard from another one with the same call.
+    CallShared = "calls: nodes shared a call";
+    /// A device joined again after its seat was lost, or out of reach.
+    SeatReplaced = "calls: a device got another seat";
+    /// Its device vanished, or never learned of it.
+    SeatAbandoned = "calls: a silent seat became free";
+    SeatBanned = "calls: a ban ended a seat";
+    /// The node was cut off, and never heard of the ban.
+    SeatUnconfirmed = "calls: a seat ended minutes after a ban";
 }
+
+/// The beginning of the names of the states that only histories with calls reach.
+pub const OF_CALLS: &str = "calls: ";
 
 /// Kinds of faults that must occur if there are enough seeds.
 pub const FAULTS: &[&str] = &[

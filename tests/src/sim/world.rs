@@ -193,6 +193,7 @@ fn machines(
                 failed: tell.clone(),
                 events: Arc::clone(&parts.oracle.events),
                 leases: Arc::clone(&parts.oracle.leases),
+                forwarders: parts.oracle.forwarders.clone(),
                 seed: plan.seed,
                 shape: plan.shape,
                 // A fast disk, one that is slower than its region's network, or a slow

@@ -15,7 +15,7 @@ use folkmoot_wire::proto::change_call::Change;
 use folkmoot_wire::proto::outcome::Result::Rejected;
 use folkmoot_wire::proto::{CallValue, EndCall, GroupKind, GroupValue, MoveCall, SeatEnd, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{NodeId, UserId};
+use folkmoot_wire::{NodeId, UserId, without};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -276,6 +276,7 @@ impl Calls {
             }
         };
         let member = async {
+            without!(BanEndsSeat => { return });
             match timeout(ROWS_WAIT, holder.rights(&self.core, call.group, group)).await {
                 Ok(Ok((rights, _))) => self.forwarder.set_rights(call, seat, rights),
                 Ok(Err(fault)) if !fault.code.temporary() => self.forwarder.remove(call, seat),
@@ -301,7 +302,10 @@ impl Calls {
                 }
             }
             Err(fault) if fault.code.temporary() && holder.confirmed.elapsed() < UNCONFIRMED => {}
-            Err(_) => self.forwarder.remove(call, seat),
+            Err(_) => {
+                without!(SeatNeedsHome => { return });
+                self.forwarder.remove(call, seat);
+            }
         }
     }
 }

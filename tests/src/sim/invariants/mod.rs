@@ -5,6 +5,7 @@ pub mod answers;
 pub mod appenders;
 pub mod backup;
 pub mod bounds;
+pub mod calls;
 pub mod cases;
 pub mod clocks;
 pub mod committed;
