@@ -189,7 +189,7 @@ test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
 
   await step("after a ban the call goes on, with a key that Dora lacks", async () => {
     const [{ number }] = await nextFrames(bob);
-    await api("PUT", `groups/${group.id}/bans/sub:dora`, {});
+    await group.moderation.ban(dora.user);
     await until("the next key", async () => (await nextFrames(bob)).every((frame) => frame.number > number));
     await talk(ann, bob);
     await group.send("She has gone").done;
