@@ -77,6 +77,7 @@ impl Client {
     /// Sends a report. Repeating it changes nothing. [`Client::moderator_notices`] has the decision.
     ///
     /// # Errors
+    /// `already_exists` for a second report with another reason or text.
     /// When this user cannot see what is reported or is its author, has sent 20 reports in a day
     /// (`TooManyRequests`), or no edge answered in time.
     pub async fn report(&self, mut report: Report) -> Result<()> {

@@ -67,8 +67,8 @@ export class Reports extends Emitter<ReportsEvents> {
   }
 
   /**
-   * Sends a report, with a text of at most 300 characters. Repeating it changes nothing. After 20 in a day, it rejects
-   * with `too_many_requests`.
+   * Sends a report, with a text of at most 300 characters. Repeating it changes nothing; with another reason or text
+   * it rejects with `already_exists`. After 20 in a day, it rejects with `too_many_requests`.
    */
   async send(target: ReportTarget, reason: ReportReason, text = ""): Promise<void> {
     const number = REPORT_REASONS.indexOf(reason) + 1;

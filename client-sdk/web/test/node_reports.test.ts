@@ -253,17 +253,18 @@ test("a second report says that it is not kept, also for an edit and in a closed
   assert.equal((await caseOf(group, seq)).open, false);
 });
 
-test("a short ban does not end a longer one of another case, but a case corrects its own", async () => {
+test("a short ban does not end a longer one, until that is lifted", async () => {
   const { ann, bob, bobs, group, seq } = await chat("long");
   const second = await bobs.send("buy more").done;
   for (const one of [seq, second]) await ann.reports.send({ group, seq: one }, "spam");
   const ban = (one: number, seconds?: number) =>
     node.post(`/v1/cases/${group}/${one}/decide`, { decision: "ban", seconds });
-  const endOf = (one: number) => bob.reports.notices.find((notice) => notice.seq === one)?.endsAt;
+  const endOf = (one: number) => bob.reports.notices.find((notice) => notice.seq === one && notice.endsAt)?.endsAt;
   await ban(seq);
-  await ban(second, 3_600);
+  for (let times = 0; times < 2; times++) await ban(second, 3_600);
   await eventually(() => bob.reports.notices.some((notice) => notice.seq === second), "the second notice");
   assert.equal(endOf(second), undefined);
+  await node.post(`/v1/cases/${group}/${second}/decide`, { decision: "lift" });
   await ban(second, 3_600);
   await eventually(() => endOf(second) !== undefined, "a ban with an end");
 });

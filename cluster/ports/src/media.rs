@@ -93,8 +93,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// delays their deletion. Does not wait.
     fn recalled(&self, seqs: Vec<u64>, files: Vec<ObjectId>);
 
-    /// Ends a picture that a moderator has taken out of its row, and the larger one from which it
-    /// was made. One that a message or a row has stays.
+    /// Ends a picture that a moderator removes, although its row may still have it, and the larger
+    /// one from which it was made. One that a message has stays.
     ///
     /// # Errors
     /// When its owner or the home of its group does not answer, or the store fails.

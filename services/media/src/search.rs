@@ -19,6 +19,8 @@ use crate::{Media, SEARCH_INTERVAL};
 const FILES_AT_ONCE: usize = 1_000;
 /// Messages in one question.
 pub(crate) const MESSAGES: usize = 100;
+/// Stands among the seqs of recalled entries for the row of a picture that a moderator removes.
+pub(crate) const REMOVED_PICTURE: u64 = 0;
 
 /// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
 /// number always does. Because it may be down, the others also take turns.
@@ -214,7 +216,10 @@ impl Media {
         if restored::is_paused(self.cluster_port.placement().state()) {
             return Ok(());
         }
-        let files = self.without_files_of_rows(group, files).await?;
+        let files = match recalled.contains(&REMOVED_PICTURE) {
+            true => files,
+            false => self.without_files_of_rows(group, files).await?,
+        };
         let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
             return Ok(());
         };

@@ -16,6 +16,7 @@ use futures_util::stream;
 
 use crate::Media;
 use crate::objects::{failed, missing};
+use crate::search::REMOVED_PICTURE;
 
 /// Messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
@@ -106,7 +107,9 @@ impl MediaService for Media {
         };
         // The original comes first, because only the record of the preview names it.
         for file in (ObjectId::from_slice(&record.original).into_iter()).chain([picture]) {
-            let what = media_request::What::Unname(UnnameObject { seqs: vec![0] });
+            let what = media_request::What::Unname(UnnameObject {
+                seqs: vec![REMOVED_PICTURE],
+            });
             match media.tell_owner(file, what).await {
                 Err(fault) if fault.code != Code::NotFound => return Err(fault),
                 _ => self.records.forget(&file).await,

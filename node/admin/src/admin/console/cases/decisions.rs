@@ -11,6 +11,7 @@ use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
 use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
 use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
+use folkmoot_wire::limits::retention::KEEP_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
@@ -430,23 +431,19 @@ impl Measures<'_> {
         )
     }
 
-    /// When a new mute or ban ends; 0: never. It does not shorten one that was decided elsewhere,
-    /// but a case can correct its own.
+    /// When a new mute or ban ends; 0: never. It does not shorten the present one, which another
+    /// case or an admin may have decided.
     async fn end_of(&self, decision: Decision, wanted_ms: u64) -> Result<u64, Fault> {
         let authority = self.authority().await?;
         let present_ms = match decision {
-            Decision::Mute if authority.muted_until_ms > 0 => authority.muted_until_ms,
-            Decision::Ban if authority.status() == MemberStatus::Banned => {
-                authority.banned_until_ms
-            }
-            _ => return Ok(wanted_ms),
+            Decision::Mute => authority.muted_until_ms,
+            _ if authority.status() != MemberStatus::Banned => return Ok(wanted_ms),
+            _ if authority.banned_until_ms == 0 || wanted_ms == 0 => return Ok(0),
+            _ => authority.banned_until_ms,
         };
-        let is_own = |one: &&CaseVerdict| one.decision() == decision && one.until_ms == present_ms;
-        Ok(match (present_ms, wanted_ms) {
-            _ if in_force(self.case).iter().any(is_own) => wanted_ms,
-            (0, _) | (_, 0) => 0,
-            _ => present_ms.max(wanted_ms),
-        })
+        // An admin's program can set an end that no calendar shows.
+        let latest_ms = self.port().wall_ms() + KEEP_MS.end();
+        Ok(present_ms.min(latest_ms).max(wanted_ms))
     }
 
     async fn end_mute(&self) -> Result<(), Fault> {

@@ -24,6 +24,16 @@ pub(super) async fn clear_picture_and_status(
     user: UserId,
 ) -> Result<(), Fault> {
     let (port, own) = (&*lookup.cluster.cluster_port, user.self_group());
+    let set_details = move |picture, status| async move {
+        let details = SetDetails {
+            hlc: port.stamp()?.as_u64(),
+            picture,
+            status,
+            ..SetDetails::default()
+        };
+        lookup.change(own, Op::SetDetails(details)).await
+    };
+    set_details(None, Some(String::new())).await?;
     let person = lookup.in_group(own, port.row_at_home(own, RowKey::Person));
     let mut pictures = BTreeSet::from_iter(person.await?.into_iter().flat_map(files_of_row));
     if case.subject.group == own {
@@ -31,19 +41,16 @@ pub(super) async fn clear_picture_and_status(
             pictures.extend(original_files(&copy));
         }
     }
-    let details = Op::SetDetails(SetDetails {
-        hlc: port.stamp()?.as_u64(),
-        picture: Some(Bytes::new()),
-        status: Some(String::new()),
-        ..SetDetails::default()
-    });
-    lookup.change(own, details).await?;
+    // The row keeps the picture until its file has ended, so that a repetition finds it.
     if let Some((media, _)) = &admin.running.node.media {
         for picture in pictures {
-            media.end_picture(picture).await?;
+            media.end_picture(picture).await.map_err(|fault| {
+                let detail = "all but the picture is removed: the node with its file does not answer, so decide it again";
+                Fault::new(fault.code, detail)
+            })?;
         }
     }
-    Ok(())
+    set_details(Some(Bytes::new()), None).await
 }
 
 /// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
@@ -56,20 +63,19 @@ pub(super) async fn clear(
 ) -> Result<(), Fault> {
     let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
     let (own, id) = (user.self_group(), user.to_string());
-    clear_picture_and_status(admin, lookup, case, user).await?;
-    let Some(row::Value::Person(held)) = lookup.row(own, RowKey::Person).await? else {
-        return Ok(());
-    };
-    let rename = Op::SetPerson(SetPerson {
-        person: Some(PersonValue {
-            hlc: port.stamp()?.as_u64().max(held.hlc + 1),
-            node: port.node().0,
-            name: format!("User {}", &id[id.len() - 4..]),
-            // Otherwise the next token would bring the old name back.
-            chosen: true,
-            ..held
-        }),
-        by_token: false,
-    });
-    lookup.change(own, rename).await
+    if let Some(row::Value::Person(held)) = lookup.row(own, RowKey::Person).await? {
+        let rename = Op::SetPerson(SetPerson {
+            person: Some(PersonValue {
+                hlc: port.stamp()?.as_u64().max(held.hlc + 1),
+                node: port.node().0,
+                name: format!("User {}", &id[id.len() - 4..]),
+                // Otherwise the next token would bring the old name back.
+                chosen: true,
+                ..held
+            }),
+            by_token: false,
+        });
+        lookup.change(own, rename).await?;
+    }
+    clear_picture_and_status(admin, lookup, case, user).await
 }
