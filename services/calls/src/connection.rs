@@ -10,6 +10,7 @@ use folkmoot_wire::limits::calls::SEAT_BITS;
 use folkmoot_wire::proto::{FromForwarder, SeatEnd, from_forwarder::What};
 use prost::Message;
 
+use crate::batch::Batch;
 use crate::doors::{Arrival, Door};
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::peer::{Event, Peer};
@@ -148,9 +149,16 @@ impl Connection {
         }
         self.has_news = false;
         let earlier = events.len();
+        let mut batch: Option<Batch> = None;
         self.wake = self.peer.run(now, events, |from, to, packet| {
-            self.routes.send(from, to, packet)
+            if !batch
+                .as_mut()
+                .is_some_and(|batch| batch.append(from, to, &packet))
+            {
+                self.routes.send(batch.replace(Batch::of(from, to, packet)));
+            }
         });
+        self.routes.send(batch);
         for event in &events[earlier..] {
             if let Event::Packet(packet) = event {
                 self.streams.confirm(packet.ssrc);

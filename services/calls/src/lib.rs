@@ -2,6 +2,7 @@
 //! without decoding. docs/design/calls.md explains it.
 
 mod api;
+mod batch;
 mod budget;
 mod call;
 mod clock;

@@ -11,7 +11,7 @@ use str0m::channel::{ChannelConfig, ChannelId};
 use str0m::format::Codec;
 use str0m::media::{KeyframeRequestKind, Mid, Pt};
 use str0m::net::{Protocol, Receive};
-use str0m::rtp::{ExtensionValues, RtpPacket, RtpWrite, VideoOrientation, Vp8Descriptor};
+use str0m::rtp::{ExtensionValues, RtpPacket, RtpWrite, Ssrc, VideoOrientation, Vp8Descriptor};
 use str0m::{Candidate, IceCreds, Input, Output, Rtc, RtcConfig, RtcError};
 
 use crate::crypto;
@@ -51,6 +51,24 @@ struct Tracks {
     places: Vec<Mid>,
 }
 
+/// The numbers that the answer has announced for a place.
+#[derive(Debug)]
+struct UnusedStream {
+    mid: Mid,
+    ssrc: Ssrc,
+    rtx: Option<Ssrc>,
+}
+
+impl UnusedStream {
+    fn remove_from(rtc: &mut Rtc, mid: Mid) -> Option<Self> {
+        let mut api = rtc.direct_api();
+        let stream = api.stream_tx_by_mid(mid, None)?;
+        let (ssrc, rtx) = (stream.ssrc(), stream.rtx());
+        api.remove_stream_tx(ssrc)
+            .then_some(Self { mid, ssrc, rtx })
+    }
+}
+
 /// The forwarder's end of a connection.
 #[derive(Debug)]
 pub struct Peer {
@@ -58,6 +76,9 @@ pub struct Peer {
     rtc: Option<Box<Rtc>>,
     sound: Tracks,
     pictures: Tracks,
+    /// The library visits each of its streams for each packet, so it gets the stream of a place
+    /// only with the first packet.
+    unused_streams: Vec<UnusedStream>,
     channel: Option<ChannelId>,
     opened_channels: usize,
 }
@@ -156,6 +177,12 @@ impl Peer {
             tracks
         };
         let (sound, pictures) = (tracks(false), tracks(true));
+        // The first of each kind stays: reports and padding need a stream.
+        let unused_streams = [&sound, &pictures]
+            .into_iter()
+            .flat_map(|tracks| tracks.places.iter().skip(1))
+            .filter_map(|mid| UnusedStream::remove_from(&mut rtc, *mid))
+            .collect();
         let channel = offer
             .has_channel
             .then(|| rtc.direct_api().create_data_channel(channel_config()));
@@ -163,6 +190,7 @@ impl Peer {
             rtc: Some(Box::new(rtc)),
             sound,
             pictures,
+            unused_streams,
             channel,
             opened_channels: 0,
         };
@@ -377,8 +405,17 @@ impl Peer {
             };
             write = write.vp8_patch(patch);
         }
+        let unused = self
+            .unused_streams
+            .iter()
+            .position(|stream| stream.mid == mid);
+        let unused = unused.map(|index| self.unused_streams.swap_remove(index));
         self.with(|rtc| {
-            if let Some(stream) = rtc.direct_api().stream_tx_by_mid(mid, None) {
+            let mut api = rtc.direct_api();
+            if let Some(UnusedStream { mid, ssrc, rtx }) = unused {
+                api.declare_stream_tx(ssrc, rtx, mid, None);
+            }
+            if let Some(stream) = api.stream_tx_by_mid(mid, None) {
                 stream.write_rtp(write);
             }
             Ok(())

@@ -1,6 +1,6 @@
 //! What all threads of a forwarder share: the socket, the doors and the counters.
 
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, UdpSocket};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::time::Instant;
 
@@ -12,6 +12,7 @@ use quinn_udp::{Transmit, UdpSocketState};
 use tokio::sync::mpsc;
 
 use crate::api::{CallId, Options, Stats};
+use crate::batch::Batch;
 use crate::doors::{Doors, Way};
 use crate::load::{Load, Meter};
 use crate::users::Users;
@@ -72,32 +73,40 @@ impl Shared {
         })
     }
 
-    /// Never waits: a full buffer drops the packet.
-    pub fn send(&self, way: &Way, from: SocketAddr, mut to: SocketAddr, packet: Vec<u8>) {
-        let bytes = packet.len() as u64;
-        let is_sent = match way {
-            Way::Udp(source) => {
-                if let (IpAddr::V4(ip), true) = (to.ip(), self.is_ipv6) {
-                    to.set_ip(ip.to_ipv6_mapped().into());
-                }
-                let transmit = Transmit {
-                    destination: to,
-                    ecn: None,
-                    contents: &packet,
-                    segment_size: None,
-                    src_ip: *source,
-                };
-                self.sender
-                    .try_send((&self.socket).into(), &transmit)
-                    .is_ok()
-            }
-            Way::Relay(relay) => relay.try_send((from, packet)).is_ok(),
+    /// Never waits: a full buffer drops the packets.
+    pub fn send(&self, way: &Way, batch: &Batch) {
+        let (mut to, size) = (batch.theirs, batch.packet_bytes);
+        if let (IpAddr::V4(ip), true) = (to.ip(), self.is_ipv6) {
+            to.set_ip(ip.to_ipv6_mapped().into());
+        }
+        let at_once = match way {
+            // 1 after an error that suggests a network card without GSO.
+            Way::Udp(_) => self.sender.max_gso_segments(),
+            Way::Relay(_) => 1,
         };
-        if is_sent {
-            self.packets_out.fetch_add(1, Relaxed);
-            self.bytes_out.fetch_add(bytes, Relaxed);
-        } else {
-            self.count_drop();
+        for bytes in batch.bytes.chunks(size * at_once) {
+            let is_sent = match way {
+                Way::Udp(source) => {
+                    let transmit = Transmit {
+                        destination: to,
+                        ecn: None,
+                        contents: bytes,
+                        segment_size: (bytes.len() > size).then_some(size),
+                        src_ip: *source,
+                    };
+                    self.sender
+                        .try_send((&self.socket).into(), &transmit)
+                        .is_ok()
+                }
+                Way::Relay(relay) => relay.try_send((batch.ours, bytes.to_vec())).is_ok(),
+            };
+            let packets = bytes.len().div_ceil(size) as u64;
+            if is_sent {
+                self.packets_out.fetch_add(packets, Relaxed);
+                self.bytes_out.fetch_add(bytes.len() as u64, Relaxed);
+            } else {
+                self.packets_dropped.fetch_add(packets, Relaxed);
+            }
         }
     }
 

@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use folkmoot_wire::proto::{CallPlaces, CallSeat, CallView, SeatEnd, to_forwarder};
 use parking_lot::Mutex;
 
+use crate::media::LAYERS;
 pub use crate::media::Track;
 use session::Session;
 use wire::Wire;
@@ -35,8 +36,10 @@ pub struct Setup {
     pub pictures: usize,
     /// It has the data channel.
     pub channel: bool,
-    /// The payload of a picture's packet, up to 1,100. Each layer sends 25 a second.
+    /// The payload of a picture's packet, up to 1,100. Each layer sends 25 pictures a second.
     pub picture_bytes: usize,
+    /// The packets of one picture in each layer. [`Seen::breaks`] ignores pictures of more than one.
+    pub picture_packets: [usize; LAYERS],
 }
 
 impl Setup {
@@ -51,6 +54,7 @@ impl Setup {
             pictures: 0,
             channel: true,
             picture_bytes: 200,
+            picture_packets: [1; LAYERS],
         }
     }
 
@@ -76,6 +80,8 @@ pub struct Seen {
     /// Packets at which a decoder would have stumbled: seq, time and the picture's number did not
     /// move together, or another source began without a key frame. A lost packet is none.
     pub breaks: u64,
+    /// What it has dropped after [`Client::discard_media`].
+    pub discarded_bytes: u64,
     /// The last one.
     pub view: Option<CallView>,
     /// The last one.
@@ -121,6 +127,13 @@ impl Client {
     /// The SDP for `JoinCall`.
     pub fn offer(&self) -> String {
         self.offer.clone()
+    }
+
+    /// The same for a client that reports nothing about its line. On a busy machine, its reports
+    /// would describe a weak one, and its pictures would stop.
+    pub fn offer_without_reports(&self) -> String {
+        let lines = self.offer.split_inclusive('\n');
+        String::from_iter(lines.filter(|line| !line.contains(" transport-cc")))
     }
 
     /// Connects over UDP to the answer's first candidate, and begins to send.
@@ -175,6 +188,11 @@ impl Client {
     /// Sends only so many layers of the camera, as a browser does on a weak line.
     pub fn limit_layers(&self, layers: usize) {
         self.session.lock().layers = layers;
+    }
+
+    /// From now on, drops sound and pictures unread, which spares the processor of a benchmark.
+    pub fn discard_media(&self) {
+        self.session.lock().discards_media = true;
     }
 
     /// What has arrived so far.

@@ -23,13 +23,10 @@ async fn member(node: &Node, name: &str, group: folkmoot_client::GroupId) -> Gro
     group
 }
 
-/// Takes a seat, and connects over UDP. The peer reports nothing about its line, because on a busy
-/// machine its reports would describe a weak one, and its pictures would stop.
+/// Takes a seat, and connects over UDP.
 async fn join(group: &Group, seq: u64, setup: Setup, seat: Option<u64>) -> (Peer, CallSeat) {
     let mut peer = Peer::new(setup).expect("an offer");
-    let offer = peer.offer();
-    let lines = offer.split_inclusive('\n');
-    let offer = String::from_iter(lines.filter(|line| !line.contains(" transport-cc")));
+    let offer = peer.offer_without_reports();
     let seat = until("a seat", async || {
         group.join_call(seq, &offer, seat).await.ok()
     });
@@ -82,6 +79,9 @@ fn a_call_shares_the_ports_of_the_chat_and_a_ban_ends_a_seat() {
         let (at_ann, _) = join(&ann, seq, Setup::video(1), None).await;
         let ringing = bob.running_call().await.expect("an answer");
         assert!(ringing.ring_ms > 0 && ringing.caller_name == "Ann");
+        let shown = async || ann.view().await.ok()?.get(seq).cloned();
+        let message = until("the message of the call", shown).await;
+        assert_eq!(message.text.as_deref(), Some("📞 Call"));
         for (offer, code) in [
             ("x".repeat(70_000), Code::TooLarge),
             ("v=0".to_owned(), Code::Invalid),

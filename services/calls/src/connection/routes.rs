@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ring::hmac;
 
+use crate::batch::Batch;
 use crate::doors::{Arrival, Door, Way};
 use crate::shared::Shared;
 use crate::stun::{self, Draft, Message, Transaction};
@@ -79,10 +80,15 @@ impl Routes {
         self.proven.iter().any(|route| route.theirs == theirs)
     }
 
-    /// Drops a packet for which there is no proven route.
-    pub fn send(&self, ours: SocketAddr, theirs: SocketAddr, packet: Vec<u8>) {
-        if let Some(route) = self.proven.iter().find(|route| route.joins(theirs, ours)) {
-            self.shared.send(&route.way, ours, theirs, packet);
+    /// Drops packets for which there is no proven route.
+    pub fn send(&self, batch: Option<Batch>) {
+        if let Some(batch) = batch
+            && let Some(route) = self
+                .proven
+                .iter()
+                .find(|route| route.joins(batch.theirs, batch.ours))
+        {
+            self.shared.send(&route.way, &batch);
         }
     }
 
@@ -152,7 +158,7 @@ impl Routes {
             .signed(&self.client_key)
             .finish();
         self.shared
-            .send(&route.way, route.ours, route.theirs, request);
+            .send(&route.way, &Batch::of(route.ours, route.theirs, request));
         self.challenges.push(Challenge {
             transaction,
             route,

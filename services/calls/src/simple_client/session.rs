@@ -22,6 +22,8 @@ use crate::peer;
 /// One packet of sound in each, and a picture in every second one.
 const TICK: Duration = Duration::from_millis(20);
 const PICTURE_MASK: u16 = 0x7fff;
+/// The bit in the descriptor of VP8 that begins a picture.
+const FIRST_PACKET: u8 = 0x10;
 
 /// A layer of a track that the client sends.
 #[derive(Debug)]
@@ -34,6 +36,27 @@ struct Sending {
     first_time: u32,
     picture: u16,
     needs_key_frame: bool,
+}
+
+impl Sending {
+    /// The payloads of its packets. As in a browser, the later ones are a byte longer.
+    fn next_picture(&mut self, setup: &Setup) -> Vec<Vec<u8>> {
+        self.picture = self.picture.wrapping_add(1) & PICTURE_MASK;
+        let is_key_frame = std::mem::take(&mut self.needs_key_frame);
+        let packets = setup.picture_packets[self.layer].max(1);
+        let first_longer = 1 + usize::from(self.picture) % packets;
+        let payload = |index: usize| {
+            let mut payload = vec![0x80 | if index == 0 { FIRST_PACKET } else { 0 }, 0x80];
+            payload.extend((self.picture | 0x8000).to_be_bytes());
+            payload.extend([u8::from(!is_key_frame), 0, 0, 0x9d, 0x01, 0x2a]);
+            let size = [320_u16, 180].map(|pixels| (pixels << self.layer).to_le_bytes());
+            payload.extend(size.as_flattened());
+            let bytes = setup.picture_bytes.clamp(20, 1_100) + usize::from(index >= first_longer);
+            payload.resize(bytes - 6, 0);
+            payload
+        };
+        (0..packets).map(payload).collect()
+    }
 }
 
 /// The last packet in a place.
@@ -79,6 +102,7 @@ pub(super) struct Session {
     pub unsaid: VecDeque<to_forwarder::What>,
     pub level: i8,
     pub layers: usize,
+    pub discards_media: bool,
     pub is_closing: bool,
     pub seen: Seen,
 }
@@ -165,6 +189,7 @@ impl Session {
             unsaid: VecDeque::new(),
             level: -30,
             layers: LAYERS,
+            discards_media: false,
             is_closing: false,
             seen: Seen::default(),
         };
@@ -188,7 +213,17 @@ impl Session {
     /// Returns when to call it again. Fails once the connection has ended.
     pub fn run(&mut self, packet: Option<&[u8]>, wire: &mut Wire) -> io::Result<Instant> {
         let now = Instant::now();
+        let next_tick = self.started + TICK * self.next_tick;
+        let is_discarded =
+            self.discards_media && matches!(packet, Some([128..=191, 0..192 | 224..=255, ..]));
+        if is_discarded {
+            self.seen.discarded_bytes += packet.map_or(0, <[u8]>::len) as u64;
+            if now < next_tick {
+                return Ok(next_tick);
+            }
+        }
         if let Some(packet) = packet
+            .filter(|_| !is_discarded)
             .and_then(|packet| Receive::new(Protocol::Udp, wire.forwarder, wire.local, packet).ok())
         {
             self.rtc
@@ -255,48 +290,35 @@ impl Session {
             let Some(payload_type) = peer::payload_type(&self.rtc, is_picture) else {
                 continue;
             };
-            let mut payload = Vec::new();
-            let mut extensions = ExtensionValues::default();
-            if is_picture {
-                stream.picture = stream.picture.wrapping_add(1) & PICTURE_MASK;
-                let is_key_frame = std::mem::take(&mut stream.needs_key_frame);
-                payload.extend([0x90, 0x80]);
-                payload.extend((stream.picture | 0x8000).to_be_bytes());
-                payload.extend([u8::from(!is_key_frame), 0, 0, 0x9d, 0x01, 0x2a]);
-                payload.extend(
-                    [320_u16, 180]
-                        .into_iter()
-                        .flat_map(|pixels| (pixels << stream.layer).to_le_bytes()),
-                );
-                payload.resize(self.setup.picture_bytes.clamp(20, 1_100) - 6, 0);
-            } else {
-                payload.resize(60, 0xf8);
-                (extensions.audio_level, extensions.voice_activity) =
-                    (Some(self.level), Some(true));
-            }
-            payload.extend(self.setup.mark.to_be_bytes());
-            payload.extend([stream.track as u8, stream.layer as u8]);
-            stream.seq += 1;
+            let (payloads, extensions) = match is_picture {
+                true => (stream.next_picture(&self.setup), ExtensionValues::default()),
+                false => {
+                    let extensions = ExtensionValues {
+                        audio_level: Some(self.level),
+                        voice_activity: Some(true),
+                        ..ExtensionValues::default()
+                    };
+                    (vec![vec![0xf8; 60]], extensions)
+                }
+            };
             let time = stream
                 .first_time
                 .wrapping_add(tick.wrapping_mul(stream.track.clock_rate() / 50));
-            let write = RtpWrite::new(
-                payload_type,
-                stream.seq.into(),
-                time,
-                self.started + TICK * tick,
-                payload,
-            );
-            if let Some(sender) = self
-                .rtc
-                .direct_api()
-                .stream_tx_by_mid(stream.mid, stream.rid)
-            {
+            let mut api = self.rtc.direct_api();
+            let Some(sender) = api.stream_tx_by_mid(stream.mid, stream.rid) else {
+                continue;
+            };
+            let last = stream.seq + payloads.len() as u64;
+            for mut payload in payloads {
+                payload.extend(self.setup.mark.to_be_bytes());
+                payload.extend([stream.track as u8, stream.layer as u8]);
+                stream.seq += 1;
+                let at = self.started + TICK * tick;
                 sender.write_rtp(
-                    write
-                        .marker(is_picture)
+                    RtpWrite::new(payload_type, stream.seq.into(), time, at, payload)
+                        .marker(is_picture && stream.seq == last)
                         .nackable(is_picture)
-                        .ext_vals(extensions),
+                        .ext_vals(extensions.clone()),
                 );
             }
         }
@@ -334,6 +356,10 @@ impl Session {
         };
         let origin = (u32::from_be_bytes([a, b, c, d]), track, usize::from(layer));
         *self.seen.packets.entry(origin).or_default() += 1;
+        if track.is_picture() && !(packet.header.marker && packet.payload[0] & FIRST_PACKET > 0) {
+            self.places.remove(&packet.header.ssrc);
+            return;
+        }
 
         let vp8 = Vp8Descriptor::parse(&packet.payload)
             .ok()

@@ -21,6 +21,41 @@ fn has_got_nothing(socket: &UdpSocket) -> bool {
 }
 
 #[tokio::test]
+async fn the_packets_of_a_batch_arrive_one_by_one_at_both_doors() {
+    let node = Node::start().await;
+    let mut viewers = Vec::new();
+    for mark in [2, 3] {
+        let mut viewer = Client::new(Setup {
+            pictures: 1,
+            ..Setup::voice(mark)
+        })
+        .unwrap();
+        let offer = viewer.offer_without_reports();
+        let seat = node.join(mark, offer, 0, MEMBER).await.unwrap();
+        let relay = (mark == 3).then(|| TcpStream::connect(node.tcp).unwrap());
+        let connect = move || match relay {
+            Some(relay) => viewer.connect_through(&seat, relay).map(|()| viewer),
+            None => viewer.connect(&seat).map(|()| viewer),
+        };
+        viewers.push(spawn_blocking(connect).await.unwrap().unwrap());
+    }
+    let bursts = Setup {
+        camera_layers: 1,
+        picture_packets: [6; 3],
+        ..Setup::video(1)
+    };
+    let (_ann, _) = node.connect(bursts, 0, MEMBER).await;
+    for viewer in &viewers {
+        // The voice is the clock: 100 of its packets last as long as 300 of the picture.
+        let first = gets(viewer, 1, Track::Camera).await;
+        let since = |seen: &Seen, track| seen.count(1, track) - first.count(1, track);
+        let seen = viewer.wait_for(|seen| since(seen, Track::Microphone) >= 100);
+        let seen = seen.await.unwrap();
+        assert!(since(&seen, Track::Camera) > 200, "{seen:?}");
+    }
+}
+
+#[tokio::test]
 async fn sound_and_picture_pass_the_relay_until_the_seat_ends() {
     let node = Node::start().await;
     let (ann, _) = node.connect(Setup::video(1), 0, MEMBER).await;
