@@ -7,8 +7,8 @@ use clap::{Parser, Subcommand};
 
 use crate::crowd::{FloorOptions, serve_floor};
 use crate::{
-    all, costs, counts, cursors, download, expiry, failover, fanout, groups, idle, local_store,
-    members, path, process, push, scale, search_index, split, storm,
+    all, calls, costs, counts, cursors, download, expiry, failover, fanout, groups, idle,
+    local_store, members, path, process, push, scale, search_index, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -47,6 +47,9 @@ enum What {
     Groups(groups::Options),
     /// Measure how long commits take while gigabytes of messages expire at once
     Expiry(expiry::Options),
+    /// Measure a call: the cost of a forwarded packet, the wait for the first picture, and the
+    /// delay of commits while calls send all that they may
+    Calls(calls::Options),
     /// Measure one message to a large group whose members get push notifications
     Push(push::Options),
     /// Replay days of a real channel, a thousand times as fast, to thousands of
@@ -98,6 +101,7 @@ pub(crate) fn main() -> ExitCode {
         What::Members(options) => members::run(&options),
         What::Groups(options) => groups::run(&options),
         What::Expiry(options) => expiry::run(&options),
+        What::Calls(options) => calls::run(&options),
         What::Push(options) => push::run(&options),
         What::Storm(options) => storm::run(&options),
         What::Connections(options) => idle::run(&options),

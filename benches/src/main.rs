@@ -11,6 +11,7 @@
 //! | [`groups`] | the memory of nodes beside very many groups |
 //! | [`expiry`] | commits while gigabytes of messages expire |
 //! | [`download`] | a large file from another region |
+//! | [`calls`] | the forwarder of calls, and commits beside it |
 //! | [`push`] | notifications to a large group |
 //! | [`storm`] | a real channel at high speed, over several regions |
 //! | [`local_store`] | the local store of a client |
@@ -23,6 +24,7 @@
 //! and [`child`] runs a measurement as a separate process.
 
 mod all;
+mod calls;
 mod child;
 mod cli;
 mod costs;

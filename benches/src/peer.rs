@@ -13,7 +13,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use folkmoot_client::{Client, Group};
 
-pub(crate) use folkmoot::{Cluster, Folkmoot, flags_without_limits, publisher};
+pub(crate) use folkmoot::{Cluster, Folkmoot, Node, flags_without_limits, publisher};
 pub(crate) use jetstream::{JetStream, prepare as prepare_nats};
 pub(crate) use redis::{Redis, version as redis_version};
 pub(crate) use replicated::Replicated;

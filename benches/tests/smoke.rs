@@ -128,3 +128,11 @@ fn a_file_is_read_through_another_region() {
         assert!(report[read]["seconds"].as_f64() > Some(0.0), "{report}");
     }
 }
+
+#[test]
+fn a_call_is_measured() {
+    let report = report(&["calls", "--viewers", "2", "--runs", "1", "--seconds", "2"]);
+    for figure in [&report["picture"]["delivered"], &report["commits"]["mbit"]] {
+        assert!(figure["median"].as_f64() > Some(0.0), "{report}");
+    }
+}

@@ -15,7 +15,7 @@ use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber, User};
 use crate::process;
 pub(crate) use clients::publisher;
 use clients::{Reader, Sender};
-pub(crate) use cluster::Cluster;
+pub(crate) use cluster::{Cluster, Node};
 pub(crate) use limits::flags_without_limits;
 
 /// Number of shards of a new region, unless its first node sets another one.
