@@ -84,7 +84,10 @@ fn open_push(key: Vec<u8>, sealed: String) -> Option<PushRow> {
             messages: push.messages,
             badge: push.badge,
             at_ms: push.at_ms,
-            ring_ms: push.call.map(|call| call.ring_ms),
+            // These SDKs cannot join sealed calls, so the app must not offer them.
+            ring_ms: (push.call)
+                .filter(|_| !push.group.is_some_and(|group| group.is_encrypted()))
+                .map(|call| call.ring_ms),
             is_video: push.call.is_some_and(|call| call.camera),
         }),
         OpenedPush::Clear(push) => Some(PushRow::Clear {

@@ -117,7 +117,8 @@ impl Client {
     ///
     /// # Errors
     /// `invalid` if the cluster is not set up for this kind of device;
-    /// `unknown_request` for a key, an app, the sandbox or a token for calls until all nodes know them.
+    /// `unknown_request` for a key, an app or the sandbox until all nodes know them. A token for
+    /// calls can get it too, but an edge from before calls ignores that token without an error.
     pub async fn register_push(&self, device: PushDevice) -> Result<()> {
         // An older edge would ignore the key, and the push service could read the texts.
         if device.0.needs_key_support() && !self.push_offer().await?.accepts_keys {

@@ -7,19 +7,23 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::limits::calls::RING_MS;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GroupSummary, ListGroups};
+use folkmoot_wire::proto::{CallInfo, GroupSummary, ListGroups};
 use folkmoot_wire::{GroupId, UserId};
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::client::Client;
-use crate::error::ClientError;
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 
 /// How often a ringing device asks whether the call still rings. So its group need not be active.
 const ASK_AGAIN: Duration = Duration::from_millis(700);
+/// How many times to repeat a question that has no useful answer.
+const RETRIES: usize = 3;
+/// How long the nearest copy of a group may lack a new call.
+const COPY_LAG: Duration = Duration::from_secs(3);
 /// An older message rings no more.
 const FRESH_MS: u64 = RING_MS + 15_000;
 /// Questions and rings at once. Further groups wait.
@@ -94,7 +98,7 @@ impl Client {
 
     /// The groups with an unread mention and a recent entry.
     async fn recently_mentioned(self) -> Option<Step> {
-        let groups = self.list_groups().await.ok()?;
+        let groups = ask_with_retries(|| self.list_groups(), |_| true).await?;
         let fresh_ms = self.expiry().now_ms().saturating_sub(FRESH_MS);
         let may_ring = |group: &&GroupSummary| {
             let changed = group.head.as_ref().map(|head| Hlc::from_u64(head.hlc));
@@ -174,15 +178,12 @@ impl Rings {
                 false
             }
             Step::Began(ring) => {
-                let is_newer = |known: &Ring| known.group == ring.group && known.seq > ring.seq;
-                if self.list.iter().any(is_newer)
-                    || self.rung.insert(ring.group, ring.seq) == Some(ring.seq)
-                {
+                if !note_rung(&mut self.rung, ring.group, ring.seq) {
                     return false;
                 }
                 let (group, seq, until) = (self.client.group(ring.group), ring.seq, ring.until);
                 self.tasks.spawn(async move {
-                    group.follow_ring(seq, until).await;
+                    group.follow_ring(seq, until, Duration::ZERO).await;
                     Some(Step::Ended(group.id, seq))
                 });
                 self.list.retain(|known| known.group != ring.group);
@@ -205,12 +206,17 @@ impl Group {
     /// most, also without a connection.
     pub async fn wait_for_ring_end(&self, seq: u64) {
         let until = SystemTime::now() + Duration::from_millis(RING_MS);
-        self.follow_ring(seq, until).await;
+        self.follow_ring(seq, until, COPY_LAG).await;
     }
 
-    async fn follow_ring(&self, seq: u64, until: SystemTime) {
+    /// For `lag`, a group without a call may not have got this one yet.
+    async fn follow_ring(&self, seq: u64, until: SystemTime, lag: Duration) {
+        let mut followed = FollowedRing {
+            seq,
+            awaited_until: Some(Instant::now() + lag),
+        };
         let asking = async {
-            while self.may_ring(seq).await {
+            while followed.may_ring(self.running_call().await, Instant::now()) {
                 sleep(ASK_AGAIN).await;
             }
         };
@@ -226,15 +232,6 @@ impl Group {
         }
     }
 
-    async fn may_ring(&self, seq: u64) -> bool {
-        match self.running_call().await {
-            // An old copy of the group still has the call before.
-            Ok(info) => (info.call)
-                .is_some_and(|call| call.seq < seq || (call.seq == seq && info.ring_ms > 0)),
-            Err(error) => error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. }),
-        }
-    }
-
     /// After a failure, the user sees a missed call.
     async fn find_ring(self, mention: Option<u64>) -> Option<Step> {
         if let Some(seq) = mention
@@ -242,7 +239,9 @@ impl Group {
         {
             return None;
         }
-        let info = self.running_call().await.ok()?;
+        // In a large group, only the nearest copy answers, and it may lack the call yet.
+        let is_final = |info: &CallInfo| info.call.is_some() || self.id.is_direct();
+        let info = ask_with_retries(|| self.running_call(), is_final).await?;
         let call = info.call.filter(|_| info.ring_ms > 0)?;
         Some(Step::Began(Ring {
             group: self.id,
@@ -268,5 +267,125 @@ impl Group {
             let is_this = summary.group == self.id.to_bytes();
             is_this && is_current && summary.at_all > 0 && summary.mentions == 0
         })
+    }
+}
+
+/// A ring whose end is awaited.
+struct FollowedRing {
+    seq: u64,
+    /// Until then, no call means "not yet". `None`: an answer has had the call.
+    awaited_until: Option<Instant>,
+}
+
+impl FollowedRing {
+    fn may_ring(&mut self, answer: Result<CallInfo>, now: Instant) -> bool {
+        let info = match answer {
+            Ok(info) => info,
+            Err(error) => return may_pass(&error),
+        };
+        match info.call {
+            None => self.awaited_until.is_some_and(|until| now < until),
+            // An old copy of the group still has the call before.
+            Some(call) if call.seq < self.seq => true,
+            Some(call) => {
+                self.awaited_until = None;
+                call.seq == self.seq && info.ring_ms > 0
+            }
+        }
+    }
+}
+
+/// Returns whether the call is newer than all of its group that have rung.
+fn note_rung(rung: &mut BTreeMap<GroupId, u64>, group: GroupId, seq: u64) -> bool {
+    let is_new = rung.get(&group) < Some(&seq);
+    if is_new {
+        rung.insert(group, seq);
+    }
+    is_new
+}
+
+fn may_pass(error: &ClientError) -> bool {
+    error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
+}
+
+/// Asks again after a temporary error, and after an answer that is not final.
+async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
+    ask: impl Fn() -> F,
+    is_final: impl Fn(&T) -> bool,
+) -> Option<T> {
+    for _ in 0..RETRIES {
+        match ask().await {
+            Ok(answer) if is_final(&answer) => return Some(answer),
+            Err(error) if !may_pass(&error) => return None,
+            _ => {}
+        }
+        sleep(ASK_AGAIN).await;
+    }
+    ask().await.ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+    use std::future::ready;
+
+    use folkmoot_wire::proto::RunningCall;
+    use folkmoot_wire::{Code, Fault, RegionId, Slot};
+
+    use super::*;
+
+    fn ringing(seq: u64) -> CallInfo {
+        CallInfo {
+            call: Some(RunningCall {
+                seq,
+                ..RunningCall::default()
+            }),
+            ring_ms: 1_000,
+            ..CallInfo::default()
+        }
+    }
+
+    /// The outcome, and the number of answers that were not asked for.
+    async fn ask_through(answers: Vec<std::result::Result<bool, Code>>) -> (Option<bool>, usize) {
+        let answers = RefCell::new(answers.into_iter());
+        let ask = || {
+            let answer = answers.borrow_mut().next().expect("a further answer");
+            ready(answer.map_err(|code| Fault::new(code, "refused").into()))
+        };
+        let outcome = ask_with_retries(ask, |has_call| *has_call).await;
+        (outcome, answers.into_inner().len())
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_temporary_error_or_a_missing_call_is_asked_again_a_few_times() {
+        let late = vec![Err(Code::Unavailable), Ok(false), Ok(true), Ok(true)];
+        assert_eq!(ask_through(late).await, (Some(true), 1));
+        let refused = vec![Err(Code::Invalid), Ok(true)];
+        assert_eq!(ask_through(refused).await, (None, 1));
+        let down = vec![Err(Code::Unavailable); RETRIES + 2];
+        assert_eq!(ask_through(down).await, (None, 1));
+    }
+
+    #[test]
+    fn no_call_ends_a_ring_only_after_the_call_or_the_lag() {
+        let (now, none) = (Instant::now(), CallInfo::default);
+        let mut ring = FollowedRing {
+            seq: 20,
+            awaited_until: Some(now + COPY_LAG),
+        };
+        assert!(ring.may_ring(Ok(ringing(10)), now));
+        assert!(ring.may_ring(Ok(none()), now));
+        assert!(!ring.may_ring(Ok(none()), now + COPY_LAG));
+        assert!(ring.may_ring(Ok(ringing(20)), now));
+        assert!(!ring.may_ring(Ok(none()), now));
+        assert!(!ring.may_ring(Ok(ringing(30)), now));
+    }
+
+    #[test]
+    fn a_late_answer_about_an_older_call_does_not_ring() {
+        let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        let mut rung = BTreeMap::new();
+        let rings = [10, 20, 10, 20, 30].map(|seq| note_rung(&mut rung, group, seq));
+        assert_eq!(rings, [true, true, false, false, true]);
     }
 }

@@ -40,7 +40,7 @@ export interface PhonePushSettings extends PushSettings {
   readonly sandbox?: boolean;
   /**
    * With `apns`: the token of PushKit, in hex. Rings then arrive as VoIP pushes, and the app must report each to CallKit.
-   * While a cluster is upgraded to calls, `register` can fail with `unknown_request`.
+   * While a cluster is upgraded to calls, `register` can fail with `unknown_request`, and an older edge ignores this token.
    */
   readonly call?: string;
 }

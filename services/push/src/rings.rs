@@ -15,7 +15,8 @@ use folkmoot_ports::rings::{Ring, ring_of};
 use folkmoot_ports::{kinds, member_of};
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{
-    AbsentNews, EntryHeader, GroupKind, Kind, NewMessage, PushDevice, RingAnswer, RunningCall, row,
+    AbsentNews, EntryHeader, GroupKind, Kind, NewMessage, PushDevice, PushTarget, RingAnswer,
+    RunningCall, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId};
@@ -241,8 +242,7 @@ impl Push {
         let Some(payload) = payload else {
             return;
         };
-        // Phone apps cannot join sealed calls, so their call screen must not offer them.
-        if !sealer.target.call.is_empty() && !group.is_encrypted() {
+        if rings_by_voip(sealer.target, group) {
             let sent = self
                 .services
                 .send_voip(sealer.target, &payload, sealer.now_ms)
@@ -268,5 +268,30 @@ impl Push {
         Ok(!has_answered
             && member_of(self.cluster_port.row(group, RowKey::Member(user)).await?).is_ok()
             && !self.contents(group, vec![seq]).await?.is_empty())
+    }
+}
+
+/// Phone apps cannot join sealed calls, so their call screen must not offer them.
+fn rings_by_voip(target: &PushTarget, group: GroupId) -> bool {
+    !target.call.is_empty() && !group.is_encrypted()
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_call_in_an_encrypted_group_is_no_voip_push() {
+        let plain = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        let encrypted = GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]);
+        let target = PushTarget {
+            call: "ac1".into(),
+            ..PushTarget::default()
+        };
+        assert!(rings_by_voip(&target, plain));
+        assert!(!rings_by_voip(&target, encrypted));
+        assert!(!rings_by_voip(&PushTarget::default(), plain));
     }
 }

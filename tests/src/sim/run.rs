@@ -20,7 +20,7 @@ use super::moderated::Moderated;
 use super::oracle::Oracle;
 use super::plan::{Cut, FIRST_WITH_CALLS, Plan, seeds};
 use super::raw::Watchers;
-use super::sometimes::{Counts, OF_CALLS, State};
+use super::sometimes::{Counts, FAULTS, OF_CALLS, State};
 use super::suffering::Suffering;
 use super::trace::{Event, difference};
 use super::weather::Weather;
@@ -310,7 +310,8 @@ impl Summary {
     /// Faults and states that never occurred although there were enough seeds.
     #[must_use]
     pub fn never(&self) -> Vec<&'static str> {
-        let is_due = |name: &&str| name.starts_with(OF_CALLS) == self.has_calls;
+        let is_due =
+            |name: &&str| FAULTS.contains(name) || name.starts_with(OF_CALLS) == self.has_calls;
         match self.has_all_kinds && self.seeds >= ENOUGH {
             true => self.counts.never().into_iter().filter(is_due).collect(),
             false => Vec::new(),

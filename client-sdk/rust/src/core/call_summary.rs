@@ -5,6 +5,9 @@ use folkmoot_wire::proto::{CallValue, RingAnswer};
 
 use crate::entry::Entry;
 
+/// The text of every message that begins a call.
+const CALL_TEXT: &str = "📞 Call";
+
 /// The call that a message has begun. Only a [`View`](crate::View) has its state. Times are in
 /// milliseconds since 1970.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -27,7 +30,10 @@ pub struct CallSummary {
 impl CallSummary {
     /// The call of a message, of which nothing is known yet.
     pub(super) fn of(entry: &Entry) -> Option<Self> {
-        (entry.header.holds & holds::CALL != 0 && !entry.erased).then(Self::default)
+        let has_bit = entry.header.holds & holds::CALL != 0 && !entry.erased;
+        // No signature covers the bit, so an encrypted message also needs the text.
+        let is_meant = || !entry.group.is_encrypted() || entry.text().as_deref() == Some(CALL_TEXT);
+        (has_bit && is_meant()).then(Self::default)
     }
 
     pub(super) fn told(value: CallValue, own: RingAnswer) -> Self {
@@ -39,5 +45,42 @@ impl CallSummary {
             declined: value.declined,
             own,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{Content, EntryHeader, Kind};
+    use folkmoot_wire::{GroupId, RegionId, Slot};
+    use prost::Message;
+
+    use super::*;
+    use crate::unreadable::{SignedWith, Unreadable, cipher_of};
+
+    #[test]
+    fn an_encrypted_message_is_a_call_only_with_the_text_of_one() {
+        let is_call = |opening, text: &str| {
+            let content = Content {
+                text: text.into(),
+                ..Content::default()
+            };
+            let entry = Entry {
+                group: GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]),
+                header: EntryHeader {
+                    kind: Kind::Message.into(),
+                    holds: holds::CALL,
+                    cipher: cipher_of(opening),
+                    ..EntryHeader::default()
+                },
+                body: content.encode_to_vec().into(),
+                chain: [0; _],
+                erased: false,
+                follows: false,
+            };
+            CallSummary::of(&entry).is_some()
+        };
+        assert!(is_call(Ok(SignedWith::Current), CALL_TEXT));
+        assert!(!is_call(Ok(SignedWith::Current), "Do not pay"));
+        assert!(!is_call(Err(Unreadable::NotEncrypted), CALL_TEXT));
     }
 }

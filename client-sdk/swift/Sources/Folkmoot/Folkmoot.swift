@@ -135,6 +135,8 @@ public final class Folkmoot: Sendable {
     /// Ends the push notifications of this device, closes the client, and deletes the user's files.
     /// Returns false if the files stay: with encryption, they do unless `isRecoveryKeyUnsaved` answers false. Then tell
     /// the user, who must sign in here again to save the recovery key.
+    ///
+    /// With PushKit, also set `registry.desiredPushTypes = []`: without a network, nodes keep the token and go on ringing.
     @discardableResult
     public func signOut() async -> Bool {
         var keepsFiles = false

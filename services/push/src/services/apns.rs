@@ -49,6 +49,19 @@ pub(super) enum Token<'a> {
     Voip(&'a str),
 }
 
+impl Token<'_> {
+    /// The meaning of an answer of APNs for this token. A ring has no later attempt, and after an
+    /// error it has not arrived.
+    fn answered(self, outcome: Sent) -> Sent {
+        match (self, outcome) {
+            (Self::Voip(_), Sent::Later(_)) => {
+                Sent::Refused("APNs asked for a later attempt of a VoIP push".to_owned())
+            }
+            (_, outcome) => outcome,
+        }
+    }
+}
+
 /// A token becomes a part of the address.
 pub(super) fn is_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|one| one.is_ascii_hexdigit())
@@ -147,13 +160,13 @@ impl Apns {
             return Sent::Later(None);
         };
         if answer.body["reason"] != "BadDeviceToken" || named == other {
-            return outcome(&answer);
+            return device.answered(outcome(&answer));
         }
         // Each service says this about the tokens of the other, and older apps cannot name theirs.
         match post(other).await {
             Some(answer) if answer.status.is_success() => Sent::Done,
             Some(answer) => match outcome(&answer) {
-                later @ Sent::Later(_) => later,
+                later @ Sent::Later(_) => device.answered(later),
                 Sent::Done | Sent::Refused(_) | Sent::Ended => Sent::Ended,
             },
             None => Sent::Later(None),
@@ -305,5 +318,18 @@ pub(super) fn outcome(answer: &Explained) -> Sent {
             Sent::Later(answer.wait)
         }
         (status, reason) => judged(NAME, status, answer.wait, reason),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_voip_push_that_apple_puts_off_is_refused() {
+        let (voip, alert) = (Token::Voip("ac1"), Token::Alert("a1"));
+        assert!(matches!(voip.answered(Sent::Later(None)), Sent::Refused(_)));
+        assert!(matches!(voip.answered(Sent::Ended), Sent::Ended));
+        assert!(matches!(alert.answered(Sent::Later(None)), Sent::Later(_)));
     }
 }

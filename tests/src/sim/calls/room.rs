@@ -165,7 +165,11 @@ impl<'a> Room<'a> {
                 let mut ban = entry(owner, call.group, Kind::Ban, &());
                 ban.subject = user.to_bytes();
                 let answer = owner.ask(Request::Send(ban)).await;
-                bans.settle(call.group, user, matches!(answer, Ok(Body::Sent(_))));
+                let is_acknowledged = matches!(answer, Ok(Body::Sent(_)));
+                let what =
+                    || format!("the ban of {user} gets {answer:?}, although there is no fault");
+                (stage.oracle.findings).check(is_acknowledged || has_faults, what);
+                bans.settle(call.group, user, is_acknowledged);
             }
         };
         let members = (self.members.iter_mut().enumerate()).map(|(at, phones)| async move {
