@@ -2,8 +2,9 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 
 const require = createRequire(new URL("../client-sdk/web/package.json", import.meta.url));
-/** @type {typeof import("../client-sdk/web/node_modules/@bufbuild/protobuf")} */
-const { clearField, fromBinary, toBinary } = require("@bufbuild/protobuf");
+/** @type {typeof import("../client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/index.js")} */
+const protobuf = require("@bufbuild/protobuf");
+const { clearField, fromBinary, toBinary } = protobuf;
 /** @type {typeof import("../client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/index.js")} */
 const wkt = require("@bufbuild/protobuf/wkt");
 

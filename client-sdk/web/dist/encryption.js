@@ -305,8 +305,12 @@ async function startKeys() {
     close: () => end("the worker was stopped")
   };
 }
+function startSealing() {
+  return new Worker(new URL("./call-worker.js", import.meta.url), { type: "module" });
+}
 export {
-  startKeys
+  startKeys,
+  startSealing
 };
 /*!
 

@@ -3853,7 +3853,7 @@ var init_push_pb = __esm({
   "src/gen/folkmoot/v1/push_pb.ts"() {
     "use strict";
     init_codegenv2();
-    file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMYgZwcm90bzM");
+    file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLjAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCBINCgRjYWxsGL4BIAEoCUIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMYgZwcm90bzM");
     GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
     SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
   }
@@ -3989,7 +3989,7 @@ var init_calls_pb = __esm({
     "use strict";
     init_codegenv2();
     init_entry_pb();
-    file_folkmoot_v1_calls = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEiTwoJU3RhcnRDYWxsEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDgoGY2FtZXJhGAMgASgIEgwKBHJpbmcYBCADKAwiOAoKQW5zd2VyUmluZxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDgoGYWNjZXB0GAMgASgIIkMKCEpvaW5DYWxsEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVvZmZlchgDIAEoCRIMCgRzZWF0GAQgASgGImcKCENhbGxTZWF0EgwKBHNlYXQYASABKAYSDgoGYW5zd2VyGAIgASgJEhEKCXJlbGF5X3VybBgDIAEoCRISCgpyZWxheV91c2VyGAQgASgJEhYKDnJlbGF5X3Bhc3N3b3JkGAUgASgJIjUKCUxlYXZlQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEc2VhdBgDIAEoBiIYCgdHZXRDYWxsEg0KBWdyb3VwGAEgASgMIqABCghDYWxsSW5mbxImCgRjYWxsGAEgASgLMhguZm9sa21vb3QudjEuUnVubmluZ0NhbGwSDwoHcmluZ19tcxgCIAEoDRIOCgZjYWxsZXIYAyABKAwSEwoLY2FsbGVyX25hbWUYBCABKAkSJwoGcGVvcGxlGAUgAygLMhcuZm9sa21vb3QudjEuQ2FsbFBlcnNvbhINCgVzZWF0cxgGIAEoDSKOAQoKQ2FsbFBlcnNvbhIMCgRzZWF0GAEgASgGEgwKBHVzZXIYAiABKAwSDAoEbmFtZRgDIAEoCRISCgptaWNyb3Bob25lGAQgASgIEg4KBmNhbWVyYRgFIAEoCBIOCgZzY3JlZW4YBiABKAgSDAoEaGFuZBgHIAEoCBIUCgxyZWNvbm5lY3RpbmcYCCABKAhiBnByb3RvMw", [file_folkmoot_v1_entry]);
+    file_folkmoot_v1_calls = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEifQoJU3RhcnRDYWxsEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDgoGY2FtZXJhGAMgASgIEgwKBHJpbmcYBCADKAwSDAoEYm9keRgFIAEoDBILCgNrZXkYBiABKAQSEQoJa2V5X2NoZWNrGAcgASgGIkcKCkFuc3dlclJpbmcSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBmFjY2VwdBgDIAEoCBINCgVzZWFscxgEIAEoCCJSCghKb2luQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFb2ZmZXIYAyABKAkSDAoEc2VhdBgEIAEoBhINCgVzZWFscxgFIAEoCCJnCghDYWxsU2VhdBIMCgRzZWF0GAEgASgGEg4KBmFuc3dlchgCIAEoCRIRCglyZWxheV91cmwYAyABKAkSEgoKcmVsYXlfdXNlchgEIAEoCRIWCg5yZWxheV9wYXNzd29yZBgFIAEoCSI1CglMZWF2ZUNhbGwSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEgwKBHNlYXQYAyABKAYiGAoHR2V0Q2FsbBINCgVncm91cBgBIAEoDCKgAQoIQ2FsbEluZm8SJgoEY2FsbBgBIAEoCzIYLmZvbGttb290LnYxLlJ1bm5pbmdDYWxsEg8KB3JpbmdfbXMYAiABKA0SDgoGY2FsbGVyGAMgASgMEhMKC2NhbGxlcl9uYW1lGAQgASgJEicKBnBlb3BsZRgFIAMoCzIXLmZvbGttb290LnYxLkNhbGxQZXJzb24SDQoFc2VhdHMYBiABKA0ijgEKCkNhbGxQZXJzb24SDAoEc2VhdBgBIAEoBhIMCgR1c2VyGAIgASgMEgwKBG5hbWUYAyABKAkSEgoKbWljcm9waG9uZRgEIAEoCBIOCgZjYW1lcmEYBSABKAgSDgoGc2NyZWVuGAYgASgIEgwKBGhhbmQYByABKAgSFAoMcmVjb25uZWN0aW5nGAggASgIYgZwcm90bzM", [file_folkmoot_v1_entry]);
     StartCallSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_calls, 0);
     AnswerRingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_calls, 1);
     JoinCallSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_calls, 2);
@@ -4295,7 +4295,7 @@ var init_ids = __esm({
 });
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -4373,6 +4373,7 @@ var init_limits = __esm({
     HOLDS_POLL = 8;
     HOLDS_PACKET = 16;
     HOLDS_CALL = 32;
+    CALL_TEXT = "📞 Call";
     DRAFT_MAX = 4096;
     DRAFT_PAUSE_MS = 3e3;
     HIDE_AT_ONCE = 100;
@@ -4421,7 +4422,7 @@ var init_summary = __esm({
     "use strict";
     init_limits();
     ANSWERS = [void 0, "accepted", "declined"];
-    beginsCall = ({ header }) => (header.holds & HOLDS_CALL) !== 0 && !header.cipher;
+    beginsCall = ({ header, text }) => (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
     summaryOf = (told, own = 0) => ({
       camera: told?.camera ?? false,
       answeredAt: Number(told?.answeredMs ?? 0),
@@ -4693,6 +4694,14 @@ function abytes(value, length, title = "") {
 function copyBytes(bytes2) {
   return Uint8Array.from(abytes(bytes2));
 }
+function ahash(h) {
+  if (typeof h !== "function" || typeof h.create !== "function")
+    throw new TypeError("expected hash wrapped by utils.createHasher");
+  anumber(h.outputLen);
+  anumber(h.blockLen);
+  if (h.outputLen < 1 || h.blockLen < 1)
+    throw new Error("hash blockLen / outputLen must be >= 1");
+}
 function aexists(instance, checkFinished = true) {
   if (instance.destroyed)
     throw new Error("hash was destroyed");
@@ -4762,6 +4771,31 @@ function hexToBytes(hex2) {
     array[ai] = n1 * 16 + n2;
   }
   return array;
+}
+function utf8ToBytes(str) {
+  if (typeof str !== "string")
+    throw new TypeError("string expected");
+  const encoded = new TextEncoder().encode(str);
+  try {
+    return new Uint8Array(encoded);
+  } finally {
+    clean(encoded);
+  }
+}
+function concatBytes(...arrays) {
+  let sum = 0;
+  for (let i2 = 0; i2 < arrays.length; i2++) {
+    const a = arrays[i2];
+    abytes(a);
+    sum += a.length;
+  }
+  const res = new Uint8Array(sum);
+  for (let i2 = 0, pad = 0; i2 < arrays.length; i2++) {
+    const a = arrays[i2];
+    res.set(a, pad);
+    pad += a.length;
+  }
+  return res;
 }
 function checkOpts(defaults, opts, title = "opts") {
   aopts(defaults, "defaults");
@@ -6823,9 +6857,9 @@ function replyOf(body, expect) {
   if (body.case !== expect) throw protocolError(`it answered with ${body.case} instead of ${expect}`);
   return body.value;
 }
-function isForEncrypted({ value }) {
+function isForEncrypted({ value, case: name }) {
   const { group, encrypted: encrypted2 } = value;
-  return Boolean(encrypted2) || group !== void 0 && isEncrypted(group);
+  return Boolean(encrypted2) || group !== void 0 && isEncrypted(group) && name !== "getCall";
 }
 var isArrayBuffer, Session;
 var init_session = __esm({
@@ -7103,6 +7137,329 @@ var init_session = __esm({
   }
 });
 
+// node_modules/@noble/hashes/hmac.js
+var _HMAC, hmac;
+var init_hmac = __esm({
+  "node_modules/@noble/hashes/hmac.js"() {
+    init_utils();
+    _HMAC = class {
+      oHash;
+      iHash;
+      blockLen;
+      outputLen;
+      canXOF = false;
+      finished = false;
+      destroyed = false;
+      constructor(hash, key) {
+        ahash(hash);
+        abytes(key, void 0, "key");
+        this.iHash = hash.create();
+        if (typeof this.iHash.update !== "function")
+          throw new Error("expected Hash instance");
+        this.blockLen = this.iHash.blockLen;
+        this.outputLen = this.iHash.outputLen;
+        const blockLen = this.blockLen;
+        const pad = new Uint8Array(blockLen);
+        pad.set(key.length > blockLen ? hash.create().update(key).digest() : key);
+        for (let i2 = 0; i2 < pad.length; i2++)
+          pad[i2] ^= 54;
+        this.iHash.update(pad);
+        this.oHash = hash.create();
+        for (let i2 = 0; i2 < pad.length; i2++)
+          pad[i2] ^= 54 ^ 92;
+        this.oHash.update(pad);
+        clean(pad);
+      }
+      update(buf) {
+        aexists(this);
+        this.iHash.update(buf);
+        return this;
+      }
+      digestInto(out) {
+        aexists(this);
+        aoutput(out, this);
+        this.finished = true;
+        const buf = out.subarray(0, this.outputLen);
+        this.iHash.digestInto(buf);
+        this.oHash.update(buf);
+        this.oHash.digestInto(buf);
+        this.destroy();
+      }
+      digest() {
+        const out = new Uint8Array(this.oHash.outputLen);
+        this.digestInto(out);
+        return out;
+      }
+      _cloneInto(to) {
+        to ||= Object.create(Object.getPrototypeOf(this), {});
+        const { oHash, iHash, finished, destroyed, blockLen, outputLen, canXOF } = this;
+        to = to;
+        to.finished = finished;
+        to.destroyed = destroyed;
+        to.blockLen = blockLen;
+        to.outputLen = outputLen;
+        to.canXOF = canXOF;
+        to.oHash = oHash._cloneInto(to.oHash);
+        to.iHash = iHash._cloneInto(to.iHash);
+        return to;
+      }
+      clone() {
+        return this._cloneInto();
+      }
+      destroy() {
+        this.destroyed = true;
+        this.oHash.destroy();
+        this.iHash.destroy();
+      }
+    };
+    hmac = /* @__PURE__ */ (() => {
+      const hmac_ = ((hash, key, message) => new _HMAC(hash, key).update(message).digest());
+      hmac_.create = (hash, key) => new _HMAC(hash, key);
+      return hmac_;
+    })();
+  }
+});
+
+// node_modules/@noble/hashes/hkdf.js
+function expand(hash, prk, info, length = 32, _recycled) {
+  ahash(hash);
+  anumber(length, "length");
+  abytes(prk, void 0, "prk");
+  const olen = hash.outputLen;
+  if (prk.length < olen)
+    throw new Error('"prk" must be at least HashLen octets');
+  if (length > 255 * olen)
+    throw new Error("Length must be <= 255*HashLen");
+  const blocks = Math.ceil(length / olen);
+  if (info === void 0)
+    info = EMPTY_BUFFER;
+  else
+    abytes(info, void 0, "info");
+  if (!blocks) {
+    if (_recycled)
+      clean(prk);
+    return new Uint8Array();
+  }
+  const okm = _recycled && blocks === 1 ? prk : new Uint8Array(blocks * olen);
+  const { iHash, oHash } = hmac.create(hash, prk);
+  const T = _recycled ? prk : new Uint8Array(olen);
+  const worker = blocks > 1 ? _recycled?.iHash || hash.create() : void 0;
+  for (let counter = 0; counter < blocks - 1; counter++) {
+    HKDF_COUNTER[0] = counter + 1;
+    const iWork = iHash._cloneInto(worker);
+    if (counter)
+      iWork.update(T);
+    iWork.update(info).update(HKDF_COUNTER).digestInto(T);
+    oHash._cloneInto(worker).update(T).digestInto(T);
+    okm.set(T, olen * counter);
+  }
+  HKDF_COUNTER[0] = blocks;
+  if (blocks > 1)
+    iHash.update(T);
+  iHash.update(info).update(HKDF_COUNTER).digestInto(T);
+  oHash.update(T).digestInto(T);
+  okm.set(T, olen * (blocks - 1));
+  iHash.destroy();
+  oHash.destroy();
+  worker?.destroy();
+  if (T !== okm)
+    clean(T);
+  clean(HKDF_COUNTER);
+  if (length === okm.length)
+    return okm;
+  const res = okm.slice(0, length);
+  clean(okm);
+  return res;
+}
+var HKDF_COUNTER, EMPTY_BUFFER, hkdf;
+var init_hkdf = __esm({
+  "node_modules/@noble/hashes/hkdf.js"() {
+    init_hmac();
+    init_utils();
+    HKDF_COUNTER = /* @__PURE__ */ Uint8Array.of(0);
+    EMPTY_BUFFER = /* @__PURE__ */ Uint8Array.of();
+    hkdf = (hash, ikm, salt, info, length) => {
+      ahash(hash);
+      if (salt === void 0)
+        salt = new Uint8Array(hash.outputLen);
+      const HMAC = hmac.create(hash, salt).update(ikm);
+      return expand(hash, HMAC.digest(), info, length, HMAC);
+    };
+  }
+});
+
+// node_modules/@noble/hashes/sha2.js
+var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
+var init_sha2 = __esm({
+  "node_modules/@noble/hashes/sha2.js"() {
+    init_md();
+    init_utils();
+    SHA256_K = /* @__PURE__ */ Uint32Array.from([
+      1116352408,
+      1899447441,
+      3049323471,
+      3921009573,
+      961987163,
+      1508970993,
+      2453635748,
+      2870763221,
+      3624381080,
+      310598401,
+      607225278,
+      1426881987,
+      1925078388,
+      2162078206,
+      2614888103,
+      3248222580,
+      3835390401,
+      4022224774,
+      264347078,
+      604807628,
+      770255983,
+      1249150122,
+      1555081692,
+      1996064986,
+      2554220882,
+      2821834349,
+      2952996808,
+      3210313671,
+      3336571891,
+      3584528711,
+      113926993,
+      338241895,
+      666307205,
+      773529912,
+      1294757372,
+      1396182291,
+      1695183700,
+      1986661051,
+      2177026350,
+      2456956037,
+      2730485921,
+      2820302411,
+      3259730800,
+      3345764771,
+      3516065817,
+      3600352804,
+      4094571909,
+      275423344,
+      430227734,
+      506948616,
+      659060556,
+      883997877,
+      958139571,
+      1322822218,
+      1537002063,
+      1747873779,
+      1955562222,
+      2024104815,
+      2227730452,
+      2361852424,
+      2428436474,
+      2756734187,
+      3204031479,
+      3329325298
+    ]);
+    SHA256_W = /* @__PURE__ */ new Uint32Array(64);
+    SHA2_32B = class extends HashMD {
+      // We cannot use array here since array allows indexing by variable
+      // which means optimizer/compiler cannot use registers.
+      // Numeric initializers matter: starting the fields as `undefined` changes
+      // V8's field representation and makes sha256 3x slower (measured).
+      A = 0;
+      B = 0;
+      C = 0;
+      D = 0;
+      E = 0;
+      F = 0;
+      G = 0;
+      H = 0;
+      constructor(outputLen, IV3) {
+        super(64, outputLen, 8, false);
+        this.A = IV3[0] | 0;
+        this.B = IV3[1] | 0;
+        this.C = IV3[2] | 0;
+        this.D = IV3[3] | 0;
+        this.E = IV3[4] | 0;
+        this.F = IV3[5] | 0;
+        this.G = IV3[6] | 0;
+        this.H = IV3[7] | 0;
+      }
+      get() {
+        const { A, B, C, D, E, F, G, H } = this;
+        return [A, B, C, D, E, F, G, H];
+      }
+      // prettier-ignore
+      set(A, B, C, D, E, F, G, H) {
+        this.A = A | 0;
+        this.B = B | 0;
+        this.C = C | 0;
+        this.D = D | 0;
+        this.E = E | 0;
+        this.F = F | 0;
+        this.G = G | 0;
+        this.H = H | 0;
+      }
+      _cloneInto(to) {
+        (to ||= new this.constructor()).set(...this.get());
+        return this._cloneIntoMeta(to);
+      }
+      process(view, offset) {
+        for (let i2 = 0; i2 < 16; i2++, offset += 4)
+          SHA256_W[i2] = view.getUint32(offset, false);
+        for (let i2 = 16; i2 < 64; i2++) {
+          const W15 = SHA256_W[i2 - 15];
+          const W22 = SHA256_W[i2 - 2];
+          const s0 = rotr(W15, 7) ^ rotr(W15, 18) ^ W15 >>> 3;
+          const s1 = rotr(W22, 17) ^ rotr(W22, 19) ^ W22 >>> 10;
+          SHA256_W[i2] = s1 + SHA256_W[i2 - 7] + s0 + SHA256_W[i2 - 16] | 0;
+        }
+        let { A, B, C, D, E, F, G, H } = this;
+        for (let i2 = 0; i2 < 64; i2++) {
+          const sigma1 = rotr(E, 6) ^ rotr(E, 11) ^ rotr(E, 25);
+          const T1 = H + sigma1 + Chi(E, F, G) + SHA256_K[i2] + SHA256_W[i2] | 0;
+          const sigma0 = rotr(A, 2) ^ rotr(A, 13) ^ rotr(A, 22);
+          const T2 = sigma0 + Maj(A, B, C) | 0;
+          H = G;
+          G = F;
+          F = E;
+          E = D + T1 | 0;
+          D = C;
+          C = B;
+          B = A;
+          A = T1 + T2 | 0;
+        }
+        A = A + this.A | 0;
+        B = B + this.B | 0;
+        C = C + this.C | 0;
+        D = D + this.D | 0;
+        E = E + this.E | 0;
+        F = F + this.F | 0;
+        G = G + this.G | 0;
+        H = H + this.H | 0;
+        this.set(A, B, C, D, E, F, G, H);
+      }
+      roundClean() {
+        clean(SHA256_W);
+      }
+      destroy() {
+        this.destroyed = true;
+        this.set(0, 0, 0, 0, 0, 0, 0, 0);
+        clean(this.buffer);
+      }
+    };
+    _SHA256 = class extends SHA2_32B {
+      constructor() {
+        super(32, SHA256_IV);
+      }
+    };
+    sha256 = /* @__PURE__ */ createHasher(
+      () => new _SHA256(),
+      /* @__PURE__ */ oidNist(1)
+    );
+  }
+});
+
 // src/encryption/host.ts
 function needSession({ host }) {
   const session = host.session();
@@ -7122,46 +7479,6 @@ var init_host = __esm({
     "use strict";
     init_errors();
     init_session();
-  }
-});
-
-// src/encryption/entries.ts
-function boundOf(group, sender, device, of) {
-  const { clientMsgId, kind, mentions, mentionsAll, files } = of;
-  const seqs2 = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
-  return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs2 };
-}
-async function fetchEntries(context, group, seqs2) {
-  const all = { entries: [], changes: [] };
-  const missing = new Set(seqs2);
-  while (missing.size > 0) {
-    const value = create(GetMessagesSchema, {
-      group: groupIdBytes(group),
-      seqs: [...missing].slice(0, MESSAGES_AT_ONCE)
-    });
-    const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
-    const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
-    if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
-    all.entries.push(...found);
-    all.changes.push(...changes);
-  }
-  return all;
-}
-var WRITTEN, headerOf, changesKeys, isFromReader;
-var init_entries = __esm({
-  "src/encryption/entries.ts"() {
-    "use strict";
-    init_esm();
-    init_client_pb();
-    init_entry_pb();
-    init_ids();
-    init_limits();
-    init_opened();
-    init_host();
-    WRITTEN = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
-    headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
-    changesKeys = (entry) => !openings.has(entry) && [3 /* JOIN */, 4 /* LEAVE */, 10 /* BAN */, 20 /* REKEY */].includes(headerOf(entry).kind);
-    isFromReader = ({ signer }) => signer !== void 0 && signer !== "non_reader";
   }
 });
 
@@ -7610,6 +7927,46 @@ var init_device = __esm({
   }
 });
 
+// src/encryption/entries.ts
+function boundOf(group, sender, device, of) {
+  const { clientMsgId, kind, mentions, mentionsAll, files } = of;
+  const seqs2 = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
+  return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs2 };
+}
+async function fetchEntries(context, group, seqs2) {
+  const all = { entries: [], changes: [] };
+  const missing = new Set(seqs2);
+  while (missing.size > 0) {
+    const value = create(GetMessagesSchema, {
+      group: groupIdBytes(group),
+      seqs: [...missing].slice(0, MESSAGES_AT_ONCE)
+    });
+    const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
+    const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
+    if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
+    all.entries.push(...found);
+    all.changes.push(...changes);
+  }
+  return all;
+}
+var WRITTEN, headerOf, changesKeys, isFromReader;
+var init_entries = __esm({
+  "src/encryption/entries.ts"() {
+    "use strict";
+    init_esm();
+    init_client_pb();
+    init_entry_pb();
+    init_ids();
+    init_limits();
+    init_opened();
+    init_host();
+    WRITTEN = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
+    headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
+    changesKeys = (entry) => !openings.has(entry) && [3 /* JOIN */, 4 /* LEAVE */, 10 /* BAN */, 20 /* REKEY */].includes(headerOf(entry).kind);
+    isFromReader = ({ signer }) => signer !== void 0 && signer !== "non_reader";
+  }
+});
+
 // src/group_lists.ts
 async function allPages(read2) {
   const pages = [];
@@ -7642,178 +7999,6 @@ var init_group_lists = __esm({
     init_ids();
     init_limits();
     countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
-  }
-});
-
-// node_modules/@noble/hashes/sha2.js
-var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
-var init_sha2 = __esm({
-  "node_modules/@noble/hashes/sha2.js"() {
-    init_md();
-    init_utils();
-    SHA256_K = /* @__PURE__ */ Uint32Array.from([
-      1116352408,
-      1899447441,
-      3049323471,
-      3921009573,
-      961987163,
-      1508970993,
-      2453635748,
-      2870763221,
-      3624381080,
-      310598401,
-      607225278,
-      1426881987,
-      1925078388,
-      2162078206,
-      2614888103,
-      3248222580,
-      3835390401,
-      4022224774,
-      264347078,
-      604807628,
-      770255983,
-      1249150122,
-      1555081692,
-      1996064986,
-      2554220882,
-      2821834349,
-      2952996808,
-      3210313671,
-      3336571891,
-      3584528711,
-      113926993,
-      338241895,
-      666307205,
-      773529912,
-      1294757372,
-      1396182291,
-      1695183700,
-      1986661051,
-      2177026350,
-      2456956037,
-      2730485921,
-      2820302411,
-      3259730800,
-      3345764771,
-      3516065817,
-      3600352804,
-      4094571909,
-      275423344,
-      430227734,
-      506948616,
-      659060556,
-      883997877,
-      958139571,
-      1322822218,
-      1537002063,
-      1747873779,
-      1955562222,
-      2024104815,
-      2227730452,
-      2361852424,
-      2428436474,
-      2756734187,
-      3204031479,
-      3329325298
-    ]);
-    SHA256_W = /* @__PURE__ */ new Uint32Array(64);
-    SHA2_32B = class extends HashMD {
-      // We cannot use array here since array allows indexing by variable
-      // which means optimizer/compiler cannot use registers.
-      // Numeric initializers matter: starting the fields as `undefined` changes
-      // V8's field representation and makes sha256 3x slower (measured).
-      A = 0;
-      B = 0;
-      C = 0;
-      D = 0;
-      E = 0;
-      F = 0;
-      G = 0;
-      H = 0;
-      constructor(outputLen, IV3) {
-        super(64, outputLen, 8, false);
-        this.A = IV3[0] | 0;
-        this.B = IV3[1] | 0;
-        this.C = IV3[2] | 0;
-        this.D = IV3[3] | 0;
-        this.E = IV3[4] | 0;
-        this.F = IV3[5] | 0;
-        this.G = IV3[6] | 0;
-        this.H = IV3[7] | 0;
-      }
-      get() {
-        const { A, B, C, D, E, F, G, H } = this;
-        return [A, B, C, D, E, F, G, H];
-      }
-      // prettier-ignore
-      set(A, B, C, D, E, F, G, H) {
-        this.A = A | 0;
-        this.B = B | 0;
-        this.C = C | 0;
-        this.D = D | 0;
-        this.E = E | 0;
-        this.F = F | 0;
-        this.G = G | 0;
-        this.H = H | 0;
-      }
-      _cloneInto(to) {
-        (to ||= new this.constructor()).set(...this.get());
-        return this._cloneIntoMeta(to);
-      }
-      process(view, offset) {
-        for (let i2 = 0; i2 < 16; i2++, offset += 4)
-          SHA256_W[i2] = view.getUint32(offset, false);
-        for (let i2 = 16; i2 < 64; i2++) {
-          const W15 = SHA256_W[i2 - 15];
-          const W22 = SHA256_W[i2 - 2];
-          const s0 = rotr(W15, 7) ^ rotr(W15, 18) ^ W15 >>> 3;
-          const s1 = rotr(W22, 17) ^ rotr(W22, 19) ^ W22 >>> 10;
-          SHA256_W[i2] = s1 + SHA256_W[i2 - 7] + s0 + SHA256_W[i2 - 16] | 0;
-        }
-        let { A, B, C, D, E, F, G, H } = this;
-        for (let i2 = 0; i2 < 64; i2++) {
-          const sigma1 = rotr(E, 6) ^ rotr(E, 11) ^ rotr(E, 25);
-          const T1 = H + sigma1 + Chi(E, F, G) + SHA256_K[i2] + SHA256_W[i2] | 0;
-          const sigma0 = rotr(A, 2) ^ rotr(A, 13) ^ rotr(A, 22);
-          const T2 = sigma0 + Maj(A, B, C) | 0;
-          H = G;
-          G = F;
-          F = E;
-          E = D + T1 | 0;
-          D = C;
-          C = B;
-          B = A;
-          A = T1 + T2 | 0;
-        }
-        A = A + this.A | 0;
-        B = B + this.B | 0;
-        C = C + this.C | 0;
-        D = D + this.D | 0;
-        E = E + this.E | 0;
-        F = F + this.F | 0;
-        G = G + this.G | 0;
-        H = H + this.H | 0;
-        this.set(A, B, C, D, E, F, G, H);
-      }
-      roundClean() {
-        clean(SHA256_W);
-      }
-      destroy() {
-        this.destroyed = true;
-        this.set(0, 0, 0, 0, 0, 0, 0, 0);
-        clean(this.buffer);
-      }
-    };
-    _SHA256 = class extends SHA2_32B {
-      constructor() {
-        super(32, SHA256_IV);
-      }
-    };
-    sha256 = /* @__PURE__ */ createHasher(
-      () => new _SHA256(),
-      /* @__PURE__ */ oidNist(1)
-    );
   }
 });
 
@@ -8212,6 +8397,7 @@ var init_tree_update = __esm({
       #device;
       #group;
       #id;
+      #foundOldKey;
       #notes;
       #conversation = NONE;
       #storedNumber = 0;
@@ -8224,7 +8410,9 @@ var init_tree_update = __esm({
       #followed = /* @__PURE__ */ new Set();
       #skipLog = false;
       #conflicts = 0;
-      constructor(context, device, group, notes) {
+      /** Calls `foundOldKey` when it sets `isKeyOld`. */
+      constructor(context, device, group, notes, foundOldKey) {
+        this.#foundOldKey = foundOldKey;
         this.#context = context;
         this.#device = device;
         this.#group = group;
@@ -8276,13 +8464,19 @@ var init_tree_update = __esm({
         this.#hasTree = this.#storedNumber > 0;
         this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
       }
+      /** Only once: a call answers the news with another update, which would leave no pause between failures. */
+      #forbidKey() {
+        if (this.isKeyOld) return;
+        this.isKeyOld = true;
+        this.#foundOldKey();
+      }
       async #readHome(withTree = false) {
         const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
         const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
         if (answer.value?.change !== this.#home.change) this.#lists.clear();
         this.#home = answer.value ?? create(GroupKeysValueSchema);
         this.#tree = answer.tree;
-        this.isKeyOld ||= this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber;
+        if (this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber) this.#forbidKey();
         const number = Number(this.#home.number);
         const [copies] = await Promise.all([
           number === 0 ? [] : readCopies(this.#context, this.#group, number, number),
@@ -8291,7 +8485,7 @@ var init_tree_update = __esm({
         this.#copy = copies[0]?.copy ?? NONE;
         const named = new Set([...this.#members, ...this.#home.leaving].map(hex));
         if (this.#home.holders.every(({ user }) => named.has(hex(user)))) return;
-        this.isKeyOld = true;
+        this.#forbidKey();
         if (this.#conflicts >= CONFLICTS_MAX)
           throw encryptionError("keys_busy", "somebody has keys who is not in the list of members", true);
         await backOff(this.#conflicts++);
@@ -8374,7 +8568,7 @@ var init_tree_update = __esm({
           tree,
           copies: copies.map((copy) => ({ ...copy, history: BigInt(copy.history) }))
         });
-        this.isKeyOld ||= rekey.removed.length > 0 || rekey.newHistoryKey;
+        if (rekey.removed.length > 0 || rekey.newHistoryKey) this.#forbidKey();
         await ask(this.#context, { case: "rekey", value }, "sent");
         this.#context.log(
           `made key ${rekey.number}: ${rekey.added.length} devices added, ${rekey.removed.length} removed`,
@@ -8468,9 +8662,11 @@ var init_trees = __esm({
     "use strict";
     init_esm();
     init_errors();
+    init_client_pb();
     init_keys_pb();
     init_ids();
     init_device();
+    init_entries();
     init_host();
     init_timers();
     init_tree_update();
@@ -8508,10 +8704,16 @@ var init_trees = __esm({
         this.#active.delete(group);
       }
       sawLeave(group, seq) {
-        this.#lastLeaves.set(group, Math.max(seq, this.#lastLeaves.get(group) ?? 0));
+        if (seq <= (this.#lastLeaves.get(group) ?? 0)) return;
+        this.#lastLeaves.set(group, seq);
+        readNotes(this.#context, group).then(
+          ({ lastLeave }) => seq > lastLeave && this.#hooks.left(group, seq),
+          () => this.#hooks.left(group, seq)
+        );
       }
       /** The keys or the members of an open group may have changed. */
       changed(group) {
+        this.#hooks.changed(group, false);
         const active = this.#active.get(group);
         if (active === void 0) return;
         active.isCurrent = false;
@@ -8536,11 +8738,13 @@ var init_trees = __esm({
         this.updateSoon(group);
       }
       allChanged() {
+        this.#hooks.changed(void 0, false);
         for (const group of this.#active.keys()) this.changed(group);
       }
       /** The home has refused the key. */
       refused(group) {
         this.#oldKeys.add(group);
+        this.#hooks.changed(group, true);
       }
       async lastStatus(group) {
         await this.#device.load();
@@ -8569,6 +8773,17 @@ var init_trees = __esm({
           });
         });
       }
+      /** The key with which a message would be sealed now. Only `seal` tells whether the tree has passed all checks. */
+      async checkedKey(group) {
+        const { core, vault } = this.#context;
+        const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
+        const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
+        const { check } = await this.seal(group, header, new Uint8Array(), 0);
+        const conversation = await vault.get(nameOf(group, "state")) ?? new Uint8Array();
+        const { key } = await core.call("describe", { conversation });
+        if (key?.check !== check) throw encryptionError("keys_busy", "the key has just changed: try again", true);
+        return key;
+      }
       /** The home would refuse an old key, but only after the message has reached its disk. */
       async #beforeWriting(group) {
         const { access, lastLeave } = await readNotes(this.#context, group);
@@ -8588,7 +8803,7 @@ var init_trees = __esm({
           if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
         });
         let notes = await readNotes(this.#context, group);
-        const update = new TreeUpdate(this.#context, this.#device, group, notes);
+        const update = new TreeUpdate(this.#context, this.#device, group, notes, () => this.#hooks.changed(group, true));
         if (this.#device.state === "ready") notes = await this.#run(group, update, wish);
         const status = this.#statusOf(group, notes);
         this.#hooks.checked(status);
@@ -8640,6 +8855,167 @@ var init_trees = __esm({
   }
 });
 
+// src/encryption/call_keys.ts
+function baseKeyOf(groupKey, group, seq) {
+  const call = new DataView(new ArrayBuffer(8));
+  call.setBigUint64(0, BigInt(seq));
+  const info = concatBytes(utf8ToBytes("folkmoot v1 call"), groupIdBytes(group), new Uint8Array(call.buffer));
+  return hkdf(sha256, groupKey, void 0, info, 32);
+}
+async function updateOrRefuse(trees, group) {
+  const status = await trees.update(group);
+  try {
+    checkAccess(status);
+  } catch (error) {
+    const { name, message } = asError(error);
+    throw encryptionError(name, message, false);
+  }
+}
+var LOOK_MS, REKEY_MS_EACH, WORKER_MS, KeyWatch, CallKeys;
+var init_call_keys = __esm({
+  "src/encryption/call_keys.ts"() {
+    "use strict";
+    init_esm();
+    init_hkdf();
+    init_sha2();
+    init_utils();
+    init_errors();
+    init_keys_pb();
+    init_ids();
+    init_host();
+    init_trees();
+    LOOK_MS = 5e3;
+    REKEY_MS_EACH = 20;
+    WORKER_MS = 2e4;
+    KeyWatch = class _KeyWatch {
+      static #lastId = 0;
+      group;
+      isStopped = false;
+      #id = ++_KeyWatch.#lastId;
+      #context;
+      #trees;
+      #seq;
+      #hooks;
+      #key;
+      #sends = false;
+      /** Counts the news that forbid the key. A key that was fetched before the last one may be the forbidden one. */
+      #refusals = 0;
+      /** Something may have changed that the home does not show, such as the trust in a contact. */
+      #isDoubted = false;
+      constructor(context, trees, group, seq, hooks) {
+        this.#context = context;
+        this.#trees = trees;
+        this.group = group;
+        this.#seq = seq;
+        this.#hooks = hooks;
+        this.#run("take", 0, () => this.#take());
+        this.look(LOOK_MS);
+      }
+      /** Asks the home whether there is a newer key. */
+      look(afterMs = 0) {
+        this.#run("check", afterMs, async () => {
+          this.look(LOOK_MS);
+          const value = create(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
+          const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+          if (home === void 0) return;
+          const [number, isLeaving] = [this.#key?.number ?? 0, home.leaving.length > 0];
+          if (isLeaving || home.oldest > number) this.#refuse();
+          if (this.#sends && !this.#isDoubted && home.check === this.#key?.check) return;
+          const most = isLeaving ? REKEY_MS_EACH * home.holders.length : 0;
+          this.#run("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#take());
+        });
+      }
+      /** `isUnfit`: this device knows that nobody may use the key any more, whatever the home says. */
+      changed(isUnfit) {
+        this.#isDoubted = true;
+        if (isUnfit) this.#refuse();
+        this.look();
+      }
+      /** A leave from before the call is history: the first key was checked after it. */
+      left(seq) {
+        if (seq > this.#seq) this.changed(true);
+      }
+      stop() {
+        this.isStopped = true;
+      }
+      #refuse() {
+        this.#refusals++;
+        this.#sends = false;
+        this.#tell();
+      }
+      async #take() {
+        const refusals = this.#refusals;
+        this.#isDoubted = false;
+        try {
+          await updateOrRefuse(this.#trees, this.group);
+          this.#key = await this.#trees.checkedKey(this.group);
+        } catch (error) {
+          this.#isDoubted = true;
+          throw error;
+        }
+        this.#sends = refusals === this.#refusals;
+        this.#tell();
+      }
+      #tell() {
+        if (this.#key === void 0 || this.isStopped) return;
+        const { number, key } = this.#key;
+        this.#hooks.key({ number, baseKey: baseKeyOf(key, this.group, this.#seq), sends: this.#sends });
+      }
+      #run(what, ms, work) {
+        this.#context.timers.run(`${what} the key of call ${this.#id}`, ms, async () => {
+          try {
+            if (!this.isStopped) await work();
+          } catch (thrown) {
+            const error = asError(thrown);
+            if (canSucceedLater(error)) throw error;
+            this.#refuse();
+            if (!this.isStopped) this.#hooks.failed(error);
+          }
+        });
+      }
+    };
+    CallKeys = class {
+      #context;
+      #trees;
+      #watches = [];
+      constructor(context, trees) {
+        this.#context = context;
+        this.#trees = trees;
+      }
+      /** Rejects unless this device can write in the conversation. */
+      check(group) {
+        return updateOrRefuse(this.#trees, group);
+      }
+      /** Resolves when the worker that seals frames listens. */
+      async startWorker() {
+        const worker = (await this.#context.host.options.encryption?.())?.startSealing?.();
+        const hasStarted = await new Promise((resolve) => {
+          if (worker === void 0) return resolve(false);
+          worker.onmessage = () => resolve(true);
+          worker.onerror = () => resolve(false);
+          setTimeout(resolve, WORKER_MS, false);
+        });
+        if (worker !== void 0 && hasStarted) return worker;
+        worker?.terminate();
+        throw encryptionError("not_loaded", "cannot load call-worker.js", true);
+      }
+      watch(group, seq, hooks) {
+        const watch = new KeyWatch(this.#context, this.#trees, group, seq, hooks);
+        this.#watches = [...this.#watches.filter(({ isStopped }) => !isStopped), watch];
+        return watch;
+      }
+      /** The keys or the members of a conversation may have changed; without `group`, those of any. */
+      changed(group, isUnfit) {
+        for (const watch of this.#watches) if ((group ?? watch.group) === watch.group) watch.changed(isUnfit);
+      }
+      /** A member has gone with this entry. */
+      left(group, seq) {
+        for (const watch of this.#watches) if (watch.group === group) watch.left(seq);
+      }
+    };
+  }
+});
+
 // src/encryption/api.ts
 function encrypted(group) {
   if (!isEncrypted(groupIdBytes(group)))
@@ -8658,11 +9034,13 @@ var init_api = __esm({
     init_entry_pb();
     init_ids();
     init_view();
+    init_call_keys();
     init_entries();
     init_host();
     init_trees();
     Api = class extends Emitter {
       keyEvents = [];
+      calls;
       #context;
       #device;
       #trees;
@@ -8675,6 +9053,7 @@ var init_api = __esm({
         this.#trees = trees;
         this.#sweep = sweep;
         this.#opener = opener;
+        this.calls = new CallKeys(context, trees);
       }
       emit(name, event) {
         super.emit(name, event);
@@ -9359,6 +9738,7 @@ var init_outbound = __esm({
     init_esm();
     init_wire();
     init_errors();
+    init_client_pb();
     init_entry_pb();
     init_keys_pb();
     init_ids();
@@ -9401,7 +9781,10 @@ var init_outbound = __esm({
       "getGroupKeys",
       "getKeyCopies",
       "rekey",
-      "giveUpLeaves"
+      "giveUpLeaves",
+      "answerRing",
+      "joinCall",
+      "leaveCall"
     ]);
     EVENTS = /* @__PURE__ */ new Set([
       3 /* JOIN */,
@@ -9442,6 +9825,8 @@ var init_outbound = __esm({
         switch (request.case) {
           case "send":
             return WRITTEN.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
+          case "startCall":
+            return this.#startCall(session, group, request.value);
           case "reactTo":
             return sendWith(request, {
               emoji: await sealEmoji(core, trusted(await this.#message(group, request.value.seq)), request.value.emoji)
@@ -9533,8 +9918,24 @@ var init_outbound = __esm({
         await this.#trees.update(group, { letIn: [userIdText(user)] });
         return reply;
       }
+      /** The message of a call is signed like any other, together with the users whom the node will let it mention. */
+      async #startCall(session, group, start) {
+        const users = isDirect(group) ? (await this.#trees.update(group)).readers.map(userIdBytes) : start.ring;
+        const ring = users.filter((user) => !sameBytes(user, session.welcome.user));
+        const plain = create(SendSchema, {
+          group: start.group,
+          clientMsgId: start.clientMsgId,
+          kind: 1 /* MESSAGE */,
+          mentions: ring,
+          body: toBinary(ContentSchema, create(ContentSchema, { text: CALL_TEXT }))
+        });
+        return this.#sendMessage(session, group, plain, ({ body, key, keyCheck: keyCheck2 }) => ({
+          case: "startCall",
+          value: { ...start, ring, body, key, keyCheck: keyCheck2 }
+        }));
+      }
       /** The home recognizes a repeated message by its id alone, so each attempt takes the newest key. */
-      async #sendMessage(session, group, plain) {
+      async #sendMessage(session, group, plain, requestOf = (value) => ({ case: "send", value })) {
         const send2 = withFilesAndPoll(plain);
         const header = boundOf(send2.group, session.welcome.user, this.#context.host.device(), send2);
         const id = hex(send2.clientMsgId);
@@ -9546,7 +9947,7 @@ var init_outbound = __esm({
           const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
           const value = { ...send2, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
           try {
-            const reply = await session.forward({ case: "send", value });
+            const reply = await session.forward(requestOf(value));
             if (replyOf(reply, "sent").accepted)
               remember2(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
             else this.#accepted.delete(id);
@@ -10017,7 +10418,9 @@ var init_engine = __esm({
             if (["ready", "unconfirmed", "stuck"].includes(status.access)) host.gotKeys(status.group, false);
             this.#opener.retry(status.group);
             this.encryption.emit("status", status);
-          }
+          },
+          changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
+          left: (group, seq) => this.encryption.calls.left(group, seq)
         });
         this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", void 0));
         this.#inbound = new Inbound(context, device, this.#opener);
@@ -16264,8 +16667,8 @@ var Reports = class extends Emitter {
     this.#session = session;
   }
   /**
-   * Sends a report, with a text of at most 300 characters. Repeating it changes nothing. After 20 in a day, it rejects
-   * with `too_many_requests`.
+   * Sends a report, with a text of at most 300 characters. Repeating it changes nothing; with another reason or text
+   * it rejects with `already_exists`. After 20 in a day, it rejects with `too_many_requests`.
    */
   async send(target, reason, text = "") {
     const number = REPORT_REASONS.indexOf(reason) + 1;
@@ -19358,6 +19761,24 @@ init_ids();
 // src/calls/link.ts
 init_esm();
 
+// src/calls/answer.ts
+init_errors();
+var DIRECTION = /^a=(sendonly|recvonly|sendrecv|inactive)/i;
+var sectionsOf = (sdp) => sdp.split(/\r?\n(?=m=)/).map((section) => section.split(/\r?\n/));
+function safeAnswer(offer, answer) {
+  const [asked, given] = [sectionsOf(offer), sectionsOf(answer)];
+  if (given.length !== asked.length || /\r(?!\n)|\0/.test(answer))
+    throw protocolError("its answer does not suit the offer of the call");
+  const safe = given.flatMap((lines, at) => {
+    const isVoice = asked[at]?.[0]?.startsWith("m=audio ") && asked[at].includes("a=recvonly");
+    if (!isVoice) return lines;
+    if (lines.filter((line) => DIRECTION.test(line)).join() !== "a=sendonly")
+      throw protocolError("its answer does not use each place for a voice");
+    return lines.filter((line) => !/^a=ssrc/i.test(line));
+  });
+  return safe.join("\r\n");
+}
+
 // src/calls/offer.ts
 var CODEC = /^a=rtpmap:(\d+) (?:opus|VP8)\//i;
 var REPEATS = /^a=fmtp:(\d+) apt=(\d+)/;
@@ -19409,13 +19830,14 @@ var Link = class {
   #channel;
   #senders = /* @__PURE__ */ new Map();
   #places = [];
+  #isSealed;
   #finish = () => {
   };
   #isClosed = false;
   #deadline;
   #interrupted;
-  /** Throws if the platform has no WebRTC. */
-  constructor(options, hooks) {
+  /** Throws if the platform has no WebRTC. With a `sealer`, no frame passes in either direction without it. */
+  constructor(options, hooks, sealer) {
     const Peer = options.RTCPeerConnection ?? globalThis.RTCPeerConnection;
     if (Peer === void 0) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
     this.closed = new Promise((resolve) => {
@@ -19423,13 +19845,25 @@ var Link = class {
     });
     const peer = new Peer({ bundlePolicy: "max-bundle" });
     this.#peer = peer;
+    this.#isSealed = sealer !== void 0;
+    const attach = (end2, purpose) => {
+      try {
+        sealer?.attach(end2, purpose);
+      } catch (error) {
+        peer.close();
+        throw error;
+      }
+    };
     for (const [source, kind, sendEncodings] of SOURCES) {
       const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...sendEncodings && { sendEncodings } });
+      attach(sender, source);
       this.#senders.set(source, sender);
     }
     const pictures = Math.min(options.pictures ?? PICTURES_MAX, PICTURES_MAX);
     for (let at = 0; at < VOICES + pictures; at++) {
-      this.#places.push(peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" }));
+      const place = peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" });
+      attach(place.receiver, at < VOICES ? "voice" : "picture");
+      this.#places.push(place);
     }
     this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
     this.#channel.binaryType = "arraybuffer";
@@ -19465,6 +19899,7 @@ var Link = class {
     if (offer === void 0 || this.#isClosed) return;
     const { answer, relayUrl, relayUser, relayPassword } = await join(shortOffer(offer.sdp ?? ""));
     if (this.#isClosed) return;
+    const sdp = this.#isSealed ? safeAnswer(offer.sdp ?? "", answer) : answer;
     this.#deadline = setTimeout(() => this.close(), withinMs);
     const hasRelay = relayUrl !== "" && only !== "udp";
     peer.setConfiguration({
@@ -19473,7 +19908,7 @@ var Link = class {
       iceTransportPolicy: only === "relay" ? "relay" : "all"
     });
     await this.#unlessClosed(peer.setLocalDescription(offer));
-    if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp: answer }));
+    if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp }));
   }
   /** The promises of a closed connection never settle. */
   #unlessClosed(step) {
@@ -19528,6 +19963,58 @@ init_backoff();
 init_errors();
 init_calls_pb();
 init_ids();
+
+// src/calls/sealer.ts
+init_errors();
+var keysOf = async (client) => (await client.encryption()).calls;
+async function checkSealing(client, group) {
+  if (!("RTCRtpScriptTransform" in globalThis))
+    throw encryptionError("cannot_seal", "this browser cannot encrypt calls: it has no RTCRtpScriptTransform");
+  await (await keysOf(client)).check(group);
+}
+var Sealer = class _Sealer {
+  /** False: the own frames are dropped, because the key is not there yet, or a former member has it. */
+  sends = false;
+  #worker;
+  #stop = () => {
+  };
+  constructor(worker) {
+    this.#worker = worker;
+  }
+  /** Resolves when the worker runs. The key follows. */
+  static async start(client, group, seq, hooks) {
+    await checkSealing(client, group);
+    const calls = await keysOf(client);
+    client.group(group);
+    const worker = await calls.startWorker();
+    const sealer = new _Sealer(worker);
+    const watch = calls.watch(group, seq, {
+      key: (key) => {
+        worker.postMessage(key);
+        if (sealer.sends === key.sends) return;
+        sealer.sends = key.sends;
+        hooks.changed();
+      },
+      failed: hooks.failed
+    });
+    sealer.#stop = () => watch.stop();
+    worker.onmessage = ({ data }) => data === "lacksKey" && watch.look();
+    worker.onerror = ({ message }) => hooks.failed(encryptionError("cannot_seal", `cannot encrypt the call: ${message}`));
+    return sealer;
+  }
+  /** Call it right after `addTransceiver`: a browser passes the frames of a track without a transform as they are. */
+  attach(end2, purpose) {
+    if (!("transform" in end2))
+      throw encryptionError("cannot_seal", "this WebRTC library cannot encrypt calls: its tracks have no `transform`");
+    end2.transform = new RTCRtpScriptTransform(this.#worker, { purpose });
+  }
+  close() {
+    this.#stop();
+    this.#worker.terminate();
+  }
+};
+
+// src/calls/requests.ts
 var ATTEMPTS = 5;
 var BRIEF = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
 async function insist(work, random) {
@@ -19541,8 +20028,10 @@ async function insist(work, random) {
   }
 }
 async function answerRing(client, group, seq, accept) {
-  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept });
+  const seals = accept && isEncrypted(group);
+  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals });
   try {
+    if (seals) await insist(() => checkSealing(client, group));
     await insist(() => client.request({ case: "answerRing", value }, "ok"));
     return true;
   } catch (error) {
@@ -19555,6 +20044,7 @@ async function startCall(client, group, { camera = false, ring = [], signal }, r
   const checkWanted = () => {
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
+  if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
   const ping = { $typeName: "folkmoot.v1.Ping" };
   const { stamp } = await insist(() => client.request({ case: "ping", value: ping }, "pong"), random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
@@ -19584,11 +20074,14 @@ var BACKOFF_STEPS = 5;
 var PULSE_MS = 1e3;
 var RENEW_MS = 5e3;
 var GOODBYE_MS = 500;
+var SHUT_OUT = [Code.Forbidden, Code.Banned, Code.NotFound];
 var Call = class _Call extends Emitter {
   /** Text of the group's id. */
   group;
   /** Seq of the call's message. */
   seq;
+  /** The conversation is encrypted, so only the devices of its members hear and see the call. */
+  isSealed;
   state = "connecting";
   end;
   /** Why a node has refused this device, or why the last attempt to connect has failed. */
@@ -19617,6 +20110,7 @@ var Call = class _Call extends Emitter {
   #listeners;
   #tracks;
   #link;
+  #sealer;
   #places = [];
   #wanted;
   /** How often an admin has muted this seat. */
@@ -19631,6 +20125,7 @@ var Call = class _Call extends Emitter {
     super();
     this.group = group;
     this.seq = seq;
+    this.isSealed = isEncrypted(group);
     this.#client = client;
     this.#options = options;
     this.#tracks = options.tracks ?? {};
@@ -19651,7 +20146,8 @@ var Call = class _Call extends Emitter {
   }
   /**
    * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
-   * is rung by a caller who cannot talk. Rejects like a message, and with `forbidden` in an encrypted conversation.
+   * is rung by a caller who cannot talk. Rejects like a message. In an encrypted conversation, the name of the error can
+   * also be `cannot_seal`, if the browser is too old, or the `access` of its keys.
    */
   static async start(client, group, options = {}) {
     const seq = await startCall(client, group, options, options.random);
@@ -19660,6 +20156,10 @@ var Call = class _Call extends Emitter {
   /** Joins the call of this message. If that fails, the call ends, and `end` says why. */
   static join(client, { group, seq }, options = {}) {
     return new _Call(client, group, seq, options);
+  }
+  /** A sealed call sends nothing at the moment: it waits for its first key, or for one that a former member lacks. */
+  get waitsForKey() {
+    return this.isSealed && this.#sealer?.sends !== true;
   }
   /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
   picture(seat, screen = false) {
@@ -19719,7 +20219,7 @@ var Call = class _Call extends Emitter {
   }
   #renew() {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat });
+    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
     this.#client.request({ case: "joinCall", value }, "callSeat").catch((error) => {
       if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
     });
@@ -19755,10 +20255,10 @@ var Call = class _Call extends Emitter {
     this.error = void 0;
     this.#link = void 0;
     try {
-      const link2 = new Link(this.#options, {
-        opened: () => this.#opened(link2),
-        heard: (what) => this.#hear(what)
-      });
+      if (this.isSealed) this.#sealer ??= await this.#startSealer();
+      if (this.isSealed && this.end !== void 0) return this.#sealer?.close();
+      const hooks = { opened: () => this.#opened(link2), heard: (what) => this.#hear(what) };
+      const link2 = new Link(this.#options, hooks, this.#sealer);
       this.#link = link2;
       await link2.connect((offer) => this.#join(offer), CONNECT_MS);
       await link2.closed;
@@ -19767,16 +20267,26 @@ var Call = class _Call extends Emitter {
       this.#link?.close();
     }
   }
+  /** One for all connections, so that it knows the frames that it has opened before. */
+  #startSealer() {
+    return Sealer.start(this.#client, this.group, this.seq, {
+      changed: () => this.emit("change", this),
+      failed: (error) => {
+        this.error = error;
+        this.#giveUp(SHUT_OUT.includes(error.code) ? "removed" : "refused");
+      }
+    });
+  }
   #endsByError() {
     if (this.error === void 0 || this.error.temporary) return false;
-    const isShutOut = [Code.Forbidden, Code.Banned, Code.NotFound].includes(this.error.code);
+    const isShutOut = SHUT_OUT.includes(this.error.code);
     if (this.error.code === Code.TargetNotFound) this.#finish("over");
     else this.#giveUp(isShutOut && this.state === "reconnecting" ? "removed" : "refused");
     return true;
   }
   async #join(offer) {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat });
+    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
     const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
     if (given.seat !== this.seat) this.#mutes = 0;
     this.seat = given.seat;
@@ -19837,6 +20347,7 @@ var Call = class _Call extends Emitter {
     link2?.send({});
     if (hasGoodbye) setTimeout(() => link2?.close(), GOODBYE_MS);
     else link2?.close();
+    this.#sealer?.close();
     for (const remove of this.#listeners) remove();
     this.end = why;
     this.sounds = [];
@@ -19882,7 +20393,7 @@ init_emitter();
 init_errors();
 init_ids();
 var FRESH_MS = 6e4;
-var LOOK_MS = 500;
+var LOOK_MS2 = 500;
 var RETRY_MS2 = [500, 2e3, 5e3];
 var Rings = class extends Emitter {
   #client;
@@ -19920,11 +20431,12 @@ var Rings = class extends Emitter {
   }
   /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
   check(group) {
-    if (!isEncrypted(group)) void this.#ask(group);
+    void this.#ask(group);
   }
   /**
    * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
-   * with false if the call has ended, or another device was first.
+   * with false if the call has ended, or another device was first. If this device cannot seal the calls of an encrypted
+   * conversation, it rejects as `Call.start` does, and the other devices ring on.
    */
   accept(call) {
     return this.#answer(call, true);
@@ -20010,7 +20522,7 @@ var Rings = class extends Emitter {
     };
     if (isOver()) return;
     const look = () => void (isOver() && this.ignore(call));
-    const timer = setInterval(look, LOOK_MS);
+    const timer = setInterval(look, LOOK_MS2);
     const listeners = [group.view.on("change", look), group.on("lost", (why) => why && this.ignore(call))];
     const stop = () => {
       clearInterval(timer);

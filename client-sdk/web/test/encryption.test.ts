@@ -111,7 +111,9 @@ test("without the option, no request for an encrypted conversation leaves", asyn
     message?.field.group ? [{ case: localName, value: create(message, { group: groupIdBytes(id) }) } as Request] : [],
   );
   assert.ok(requests.length > 40);
-  for (const request of requests) await assert.rejects(client.request(request, "ok"), { name: "no_encryption" });
+  // A service worker asks about a call without keys.
+  for (const request of requests.filter((one) => one.case !== "getCall"))
+    await assert.rejects(client.request(request, "ok"), { name: "no_encryption" });
   await assert.rejects(client.createGroup({ name: "a", nick: "a", encrypted: true }), { name: "no_encryption" });
   assert.throws(() => w.connect({ encryption: () => Promise.reject() }), /needs a `store` or `keys`/);
   w.close();

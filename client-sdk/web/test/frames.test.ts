@@ -117,6 +117,22 @@ test("after a rekey, the old key opens frames for 10 seconds, and the new frames
   assert.ok(await hears(bob, await spoken(slow)));
 });
 
+test("without a rekey, an unfit key opens frames for 10 seconds, and again when it is confirmed", async (t) => {
+  t.mock.timers.enable({ apis: ["Date"] });
+  const [removed, bob, cem] = [device(1), device(1), device(1)];
+  for (const one of [bob, cem]) one.take(keyOf(1, false));
+  t.mock.timers.tick(9_999);
+  bob.take(keyOf(1, false));
+  cem.take(keyOf(2));
+  const last = await spoken(removed);
+  assert.deepEqual([await hears(bob, last), await hears(cem, last)], [true, true]);
+  t.mock.timers.tick(1);
+  const late = await spoken(removed);
+  assert.deepEqual([await hears(bob, late), await hears(cem, late)], [false, false]);
+  bob.take(keyOf(1));
+  assert.deepEqual([await hears(bob, last), await hears(bob, late)], [false, true]);
+});
+
 test("a frame may come late, but not twice", async () => {
   const [ann, bob] = [device(1), device(1)];
   const [first, second, third] = [await spoken(ann), await spoken(ann), await spoken(ann)];

@@ -95,6 +95,8 @@ export function Entry({
   const isSaved = isMarkedAsSaved(conversation);
   const time = last?.time ?? conversation.changedAt;
   const mentions = mentionsIn(conversation);
+  // Such a call counts as a mention, but the row already names it.
+  const endsWithDirectCall = peer !== undefined && last?.text === CALL_TEXT;
   const unread = unreadIn(conversation);
   const files = uploads.waiting({ id: group });
   const unsent = files.some(({ isFailed }) => isFailed)
@@ -207,8 +209,7 @@ export function Entry({
               <Icon name="thread" size={18} />
             </span>
           )}
-          {/* In a direct chat, all is for the user, and each call is a mention. */}
-          {mentions + mentionsAll > 0 && peer === undefined && (
+          {mentions + mentionsAll > (endsWithDirectCall ? 1 : 0) && (
             <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>
               @
             </span>

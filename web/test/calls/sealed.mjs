@@ -7,6 +7,7 @@ import { Folkmoot, groupIdBytes, userIdText } from "../../../client-sdk/web/dist
 import { step } from "../user.mjs";
 import { until } from "./chat_node.mjs";
 import { hears, watches } from "./media.mjs";
+import { loadLink, playsPlainFrames } from "./plain_forwarder.mjs";
 import { APP, hangUp, LOCAL, startScene, tokenOf } from "./scene.mjs";
 
 /** Runs in the worker of a call before its own code, and copies the frames that arrive. */
@@ -139,7 +140,7 @@ async function talk(...users) {
 }
 
 test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
-  const { api, person, stranger } = await startScene(t);
+  const { api, direct, person, stranger } = await startScene(t);
   const [ann, bob] = await Promise.all([person("ann"), person("bob", { before: withTap })]);
   for (const sub of ["cem", "dora"]) await api("POST", "users", { sub, name: sub });
   const [cem, dora] = [await withSdk(t, "cem"), await withSdk(t, "dora")];
@@ -158,8 +159,19 @@ test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
     await ann.press("Hang up", ".call");
   });
 
-  await step("Ann, Bob and Dora get keys, and Cem lets them in", async () => {
+  await step("the list marks a written mention in a direct chat, and no missed call", async () => {
     await api("POST", `groups/${group.id}/members`, { members: ["sub:ann", "sub:bob"] });
+    await bob.choose(".entry", "Practice");
+    await ann.press("Voice call", ".conversation-head");
+    await bob.reads("Ann is calling", ".incoming");
+    await ann.press("Hang up", ".call");
+    await bob.reads("Missed", ".entry.is-unread");
+    await bob.lacks(".entry .is-mention");
+    await api("POST", `groups/${direct}/messages?as=sub:ann`, { text: "@Bob, look", mentions: ["sub:bob"] });
+    await bob.reads("@Bob, look", ".entry:has(.is-mention)");
+  });
+
+  await step("Ann, Bob and Dora get keys, and Cem lets them in", async () => {
     for (const user of [ann, bob]) {
       await user.choose(".entry", "Practice");
       await setUpKeys(user);
@@ -229,6 +241,16 @@ test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
     await hangUp(bob, ann);
     await bob.reads("Call, ", ".call-line");
     await bob.reads("Call, ", ".entry.is-current");
+  });
+
+  await step("whatever a forwarder answers, no frame bypasses the transform", async () => {
+    await loadLink(bob);
+    const plays = (lie, how) => playsPlainFrames(bob, { lie, isChecked: true, ...how });
+    assert.deepEqual(await plays("none", { hasTransform: false }), { voice: true, picture: true });
+    assert.ok((await plays("otherStream", { hasTransform: false, isChecked: false })).voice);
+    for (const lie of ["otherStream", "noStream"])
+      assert.deepEqual(await plays(lie), { voice: false, picture: false }, lie);
+    await assert.rejects(plays("unused"), /does not use each place for a voice/);
   });
 
   await step("a browser without the transform starts no call", async () => {

@@ -34,6 +34,11 @@ export interface PhonePushSettings extends PushSettings {
     readonly app?: string;
     /** The token belongs to Apple's service for development, as in an app that Xcode has started. */
     readonly sandbox?: boolean;
+    /**
+     * With `apns`: the token of PushKit, in hex. Rings then arrive as VoIP pushes, and the app must report each to CallKit.
+     * While a cluster is upgraded to calls, `register` can fail with `unknown_request`, and an older edge ignores this token.
+     */
+    readonly call?: string;
 }
 /** The token of a device outside of browsers. `service` and `token`: for the push service of your application. */
 export type PushToken = {

@@ -28,8 +28,8 @@ export declare class Reports extends Emitter<ReportsEvents> {
     /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
     constructor(session: () => Session);
     /**
-     * Sends a report, with a text of at most 300 characters. Repeating it changes nothing. After 20 in a day, it rejects
-     * with `too_many_requests`.
+     * Sends a report, with a text of at most 300 characters. Repeating it changes nothing; with another reason or text
+     * it rejects with `already_exists`. After 20 in a day, it rejects with `too_many_requests`.
      */
     send(target: ReportTarget, reason: ReportReason, text?: string): Promise<void>;
     /** The latest decisions about this user and about their reports, oldest first. A change makes a new array. */

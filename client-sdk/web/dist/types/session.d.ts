@@ -33,8 +33,8 @@ export type Reply<K extends ReplyCase> = Extract<Body, {
 export declare function closeError(close: number, text: string): FolkmootError;
 /** Throws if the server has answered with something else. */
 export declare function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K>;
-/** Whether a request names an encrypted conversation, or makes one. */
-export declare function isForEncrypted({ value }: Request): boolean;
+/** Whether a request names an encrypted conversation, or makes one. A service worker asks about a call without keys. */
+export declare function isForEncrypted({ value, case: name }: Request): boolean;
 export interface SessionGate {
     /** Encrypts a request, sends it with `forward`, and opens its reply. Undefined: it needs none of this. */
     request(session: Session, request: Request): Promise<PushBody> | undefined;

@@ -2,7 +2,7 @@
 import { type Bytes, decrypt, deriveKey, encrypt, type FrameKey, joined, numberOf, readHeader } from "./sframe.ts";
 import type { CallKey, CallSource } from "./types.ts";
 
-/** After a rekey, the frames of those who have not followed it yet open for this time. */
+/** A key that is replaced or unfit opens frames for this time: the others may not have the next one yet. */
 const OLD_KEY_MS = 10_000;
 const KEYS_MAX = 16;
 /** For each key. A further one replaces the one that was opened longest ago. */
@@ -68,10 +68,16 @@ export class Frames {
   take({ number, baseKey, sends }: CallKey): void {
     const [newest] = this.#keys;
     this.#sends = sends;
-    if (newest?.baseKey.join() === baseKey.join()) return;
-    if (newest !== undefined) newest.until = Date.now() + OLD_KEY_MS;
+    const [isSame, soon] = [newest?.baseKey.join() === baseKey.join(), Date.now() + OLD_KEY_MS];
+    if (newest !== undefined) newest.until = isSame && sends ? Infinity : Math.min(newest.until, soon);
+    if (isSame) return;
     const streams = { sent: new Map(), received: new Map() };
-    const held = { number: BigInt(number) & 0xffffn, baseKey: baseKey.slice(), until: Infinity, ...streams };
+    const held = {
+      number: BigInt(number) & 0xffffn,
+      baseKey: baseKey.slice(),
+      until: sends ? Infinity : soon,
+      ...streams,
+    };
     this.#keys = [held, ...this.#keys].slice(0, KEYS_MAX);
   }
 
@@ -98,8 +104,9 @@ export class Frames {
     const { kid, counter } = header;
     const source = TRACKS[Number((kid >> 16n) & 0xffn)];
     if (source === undefined || isPicture(source) !== isVideo) return undefined;
-    this.#keys = this.#keys.filter(({ until }) => Date.now() < until);
-    const held = this.#keys.find(({ number }) => number === (kid & 0xffffn));
+    // The newest stays with its counters, because it may be confirmed.
+    this.#keys = this.#keys.filter(({ until }, at) => at === 0 || Date.now() < until);
+    const held = this.#keys.find(({ number, until }) => number === (kid & 0xffffn) && Date.now() < until);
     if (held === undefined) return void this.#lacksKey();
     const { received, baseKey } = held;
     const key = received.get(kid)?.key ?? (await deriveKey(baseKey, kid));

@@ -2,6 +2,7 @@
 import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { type FromForwarder, FromForwarderSchema, ToForwarderSchema } from "../gen/folkmoot/v1/call_channel_pb.ts";
 import type { CallSeat } from "../gen/folkmoot/v1/calls_pb.ts";
+import { safeAnswer } from "./answer.ts";
 import { shortOffer } from "./offer.ts";
 import type { Sealer } from "./sealer.ts";
 import type { CallOptions, CallSource, CallTracks } from "./types.ts";
@@ -43,6 +44,7 @@ export class Link {
   readonly #channel: RTCDataChannel;
   readonly #senders = new Map<CallSource, RTCRtpSender>();
   readonly #places: RTCRtpTransceiver[] = [];
+  readonly #isSealed: boolean;
   #finish = (): void => {};
   #isClosed = false;
   #deadline: ReturnType<typeof setTimeout> | undefined;
@@ -57,15 +59,24 @@ export class Link {
     });
     const peer = new Peer({ bundlePolicy: "max-bundle" });
     this.#peer = peer;
+    this.#isSealed = sealer !== undefined;
+    const attach: Sealer["attach"] = (end, purpose) => {
+      try {
+        sealer?.attach(end, purpose);
+      } catch (error) {
+        peer.close();
+        throw error;
+      }
+    };
     for (const [source, kind, sendEncodings] of SOURCES) {
       const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...(sendEncodings && { sendEncodings }) });
-      sealer?.attach(sender, source);
+      attach(sender, source);
       this.#senders.set(source, sender);
     }
     const pictures = Math.min(options.pictures ?? PICTURES_MAX, PICTURES_MAX);
     for (let at = 0; at < VOICES + pictures; at++) {
       const place = peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" });
-      sealer?.attach(place.receiver, at < VOICES ? "voice" : "picture");
+      attach(place.receiver, at < VOICES ? "voice" : "picture");
       this.#places.push(place);
     }
     this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
@@ -105,6 +116,7 @@ export class Link {
     if (offer === undefined || this.#isClosed) return;
     const { answer, relayUrl, relayUser, relayPassword } = await join(shortOffer(offer.sdp ?? ""));
     if (this.#isClosed) return;
+    const sdp = this.#isSealed ? safeAnswer(offer.sdp ?? "", answer) : answer;
     this.#deadline = setTimeout(() => this.close(), withinMs);
     // The search for ways begins with the local description, and must know the relay by then.
     const hasRelay = relayUrl !== "" && only !== "udp";
@@ -114,7 +126,7 @@ export class Link {
       iceTransportPolicy: only === "relay" ? "relay" : "all",
     });
     await this.#unlessClosed(peer.setLocalDescription(offer));
-    if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp: answer }));
+    if (!this.#isClosed) await this.#unlessClosed(peer.setRemoteDescription({ type: "answer", sdp }));
   }
 
   /** The promises of a closed connection never settle. */

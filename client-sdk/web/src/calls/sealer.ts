@@ -59,6 +59,8 @@ export class Sealer {
 
   /** Call it right after `addTransceiver`: a browser passes the frames of a track without a transform as they are. */
   attach(end: RTCRtpSender | RTCRtpReceiver, purpose: Purpose): void {
+    if (!("transform" in (end as object)))
+      throw encryptionError("cannot_seal", "this WebRTC library cannot encrypt calls: its tracks have no `transform`");
     end.transform = new RTCRtpScriptTransform(this.#worker, { purpose });
   }
 

@@ -91,6 +91,11 @@ export class KeyWatch {
     this.look();
   }
 
+  /** A leave from before the call is history: the first key was checked after it. */
+  left(seq: number): void {
+    if (seq > this.#seq) this.changed(true);
+  }
+
   stop(): void {
     this.isStopped = true;
   }
@@ -173,5 +178,10 @@ export class CallKeys {
   /** The keys or the members of a conversation may have changed; without `group`, those of any. */
   changed(group: string | undefined, isUnfit: boolean): void {
     for (const watch of this.#watches) if ((group ?? watch.group) === watch.group) watch.changed(isUnfit);
+  }
+
+  /** A member has gone with this entry. */
+  left(group: string, seq: number): void {
+    for (const watch of this.#watches) if (watch.group === group) watch.left(seq);
   }
 }

@@ -76,6 +76,7 @@ export class Engine {
         this.encryption.emit("status", status);
       },
       changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
+      left: (group, seq) => this.encryption.calls.left(group, seq),
     });
     this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", undefined));
     this.#inbound = new Inbound(context, device, this.#opener);

@@ -72,6 +72,7 @@ export class TreeUpdate {
   readonly #device: Device;
   readonly #group: string;
   readonly #id: Uint8Array;
+  readonly #foundOldKey: () => void;
   #notes: TreeNotes;
   #conversation = NONE;
   #storedNumber = 0;
@@ -85,7 +86,9 @@ export class TreeUpdate {
   #skipLog = false;
   #conflicts = 0;
 
-  constructor(context: Context, device: Device, group: string, notes: TreeNotes) {
+  /** Calls `foundOldKey` when it sets `isKeyOld`. */
+  constructor(context: Context, device: Device, group: string, notes: TreeNotes, foundOldKey: () => void) {
+    this.#foundOldKey = foundOldKey;
     this.#context = context;
     this.#device = device;
     this.#group = group;
@@ -140,13 +143,20 @@ export class TreeUpdate {
     this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
   }
 
+  /** Only once: a call answers the news with another update, which would leave no pause between failures. */
+  #forbidKey(): void {
+    if (this.isKeyOld) return;
+    this.isKeyOld = true;
+    this.#foundOldKey();
+  }
+
   async #readHome(withTree = false): Promise<void> {
     const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
     const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
     if (answer.value?.change !== this.#home.change) this.#lists.clear(); // they must not be older than the tree
     this.#home = answer.value ?? create(GroupKeysValueSchema);
     this.#tree = answer.tree;
-    this.isKeyOld ||= this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber;
+    if (this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber) this.#forbidKey();
     const number = Number(this.#home.number);
     const [copies] = await Promise.all([
       number === 0 ? [] : readCopies(this.#context, this.#group, number, number),
@@ -156,7 +166,7 @@ export class TreeUpdate {
     // The list of members may lag. Removing a holder that it lacks would hit a newcomer, and keeping one would hide a reader.
     const named = new Set([...this.#members, ...this.#home.leaving].map(hex));
     if (this.#home.holders.every(({ user }) => named.has(hex(user)))) return;
-    this.isKeyOld = true;
+    this.#forbidKey();
     if (this.#conflicts >= CONFLICTS_MAX)
       throw encryptionError("keys_busy", "somebody has keys who is not in the list of members", true);
     await backOff(this.#conflicts++);
@@ -248,7 +258,7 @@ export class TreeUpdate {
       tree,
       copies: copies.map((copy) => ({ ...copy, history: BigInt(copy.history) })),
     });
-    this.isKeyOld ||= rekey.removed.length > 0 || rekey.newHistoryKey;
+    if (rekey.removed.length > 0 || rekey.newHistoryKey) this.#forbidKey();
     await ask(this.#context, { case: "rekey", value }, "sent");
     this.#context.log(
       `made key ${rekey.number}: ${rekey.added.length} devices added, ${rekey.removed.length} removed`,

@@ -46,6 +46,8 @@ export interface TreeHooks {
   checked(status: ConversationKeys): void;
   /** Without `group`: any may have. `isUnfit`: its key must not be used any more. */
   changed(group: string | undefined, isUnfit: boolean): void;
+  /** A member has gone with this entry, and no update has followed yet. */
+  left(group: string, seq: number): void;
 }
 
 export class Trees {
@@ -76,7 +78,12 @@ export class Trees {
   }
 
   sawLeave(group: string, seq: number): void {
-    this.#lastLeaves.set(group, Math.max(seq, this.#lastLeaves.get(group) ?? 0));
+    if (seq <= (this.#lastLeaves.get(group) ?? 0)) return;
+    this.#lastLeaves.set(group, seq);
+    readNotes(this.#context, group).then(
+      ({ lastLeave }) => seq > lastLeave && this.#hooks.left(group, seq),
+      () => this.#hooks.left(group, seq),
+    );
   }
 
   /** The keys or the members of an open group may have changed. */
@@ -185,7 +192,7 @@ export class Trees {
       if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
     });
     let notes = await readNotes(this.#context, group);
-    const update = new TreeUpdate(this.#context, this.#device, group, notes);
+    const update = new TreeUpdate(this.#context, this.#device, group, notes, () => this.#hooks.changed(group, true));
     if (this.#device.state === "ready") notes = await this.#run(group, update, wish);
     const status = this.#statusOf(group, notes);
     this.#hooks.checked(status);

@@ -19,6 +19,8 @@ export declare class Call extends Emitter<CallEvents> {
     readonly group: string;
     /** Seq of the call's message. */
     readonly seq: number;
+    /** The conversation is encrypted, so only the devices of its members hear and see the call. */
+    readonly isSealed: boolean;
     state: CallState;
     end: CallEnd | undefined;
     /** Why a node has refused this device, or why the last attempt to connect has failed. */
@@ -45,7 +47,8 @@ export declare class Call extends Emitter<CallEvents> {
     private constructor();
     /**
      * Begins a call and joins it. If one is running in the group, it joins that. Get the microphone first, so that nobody
-     * is rung by a caller who cannot talk. Rejects like a message, and with `forbidden` in an encrypted conversation.
+     * is rung by a caller who cannot talk. Rejects like a message. In an encrypted conversation, the name of the error can
+     * also be `cannot_seal`, if the browser is too old, or the `access` of its keys.
      */
     static start(client: Folkmoot, group: string, options?: NewCall & CallOptions): Promise<Call>;
     /** Joins the call of this message. If that fails, the call ends, and `end` says why. */
@@ -53,6 +56,8 @@ export declare class Call extends Emitter<CallEvents> {
         group: string;
         seq: number;
     }, options?: JoinOptions): Call;
+    /** A sealed call sends nothing at the moment: it waits for its first key, or for one that a former member lacks. */
+    get waitsForKey(): boolean;
     /** The camera or the screen of a seat, while it arrives. The same track can later show somebody else. */
     picture(seat: bigint, screen?: boolean): CallTrack | undefined;
     /** Sends another track. Without one, the source is off, and the others see that. */

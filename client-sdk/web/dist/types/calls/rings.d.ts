@@ -24,7 +24,8 @@ export declare class Rings extends Emitter<RingsEvents> {
     check(group: string): void;
     /**
      * Ends the ring on all devices of the user. Call it before you ask for the microphone, and then `Call.join`. Resolves
-     * with false if the call has ended, or another device was first.
+     * with false if the call has ended, or another device was first. If this device cannot seal the calls of an encrypted
+     * conversation, it rejects as `Call.start` does, and the other devices ring on.
      */
     accept(call: CallInfo): Promise<boolean>;
     /** Ends the ring on all devices of the user, and a direct call with it. */

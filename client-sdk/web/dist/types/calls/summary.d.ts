@@ -16,7 +16,8 @@ export interface CallSummary {
     /** What this user has done, on any device. The caller has accepted. */
     readonly own: "accepted" | "declined" | undefined;
 }
-export declare const beginsCall: ({ header }: Entry) => boolean;
+/** No signature covers the bit, so an encrypted message also needs the text. */
+export declare const beginsCall: ({ header, text }: Entry) => boolean;
 /** `own` is a `RingAnswer`. */
 export declare const summaryOf: (told?: CallValue, own?: number) => CallSummary;
 export declare const answerToWire: (call: CallSummary | undefined) => number;

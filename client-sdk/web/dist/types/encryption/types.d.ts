@@ -4,6 +4,8 @@ import type { Message } from "../view.js";
 /** The module `@folkmoot/client/encryption`. */
 export interface EncryptionModule {
     startKeys(): Promise<KeysPort>;
+    /** Starts the `Worker` that seals the frames of a call. Without it, encrypted conversations have no calls. */
+    startSealing?(): unknown;
 }
 /** The running WebAssembly. A call rejects with an error that has a `code` if the keys refuse it. */
 export interface KeysPort {

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/calls.proto.
  */
 export const file_folkmoot_v1_calls: GenFile = /*@__PURE__*/
-  fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEiTwoJU3RhcnRDYWxsEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDgoGY2FtZXJhGAMgASgIEgwKBHJpbmcYBCADKAwiOAoKQW5zd2VyUmluZxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDgoGYWNjZXB0GAMgASgIIkMKCEpvaW5DYWxsEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVvZmZlchgDIAEoCRIMCgRzZWF0GAQgASgGImcKCENhbGxTZWF0EgwKBHNlYXQYASABKAYSDgoGYW5zd2VyGAIgASgJEhEKCXJlbGF5X3VybBgDIAEoCRISCgpyZWxheV91c2VyGAQgASgJEhYKDnJlbGF5X3Bhc3N3b3JkGAUgASgJIjUKCUxlYXZlQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEc2VhdBgDIAEoBiIYCgdHZXRDYWxsEg0KBWdyb3VwGAEgASgMIqABCghDYWxsSW5mbxImCgRjYWxsGAEgASgLMhguZm9sa21vb3QudjEuUnVubmluZ0NhbGwSDwoHcmluZ19tcxgCIAEoDRIOCgZjYWxsZXIYAyABKAwSEwoLY2FsbGVyX25hbWUYBCABKAkSJwoGcGVvcGxlGAUgAygLMhcuZm9sa21vb3QudjEuQ2FsbFBlcnNvbhINCgVzZWF0cxgGIAEoDSKOAQoKQ2FsbFBlcnNvbhIMCgRzZWF0GAEgASgGEgwKBHVzZXIYAiABKAwSDAoEbmFtZRgDIAEoCRISCgptaWNyb3Bob25lGAQgASgIEg4KBmNhbWVyYRgFIAEoCBIOCgZzY3JlZW4YBiABKAgSDAoEaGFuZBgHIAEoCBIUCgxyZWNvbm5lY3RpbmcYCCABKAhiBnByb3RvMw", [file_folkmoot_v1_entry]);
+  fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEifQoJU3RhcnRDYWxsEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDgoGY2FtZXJhGAMgASgIEgwKBHJpbmcYBCADKAwSDAoEYm9keRgFIAEoDBILCgNrZXkYBiABKAQSEQoJa2V5X2NoZWNrGAcgASgGIkcKCkFuc3dlclJpbmcSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBmFjY2VwdBgDIAEoCBINCgVzZWFscxgEIAEoCCJSCghKb2luQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFb2ZmZXIYAyABKAkSDAoEc2VhdBgEIAEoBhINCgVzZWFscxgFIAEoCCJnCghDYWxsU2VhdBIMCgRzZWF0GAEgASgGEg4KBmFuc3dlchgCIAEoCRIRCglyZWxheV91cmwYAyABKAkSEgoKcmVsYXlfdXNlchgEIAEoCRIWCg5yZWxheV9wYXNzd29yZBgFIAEoCSI1CglMZWF2ZUNhbGwSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEgwKBHNlYXQYAyABKAYiGAoHR2V0Q2FsbBINCgVncm91cBgBIAEoDCKgAQoIQ2FsbEluZm8SJgoEY2FsbBgBIAEoCzIYLmZvbGttb290LnYxLlJ1bm5pbmdDYWxsEg8KB3JpbmdfbXMYAiABKA0SDgoGY2FsbGVyGAMgASgMEhMKC2NhbGxlcl9uYW1lGAQgASgJEicKBnBlb3BsZRgFIAMoCzIXLmZvbGttb290LnYxLkNhbGxQZXJzb24SDQoFc2VhdHMYBiABKA0ijgEKCkNhbGxQZXJzb24SDAoEc2VhdBgBIAEoBhIMCgR1c2VyGAIgASgMEgwKBG5hbWUYAyABKAkSEgoKbWljcm9waG9uZRgEIAEoCBIOCgZjYW1lcmEYBSABKAgSDgoGc2NyZWVuGAYgASgIEgwKBGhhbmQYByABKAgSFAoMcmVjb25uZWN0aW5nGAggASgIYgZwcm90bzM", [file_folkmoot_v1_entry]);
 
 /**
  * Begins a call with a message, which mentions those whom it rings. Answered with Sent, whose seq
@@ -46,6 +46,24 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
    * @generated from field: repeated bytes ring = 4;
    */
   ring: Uint8Array[];
+
+  /**
+   * These three: only in an encrypted conversation, and there always. The message of the call, as in
+   * Send. It is bound to those whom it mentions: `ring` without the caller, or the other one.
+   *
+   * @generated from field: bytes body = 5;
+   */
+  body: Uint8Array;
+
+  /**
+   * @generated from field: uint64 key = 6;
+   */
+  key: bigint;
+
+  /**
+   * @generated from field: fixed64 key_check = 7;
+   */
+  keyCheck: bigint;
 };
 
 /**
@@ -78,6 +96,13 @@ export type AnswerRing = Message<"folkmoot.v1.AnswerRing"> & {
    * @generated from field: bool accept = 3;
    */
   accept: boolean;
+
+  /**
+   * as in JoinCall; only to accept
+   *
+   * @generated from field: bool seals = 4;
+   */
+  seals: boolean;
 };
 
 /**
@@ -118,6 +143,13 @@ export type JoinCall = Message<"folkmoot.v1.JoinCall"> & {
    * @generated from field: fixed64 seat = 4;
    */
   seat: bigint;
+
+  /**
+   * the device seals each frame. Without it, an encrypted conversation: `forbidden`
+   *
+   * @generated from field: bool seals = 5;
+   */
+  seals: boolean;
 };
 
 /**

@@ -32,6 +32,21 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
      * @generated from field: repeated bytes ring = 4;
      */
     ring: Uint8Array[];
+    /**
+     * These three: only in an encrypted conversation, and there always. The message of the call, as in
+     * Send. It is bound to those whom it mentions: `ring` without the caller, or the other one.
+     *
+     * @generated from field: bytes body = 5;
+     */
+    body: Uint8Array;
+    /**
+     * @generated from field: uint64 key = 6;
+     */
+    key: bigint;
+    /**
+     * @generated from field: fixed64 key_check = 7;
+     */
+    keyCheck: bigint;
 };
 /**
  * Describes the message folkmoot.v1.StartCall.
@@ -59,6 +74,12 @@ export type AnswerRing = Message<"folkmoot.v1.AnswerRing"> & {
      * @generated from field: bool accept = 3;
      */
     accept: boolean;
+    /**
+     * as in JoinCall; only to accept
+     *
+     * @generated from field: bool seals = 4;
+     */
+    seals: boolean;
 };
 /**
  * Describes the message folkmoot.v1.AnswerRing.
@@ -93,6 +114,12 @@ export type JoinCall = Message<"folkmoot.v1.JoinCall"> & {
      * @generated from field: fixed64 seat = 4;
      */
     seat: bigint;
+    /**
+     * the device seals each frame. Without it, an encrypted conversation: `forbidden`
+     *
+     * @generated from field: bool seals = 5;
+     */
+    seals: boolean;
 };
 /**
  * Describes the message folkmoot.v1.JoinCall.

@@ -79,6 +79,12 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
      * @generated from field: bool sandbox = 9;
      */
     sandbox: boolean;
+    /**
+     * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`. An older edge ignores it.
+     *
+     * @generated from field: string call = 190;
+     */
+    call: string;
 };
 /**
  * Describes the message folkmoot.v1.PushTarget.

@@ -6,7 +6,7 @@ import type { Message } from "@bufbuild/protobuf";
 export declare const file_folkmoot_v1_reports: GenFile;
 /**
  * Reports a message (`group` and `seq`), a group (`group`) or a person (`user`) to the moderators.
- * Repeating it changes nothing.
+ * Repeating it changes nothing. With another reason or comment it gets `already_exists`.
  *
  * @generated from message folkmoot.v1.SendReport
  */

@@ -1,0 +1,1 @@
+import{a as o}from"./part-WQUUVVPE.js";import"./part-NAKBXJVA.js";export{o as toggleMark};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-SERF33ML.js";import"./part-4LJCXMZL.js";import"./part-6QLWSX5B.js";import"./part-NY6KWSUA.js";import"./part-JYXU4E6J.js";import"./part-25RFGZNQ.js";import"./part-BJFLB6W5.js";import"./part-O3KGWG4I.js";import"./part-F6TKOEMA.js";export{o as notebookOf};

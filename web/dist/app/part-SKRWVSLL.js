@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-HZ6ADDHQ.js";import"./part-5CZZXSF6.js";import"./part-4LJCXMZL.js";import"./part-6QLWSX5B.js";import"./part-NY6KWSUA.js";import"./part-JYXU4E6J.js";import"./part-25RFGZNQ.js";import"./part-BJFLB6W5.js";import"./part-O3KGWG4I.js";import"./part-F6TKOEMA.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FQ2IE7X7.js";import"./part-GX5AWKKF.js";import"./part-3MSYEVN2.js";import"./part-K4OP4YAU.js";import"./part-PQQ4IGBI.js";import"./part-F6TKOEMA.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-VNL7HM2N.js";import"./part-HW3OJ4CW.js";import"./part-3TUMWLU5.js";import"./part-KTX3Y6B7.js";import"./part-F6TKOEMA.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
