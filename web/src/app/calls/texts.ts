@@ -16,7 +16,8 @@ const en = {
   callBack: "Call back",
   start: "Start the call",
   whom: "Choose people to ring",
-  whomHelp: "The others see the call, and can join it.",
+  whomHelp:
+    "The others see the call, and can join it. It does not ring those who have muted this group, nor people who were added and have never written here, unless they are your friends or colleagues.",
   rung: (count: number, most: number) => (count < most ? `${count} chosen` : `${count} chosen. A call rings no more.`),
   everybody: "Everybody",
   nobody: "Nobody",
@@ -137,7 +138,8 @@ const zh: typeof en = {
   callBack: "回拨",
   start: "发起通话",
   whom: "呼叫谁？",
-  whomHelp: "其他人会在会话中看到这次通话，也可以加入。",
+  whomHelp:
+    "其他人会在会话中看到这次通话，也可以加入。已将本群设为免打扰的人不会响铃；被拉入本群且从未发言的人也不会响铃，除非对方是你的好友或同事。",
   rung: (count, most) => (count < most ? `已选择 ${count} 人` : `已选择 ${count} 人，已达上限。`),
   everybody: "所有人",
   nobody: "不呼叫",

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KZ7B4JE6.js";import"./part-ELO4N4AK.js";import"./part-3MSYEVN2.js";import"./part-TSBRYBTL.js";import"./part-HXA3EE5D.js";import"./part-NAKBXJVA.js";export{r as ApproveLink,o as PasteLink};

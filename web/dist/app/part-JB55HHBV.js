@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-YOEAY7GQ.js";import"./part-HTVOCLDC.js";import"./part-XYBDJVZ6.js";import"./part-T4G7OW4Y.js";import"./part-CC7E34YT.js";import"./part-HQWUPZGD.js";import"./part-RM2YU5ND.js";import"./part-PW6L7BGA.js";import"./part-CVI7J4XU.js";import"./part-NAKBXJVA.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6DKTXYXL.js";import"./part-4IQGZ5G5.js";import"./part-V5KPCD36.js";import"./part-ZOZWUQHY.js";import"./part-NAKBXJVA.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

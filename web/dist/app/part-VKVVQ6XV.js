@@ -1,1 +1,0 @@
-import{a as o}from"./part-OOH4FVX7.js";import"./part-OR5EIJSU.js";import"./part-37E2OZIJ.js";import"./part-RWQ6M52Q.js";import"./part-XYBDJVZ6.js";import"./part-T4G7OW4Y.js";import"./part-CC7E34YT.js";import"./part-HQWUPZGD.js";import"./part-RM2YU5ND.js";import"./part-PW6L7BGA.js";import"./part-CVI7J4XU.js";import"./part-NAKBXJVA.js";export{o as Forward};
