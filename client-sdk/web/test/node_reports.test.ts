@@ -64,6 +64,7 @@ async function caseOf(group: string, seq: number) {
   return (await response.json()) as {
     open: boolean;
     allowed: string[];
+    decisions: { until_ms: number | null }[];
     reasons: object;
     quote: string;
     comments: { text: string }[];
@@ -254,19 +255,18 @@ test("a second report says that it is not kept, also for an edit and in a closed
 });
 
 test("a short ban does not end a longer one, until that is lifted", async () => {
-  const { ann, bob, bobs, group, seq } = await chat("long");
+  const { ann, bobs, group, seq } = await chat("long");
   const second = await bobs.send("buy more").done;
   for (const one of [seq, second]) await ann.reports.send({ group, seq: one }, "spam");
   const ban = (one: number, seconds?: number) =>
     node.post(`/v1/cases/${group}/${one}/decide`, { decision: "ban", seconds });
-  const endOf = (one: number) => bob.reports.notices.find((notice) => notice.seq === one && notice.endsAt)?.endsAt;
+  const endsOfSecond = async () => (await caseOf(group, second)).decisions.map((decision) => decision.until_ms);
   await ban(seq);
   for (let times = 0; times < 2; times++) await ban(second, 3_600);
-  await eventually(() => bob.reports.notices.some((notice) => notice.seq === second), "the second notice");
-  assert.equal(endOf(second), undefined);
+  assert.deepEqual(await endsOfSecond(), [null, null]);
   await node.post(`/v1/cases/${group}/${second}/decide`, { decision: "lift" });
   await ban(second, 3_600);
-  await eventually(() => endOf(second) !== undefined, "a ban with an end");
+  assert.equal((await endsOfSecond()).filter((end) => end !== null).length, 1);
 });
 
 test("a case offers no mute for somebody who has left", async () => {

@@ -40,6 +40,7 @@ impl Media {
         &self,
         group: GroupId,
         mut found: Files,
+        ignored_row: Option<RowKey>,
     ) -> Result<Files, Fault> {
         if found.is_empty() {
             return Ok(found);
@@ -48,7 +49,9 @@ impl Media {
         self.cluster_port.confirmed_head(group).await?;
         let mut kept = Vec::new();
         for key in rows_with_files(group, found.iter().map(|(_, record)| &**record)) {
-            kept.extend(self.files_in(group, key).await?);
+            if ignored_row.as_ref() != Some(&key) {
+                kept.extend(self.files_in(group, key).await?);
+            }
         }
         found.retain(|(file, _)| !kept.contains(file));
         Ok(found)

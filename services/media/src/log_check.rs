@@ -255,7 +255,11 @@ impl Media {
         record: &Arc<StoredObject>,
     ) -> Result<bool, Fault> {
         let files = vec![(file, Arc::clone(record))];
-        if self.without_files_of_rows(group, files).await?.is_empty() {
+        if self
+            .without_files_of_rows(group, files, None)
+            .await?
+            .is_empty()
+        {
             return Ok(true);
         }
         let wanted = BTreeSet::from([file]);

@@ -8,6 +8,7 @@ use folkmoot_ports::restored;
 use folkmoot_wire::proto::{
     GetMessages, Head, Kind, MetaState, NodeRecord, SealedEntry, StoredObject,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
@@ -216,10 +217,12 @@ impl Media {
         if restored::is_paused(self.cluster_port.placement().state()) {
             return Ok(());
         }
-        let files = match recalled.contains(&REMOVED_PICTURE) {
-            true => files,
-            false => self.without_files_of_rows(group, files).await?,
-        };
+        let ignored_row = recalled
+            .contains(&REMOVED_PICTURE)
+            .then_some(RowKey::Person);
+        let files = self
+            .without_files_of_rows(group, files, ignored_row)
+            .await?;
         let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
             return Ok(());
         };

@@ -417,6 +417,9 @@ impl Measures<'_> {
     /// The author's rights in the group of the case.
     async fn authority(&self) -> Result<MemberAuthority, Fault> {
         let (group, key) = (self.case.subject.group, RowKey::Member(self.author()?));
+        // Without a leader, an old copy of the row would answer.
+        let head = self.port().confirmed_head(group);
+        self.lookup.in_group(group, head).await?;
         let read = self.port().row_at_home(group, key);
         Ok(
             match self

@@ -1,7 +1,5 @@
 //! Removes what a reported person shows of themselves.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use folkmoot_ports::evidence::original_files;
 use folkmoot_ports::media::files_of_row;
@@ -9,7 +7,7 @@ use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_wire::{Fault, ObjectId, UserId};
 
 use super::found::Case;
 use crate::admin::console::lookup::Lookup;
@@ -35,22 +33,27 @@ pub(super) async fn clear_picture_and_status(
     };
     set_details(None, Some(String::new())).await?;
     let person = lookup.in_group(own, port.row_at_home(own, RowKey::Person));
-    let mut pictures = BTreeSet::from_iter(person.await?.into_iter().flat_map(files_of_row));
+    // The row keeps the picture until its file has ended, so that a repetition finds it.
+    end_pictures(admin, person.await?.map(files_of_row).unwrap_or_default()).await?;
+    set_details(Some(Bytes::new()), None).await?;
     if case.subject.group == own {
         for (_, copy) in case.evidence(lookup).await? {
-            pictures.extend(original_files(&copy));
+            end_pictures(admin, Vec::from_iter(original_files(&copy))).await?;
         }
     }
-    // The row keeps the picture until its file has ended, so that a repetition finds it.
-    if let Some((media, _)) = &admin.running.node.media {
-        for picture in pictures {
-            media.end_picture(picture).await.map_err(|fault| {
-                let detail = "all but the picture is removed: the node with its file does not answer, so decide it again";
-                Fault::new(fault.code, detail)
-            })?;
-        }
+    Ok(())
+}
+
+async fn end_pictures(admin: &Admin, pictures: Vec<ObjectId>) -> Result<(), Fault> {
+    let Some((media, _)) = &admin.running.node.media else {
+        return Ok(());
+    };
+    let detail = "all is removed but a picture, whose node does not answer: decide it again";
+    for picture in pictures {
+        let ended = media.end_picture(picture).await;
+        ended.map_err(|fault| Fault::new(fault.code, detail))?;
     }
-    set_details(Some(Bytes::new()), None).await
+    Ok(())
 }
 
 /// Removes picture and status, and gives the person a neutral name. Nicks stay: only an entry of
