@@ -17,7 +17,7 @@ const en = {
   start: "Start the call",
   whom: "Choose people to ring",
   whomHelp:
-    "The others see the call, and can join it. It does not ring those who have muted this group, nor people who were added and have never written here, unless they are your friends or colleagues.",
+    "The others see the call, and can join it. It does not ring those who have muted this group. People who were added and have never written here are rung only if they are your friends or colleagues.",
   rung: (count: number, most: number) => (count < most ? `${count} chosen` : `${count} chosen. A call rings no more.`),
   everybody: "Everybody",
   nobody: "Nobody",

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-7E4FDJ7U.js";import"./part-GP5BSZFF.js";import"./part-DEGR7SGF.js";import"./part-SUUDBQRM.js";import"./part-TDY7ZWIE.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

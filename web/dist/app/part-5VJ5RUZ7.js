@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-KQMTASIU.js";import"./part-MLKHSOXD.js";import"./part-TWVSUE26.js";import"./part-UTIGFZHI.js";import"./part-S2EE27DG.js";import"./part-YHRWVQ6R.js";import"./part-SRYPZNUQ.js";import"./part-JLOVMD6S.js";import"./part-HSIQS35H.js";import"./part-TDY7ZWIE.js";export{m as Departure,o as banInWords,r as useBan};

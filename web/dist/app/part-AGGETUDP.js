@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-267DLZKU.js";import"./part-5KGJ5VSF.js";import"./part-3MSYEVN2.js";import"./part-BR4F3QZR.js";import"./part-2QEIKWTT.js";import"./part-TDY7ZWIE.js";export{r as ApproveLink,o as PasteLink};

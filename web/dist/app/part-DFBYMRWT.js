@@ -1,1 +1,0 @@
-import{a as o}from"./part-PK4IG43P.js";import"./part-TWVSUE26.js";import"./part-UTIGFZHI.js";import"./part-S2EE27DG.js";import"./part-YHRWVQ6R.js";import"./part-SRYPZNUQ.js";import"./part-JLOVMD6S.js";import"./part-HSIQS35H.js";import"./part-TDY7ZWIE.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-YDXEUY3J.js";import"./part-TDY7ZWIE.js";export{o as EmojiPopover};
