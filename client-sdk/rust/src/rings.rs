@@ -39,7 +39,7 @@ pub struct Ring {
     pub seq: u64,
     /// A video call.
     pub camera: bool,
-    /// Who calls.
+    /// The user who started the call.
     pub caller: UserId,
     /// The nick of the caller.
     pub caller_name: String,
