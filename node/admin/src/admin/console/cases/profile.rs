@@ -14,7 +14,8 @@ use crate::admin::console::lookup::Lookup;
 use crate::admin::state::Admin;
 
 /// Also ends the files of the present picture and of the reported ones. Their owner could otherwise
-/// read them for a day, and so could all who have one of the owner's links.
+/// read them for a day, and so could all who have one of the owner's links. A file that a message
+/// has, also a scheduled one, stays with that message.
 pub(super) async fn clear_picture_and_status(
     admin: &Admin,
     lookup: &Lookup<'_>,
