@@ -7,7 +7,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::limits::calls::RING_MS;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{CallInfo, GroupSummary, ListGroups};
+use folkmoot_wire::proto::{CallInfo, GroupSummary, ListGroups, RunningCall};
 use folkmoot_wire::{GroupId, UserId};
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::JoinSet;
@@ -51,7 +51,7 @@ pub struct Ring {
 enum Step {
     /// These groups may ring.
     Suspected(Vec<GroupId>),
-    Began(Ring),
+    Began(Ring, RunningCall),
     Ended(GroupId, u64),
 }
 
@@ -76,7 +76,7 @@ pub struct Rings {
     /// Whether to look for calls that began without this session.
     may_have_missed: bool,
     /// The last call of each group that has rung. A slow answer must not begin it again.
-    rung: BTreeMap<GroupId, u64>,
+    rung: BTreeMap<GroupId, RunningCall>,
     tasks: JoinSet<Option<Step>>,
 }
 
@@ -177,8 +177,8 @@ impl Rings {
                     .extend(groups.into_iter().map(|group| (group, None)));
                 false
             }
-            Step::Began(ring) => {
-                if !note_rung(&mut self.rung, ring.group, ring.seq) {
+            Step::Began(ring, call) => {
+                if !note_rung(&mut self.rung, ring.group, call) {
                     return false;
                 }
                 let (group, seq, until) = (self.client.group(ring.group), ring.seq, ring.until);
@@ -243,14 +243,15 @@ impl Group {
         let is_final = |info: &CallInfo| info.call.is_some() || self.id.is_direct();
         let info = ask_with_retries(|| self.running_call(), is_final).await?;
         let call = info.call.filter(|_| info.ring_ms > 0)?;
-        Some(Step::Began(Ring {
+        let ring = Ring {
             group: self.id,
             seq: call.seq,
             camera: call.camera,
             caller: UserId::from_slice(&info.caller).ok()?,
             caller_name: info.caller_name,
             until: SystemTime::now() + Duration::from_millis(info.ring_ms.into()),
-        }))
+        };
+        Some(Step::Began(ring, call))
     }
 
     /// A mention of all in a huge group must not make all members ask for its call.
@@ -295,11 +296,14 @@ impl FollowedRing {
     }
 }
 
-/// Returns whether the call is newer than all of its group that have rung.
-fn note_rung(rung: &mut BTreeMap<GroupId, u64>, group: GroupId, seq: u64) -> bool {
-    let is_new = rung.get(&group) < Some(&seq);
+/// Returns whether the call is newer than the last of its group that has rung. Seqs go back with a
+/// restored backup, and the clocks of nodes differ, so either sign is enough.
+fn note_rung(rung: &mut BTreeMap<GroupId, RunningCall>, group: GroupId, call: RunningCall) -> bool {
+    let is_new = rung
+        .get(&group)
+        .is_none_or(|last| call.seq > last.seq || call.started_ms > last.started_ms);
     if is_new {
-        rung.insert(group, seq);
+        rung.insert(group, call);
     }
     is_new
 }
@@ -329,7 +333,6 @@ mod tests {
     use std::cell::RefCell;
     use std::future::ready;
 
-    use folkmoot_wire::proto::RunningCall;
     use folkmoot_wire::{Code, Fault, RegionId, Slot};
 
     use super::*;
@@ -381,11 +384,29 @@ mod tests {
         assert!(!ring.may_ring(Ok(ringing(30)), now));
     }
 
-    #[test]
-    fn a_late_answer_about_an_older_call_does_not_ring() {
+    /// Takes the seq and the start of each call.
+    fn which_ring<const N: usize>(calls: [(u64, u64); N]) -> [bool; N] {
         let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
         let mut rung = BTreeMap::new();
-        let rings = [10, 20, 10, 20, 30].map(|seq| note_rung(&mut rung, group, seq));
+        calls.map(|(seq, started_ms)| {
+            let call = RunningCall {
+                seq,
+                started_ms,
+                ..RunningCall::default()
+            };
+            note_rung(&mut rung, group, call)
+        })
+    }
+
+    #[test]
+    fn a_late_answer_about_an_older_call_does_not_ring() {
+        let rings = which_ring([(10, 1), (20, 2), (10, 1), (20, 2), (30, 3)]);
         assert_eq!(rings, [true, true, false, false, true]);
+    }
+
+    #[test]
+    fn a_call_rings_after_the_seqs_or_the_clock_went_back() {
+        let rings = which_ring([(20, 1), (20, 2), (10, 4), (10, 4), (11, 3)]);
+        assert_eq!(rings, [true, true, true, false, true]);
     }
 }

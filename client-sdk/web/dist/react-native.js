@@ -20399,7 +20399,10 @@ var Rings = class extends Emitter {
   #client;
   #open;
   #ringing = /* @__PURE__ */ new Map();
-  /** By group: the last call whose ring has ended. A slow answer of a node must not begin it again. */
+  /**
+   * By group: the last call whose ring has ended, and when. A slow answer of a node must not begin it again. It counts
+   * only while it is fresh, because a restored backup gives seqs out again.
+   */
   #ended = /* @__PURE__ */ new Map();
   /** The groups about which this session was asked since their last mention. */
   #asked = /* @__PURE__ */ new Set();
@@ -20449,7 +20452,7 @@ var Rings = class extends Emitter {
   ignore({ group, seq }) {
     const ringing = this.#ringing.get(group);
     if (ringing !== void 0 && ringing.call.seq !== seq) return;
-    this.#ended.set(group, seq);
+    this.#ended.set(group, { seq, time: this.#client.now() });
     if (ringing === void 0) return;
     ringing.stop();
     this.#ringing.delete(group);
@@ -20512,7 +20515,8 @@ var Rings = class extends Emitter {
   }
   #ring(call, until) {
     const known = this.#ringing.get(call.group)?.call;
-    const isOld = this.#ended.get(call.group) === call.seq || call.seq <= (known?.seq ?? 0);
+    const ended = this.#ended.get(call.group);
+    const isOld = ended?.seq === call.seq && this.#isFresh(ended.time) || call.seq <= (known?.seq ?? 0);
     if (this.#isClosed || isOld || Date.now() >= until) return;
     if (known !== void 0) this.ignore(known);
     const group = this.#open(call.group);

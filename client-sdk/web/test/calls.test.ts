@@ -69,6 +69,20 @@ test("a ring ends with its time, and with its client", async (t) => {
   assert.equal(rings.list.length, 0);
 });
 
+test("an ignored call stays silent, but after a restored backup another one with its seq rings", async (t) => {
+  const { fake, pass, rings } = await ringing(t);
+  rings.ignore({ group: DIRECT, seq: 7 });
+  const ringsAfter = async (ms: number): Promise<number> => {
+    await pass(ms);
+    fake.reconnect();
+    fake.bump(DIRECT);
+    await settle();
+    return rings.list.length;
+  };
+  assert.equal(await ringsAfter(44_000), 0);
+  assert.equal(await ringsAfter(20_000), 1);
+});
+
 test("a device that has slept does not ring for the call of before", async (t) => {
   const { fake } = setUp(t);
   const rings = new Rings(fake.client);

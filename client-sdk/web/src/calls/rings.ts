@@ -38,8 +38,11 @@ export class Rings extends Emitter<RingsEvents> {
   readonly #client: Folkmoot;
   readonly #open: (group: string) => Group;
   readonly #ringing = new Map<string, Ringing>();
-  /** By group: the last call whose ring has ended. A slow answer of a node must not begin it again. */
-  readonly #ended = new Map<string, number>();
+  /**
+   * By group: the last call whose ring has ended, and when. A slow answer of a node must not begin it again. It counts
+   * only while it is fresh, because a restored backup gives seqs out again.
+   */
+  readonly #ended = new Map<string, { seq: number; time: number }>();
   /** The groups about which this session was asked since their last mention. */
   readonly #asked = new Set<string>();
   /** The groups with a mention that the list of conversations does not show yet, with the head that it has for them. */
@@ -94,7 +97,7 @@ export class Rings extends Emitter<RingsEvents> {
   ignore({ group, seq }: Pick<CallInfo, "group" | "seq">): void {
     const ringing = this.#ringing.get(group);
     if (ringing !== undefined && ringing.call.seq !== seq) return;
-    this.#ended.set(group, seq);
+    this.#ended.set(group, { seq, time: this.#client.now() });
     if (ringing === undefined) return;
     ringing.stop();
     this.#ringing.delete(group);
@@ -166,7 +169,8 @@ export class Rings extends Emitter<RingsEvents> {
 
   #ring(call: CallInfo, until: number): void {
     const known = this.#ringing.get(call.group)?.call;
-    const isOld = this.#ended.get(call.group) === call.seq || call.seq <= (known?.seq ?? 0);
+    const ended = this.#ended.get(call.group);
+    const isOld = (ended?.seq === call.seq && this.#isFresh(ended.time)) || call.seq <= (known?.seq ?? 0);
     if (this.#isClosed || isOld || Date.now() >= until) return;
     if (known !== undefined) this.ignore(known);
     const group = this.#open(call.group);

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZIHDPTXU.js";import"./part-UEQGBNX6.js";import"./part-3MSYEVN2.js";import"./part-WKLV546G.js";import"./part-5TPFUNGN.js";import"./part-Y5XWJ2LO.js";export{r as ApproveLink,o as PasteLink};

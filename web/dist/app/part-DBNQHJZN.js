@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BYRFPXD3.js";import"./part-MOB3OKA4.js";import"./part-BKEUO5C4.js";import"./part-QT3LYO2O.js";import"./part-JUGXTDNL.js";import"./part-57FCTPHM.js";import"./part-G3NQSZEI.js";import"./part-WSRG37YP.js";import"./part-O4UMJ5BN.js";import"./part-Y5XWJ2LO.js";export{r as NamedEmoji,o as StickerPicture};

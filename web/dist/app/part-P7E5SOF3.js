@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-BBNZSLT2.js";import"./part-OBIPXEFY.js";import"./part-EHHQMA6H.js";import"./part-5KE5DHEQ.js";import"./part-Y5XWJ2LO.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-3R6R6SG6.js";import"./part-D7N4BSXO.js";import"./part-SGS6W5EP.js";import"./part-MOB3OKA4.js";import"./part-BKEUO5C4.js";import"./part-QT3LYO2O.js";import"./part-JUGXTDNL.js";import"./part-57FCTPHM.js";import"./part-G3NQSZEI.js";import"./part-WSRG37YP.js";import"./part-O4UMJ5BN.js";import"./part-Y5XWJ2LO.js";export{o as Forward};
