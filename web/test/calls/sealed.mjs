@@ -248,7 +248,8 @@ test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
     const plays = (lie, how) => playsPlainFrames(bob, { lie, isChecked: true, ...how });
     assert.deepEqual(await plays("none", { hasTransform: false }), { voice: true, picture: true });
     assert.ok((await plays("otherStream", { hasTransform: false, isChecked: false })).voice);
-    for (const lie of ["otherStream", "noStream"])
+    // A picture reaches its place only if the answer names it, so "none" is the case that tests its transform.
+    for (const lie of ["none", "otherStream", "noStream"])
       assert.deepEqual(await plays(lie), { voice: false, picture: false }, lie);
     await assert.rejects(plays("unused"), /does not use each place for a voice/);
   });
