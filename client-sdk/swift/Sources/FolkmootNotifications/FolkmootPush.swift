@@ -12,8 +12,8 @@ public struct FolkmootPush: Decodable, Equatable, Sendable {
     public let seq: UInt64?
     /// The number for the icon. Nil: leave it as it is.
     public let badge: Int?
-    /// Only if the message has begun a call that rings.
-    public let call: Call?
+    /// Only if the message has begun a call that rings. Nil in an encrypted conversation: this SDK cannot join its calls.
+    public private(set) var call: Call?
     private let kind: String
 
     public struct Call: Decodable, Equatable, Sendable {
@@ -38,6 +38,8 @@ public struct FolkmootPush: Decodable, Equatable, Sendable {
             push.kind == "message"
         else { return nil }
         self = push
+        // The id of an encrypted conversation begins with one of these letters.
+        if let id = push.group, id.hasPrefix("e") || id.hasPrefix("x") { call = nil }
     }
 
     /// Opens the `userInfo` of a notification with the key of the device's current user.

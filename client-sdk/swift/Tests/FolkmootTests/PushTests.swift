@@ -1,3 +1,4 @@
+import CryptoKit
 import FolkmootNotifications
 import XCTest
 
@@ -18,6 +19,20 @@ final class PushTests: XCTestCase {
         let key: Data
         let opens: [Example]
         let refuses: [Example]
+    }
+
+    func testOffersNoCallOfAnEncryptedConversation() throws {
+        let key = Data(count: 32)
+        for (letter, rings) in [("g", true), ("d", true), ("e", false), ("x", false)] {
+            let json = """
+                {"kind": "message", "tag": "t", "title": "Ann", "body": "Call", "group": "\(letter)000000000000000000000000",
+                "call": {"seq": 7, "camera": false, "ring_ms": 45000}}
+                """
+            let box = try AES.GCM.seal(Data(json.utf8), using: SymmetricKey(data: key), authenticating: Data("folkmoot push 1".utf8))
+            let sealed = try XCTUnwrap(box.combined).base64EncodedString()
+            let push = try XCTUnwrap(FolkmootPush(sealed: sealed, key: key))
+            XCTAssertEqual(push.call != nil, rings, letter)
+        }
     }
 
     func testOpensTheExamplesThatAllSDKsShare() throws {
