@@ -45,11 +45,7 @@ pub enum Growth {
 pub struct Shares {
     /// For each wish. `None`: the picture stops.
     pub layers: Vec<Option<usize>>,
-    /// Bits a second that these take.
-    pub used: u64,
-    /// What the cheapest further step would add; 0 if all wishes are met.
-    pub next_step: u64,
-    /// What all wishes would take.
+    /// Bits a second that all wishes would take.
     pub desired: u64,
 }
 
@@ -80,20 +76,11 @@ pub fn divide(bits: u64, wishes: &[Wish], growth: Growth) -> Shares {
             given[index] = Some((layer, cost));
         }
     }
-    let steps = wishes
-        .iter()
-        .zip(&given)
-        .filter_map(|(wish, has)| step(wish, *has));
     Shares {
         layers: given
             .iter()
             .map(|has| has.map(|(layer, _)| layer))
             .collect(),
-        used,
-        next_step: steps
-            .map(|(_, cost, paid)| cost.saturating_sub(paid))
-            .min()
-            .unwrap_or(0),
         desired: wishes.iter().filter_map(|wish| wish.cost(wish.top)).sum(),
     }
 }

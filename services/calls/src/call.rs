@@ -307,7 +307,6 @@ impl Call {
             match (event, &mut self.seats[index].line) {
                 (Event::Packet(packet), _) => self.forward(index, &packet, now),
                 (Event::Message(bytes), _) => self.hear(index, &bytes, now),
-                (Event::Estimate(bits), Some(line)) => line.estimate = Some(bits),
                 (Event::NeedsKeyFrame(place), Some(line)) => {
                     let place = &line.pictures[place];
                     if let (Some(source), layer) = (place.source, place.layer) {
@@ -373,7 +372,9 @@ impl Call {
                 &mut line.voices[number]
             };
             if let Some(numbers) = place.stream.pass(source, place.layer, packet, at) {
-                line.connection.change().write(number, packet, numbers, at);
+                line.connection
+                    .egress
+                    .write(number, packet, numbers, at, now);
             }
         }
     }

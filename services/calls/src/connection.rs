@@ -3,15 +3,17 @@
 mod routes;
 mod streams;
 
+use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use folkmoot_wire::limits::calls::SEAT_BITS;
 use folkmoot_wire::proto::{FromForwarder, SeatEnd, from_forwarder::What};
 use prost::Message;
 
 use crate::batch::Batch;
-use crate::doors::{Arrival, Door};
+use crate::doors::{Arrival, Door, is_stun};
+use crate::egress::Egress;
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::peer::{Event, Peer};
 use crate::shared::Shared;
@@ -29,6 +31,11 @@ const LONGEST_FAREWELL: Duration = Duration::from_secs(20);
 #[derive(Debug)]
 pub struct Connection {
     peer: Peer,
+    pub egress: Egress,
+    /// Our address and the client's, for sound and pictures: those that the library uses...
+    library_path: Option<(SocketAddr, SocketAddr)>,
+    /// ...unless the client's reports have come by others since.
+    clients_path: Option<(SocketAddr, SocketAddr)>,
     door: Arc<Door>,
     shared: Arc<Shared>,
     routes: Routes,
@@ -36,6 +43,7 @@ pub struct Connection {
     media: Allowance,
     control: Allowance,
     has_news: bool,
+    /// When the peer is due without news.
     wake: Option<Instant>,
 }
 
@@ -53,7 +61,11 @@ impl Connection {
             Allowance::new(SEAT_BITS, now),
             Allowance::new(CONTROL_BITS, now),
         );
+        let unix_time = UNIX_EPOCH.elapsed().unwrap_or_default();
         Self {
+            egress: Egress::new(peer.places(false), peer.places(true), unix_time, now),
+            library_path: None,
+            clients_path: None,
             peer,
             routes: Routes::new(door.clone(), shared.clone(), client_password),
             door,
@@ -86,6 +98,13 @@ impl Connection {
 
     /// When [`Self::run`] has something to do. Never before the first proven address.
     pub fn wake(&self, now: Instant) -> Option<Instant> {
+        self.peer_wake(now)
+            .into_iter()
+            .chain(self.egress.wake(now))
+            .min()
+    }
+
+    fn peer_wake(&self, now: Instant) -> Option<Instant> {
         if self.has_news { Some(now) } else { self.wake }.filter(|_| !self.routes.is_empty())
     }
 
@@ -94,6 +113,9 @@ impl Connection {
         if !self.admits(arrival, now) {
             self.shared.count_drop();
             return false;
+        }
+        if arrival.is_rtcp() && self.consume_reports(arrival, now, events) {
+            return true;
         }
         let packet = match arrival.is_stun().then(|| self.routes.receive(arrival)) {
             None => &arrival.bytes,
@@ -110,29 +132,32 @@ impl Connection {
         true
     }
 
+    /// False if the library needs the packet too.
+    fn consume_reports(
+        &mut self,
+        arrival: &Arrival,
+        now: Instant,
+        events: &mut Vec<Event>,
+    ) -> bool {
+        let datagram = self.egress.unprotect_rtcp(&arrival.bytes);
+        let Some(reports) = datagram.and_then(|it| self.peer.parse_reports(&it, now)) else {
+            return false;
+        };
+        if self.routes.joins(arrival.from, arrival.to) {
+            self.clients_path = Some((arrival.to, arrival.from));
+        }
+        for feedback in reports.feedback {
+            events.extend(self.egress.receive(feedback, now).map(Event::NeedsKeyFrame));
+        }
+        !reports.is_from_sender
+    }
+
     fn admits(&mut self, arrival: &Arrival, now: Instant) -> bool {
         if !arrival.is_stun() && !self.routes.has(arrival.from) {
             return false;
         }
         let bytes = arrival.bytes.len().max(LEAST_BYTES);
-        // The second byte tells RTP from its reports (RFC 5761).
-        if let [
-            128..=191,
-            0..192 | 224..=255,
-            _,
-            _,
-            _,
-            _,
-            _,
-            _,
-            a,
-            b,
-            c,
-            d,
-            ..,
-        ] = arrival.bytes[..]
-        {
-            let ssrc = u32::from_be_bytes([a, b, c, d]);
+        if let Some(ssrc) = arrival.rtp_ssrc() {
             if self.streams.is_used_up() {
                 self.change().close();
                 return false;
@@ -144,26 +169,44 @@ impl Connection {
 
     /// Does what is due.
     pub fn run(&mut self, now: Instant, events: &mut Vec<Event>) {
-        if self.wake(now).is_none_or(|wake| wake > now) {
-            return;
-        }
-        self.has_news = false;
-        let earlier = events.len();
+        let is_due = |wake: Option<Instant>| wake.is_some_and(|wake| wake <= now);
         let mut batch: Option<Batch> = None;
-        self.wake = self.peer.run(now, events, |from, to, packet| {
+        let mut send = |from, to, packet: &[u8]| {
             if !batch
                 .as_mut()
-                .is_some_and(|batch| batch.append(from, to, &packet))
+                .is_some_and(|batch| batch.append(from, to, packet))
             {
-                self.routes.send(batch.replace(Batch::of(from, to, packet)));
+                self.routes.send(batch.take());
+                batch = Some(Batch::of(from, to, packet));
             }
-        });
-        self.routes.send(batch);
-        for event in &events[earlier..] {
-            if let Event::Packet(packet) = event {
-                self.streams.confirm(packet.ssrc);
+        };
+        if is_due(self.egress.wake(now)) {
+            while let Some(packet) = self.egress.poll(now) {
+                if let Some((from, to)) = self.clients_path.or(self.library_path) {
+                    send(from, to, packet);
+                }
             }
         }
+        if is_due(self.peer_wake(now)) {
+            let earlier = events.len();
+            self.has_news = false;
+            self.wake = self.peer.run(now, events, |from, to, packet| {
+                // Checks are answered on all routes.
+                if !is_stun(&packet) && self.library_path != Some((from, to)) {
+                    (self.library_path, self.clients_path) = (Some((from, to)), None);
+                }
+                send(from, to, &packet);
+            });
+            if let Some(keys) = self.peer.take_keys() {
+                self.egress.start(keys);
+            }
+            for event in &events[earlier..] {
+                if let Event::Packet(packet) = event {
+                    self.streams.confirm(packet.ssrc);
+                }
+            }
+        }
+        self.routes.send(batch);
     }
 
     /// False if the data channel cannot take it now.
@@ -176,6 +219,7 @@ impl Connection {
 impl Drop for Connection {
     fn drop(&mut self) {
         if self.peer.is_connected() {
+            self.egress.stop();
             self.change().close();
             self.run(Instant::now(), &mut Vec::new());
         }
@@ -196,8 +240,7 @@ pub struct Farewell {
 impl Farewell {
     /// `None` if the client has no data channel.
     pub fn new(mut connection: Connection, why: SeatEnd, now: Instant) -> Option<Self> {
-        // No more padding.
-        connection.change().aim_at(0, 0);
+        connection.egress.stop();
         let longest = if connection.peer.is_connected() {
             LONGEST_FAREWELL
         } else {

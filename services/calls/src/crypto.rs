@@ -1,8 +1,9 @@
 //! The cryptography that `str0m` asks for, from `ring`, `aes` and `dimpl`. Each of its own
 //! providers would bring a second library of cryptography.
 
+use std::cell::Cell;
 use std::fmt;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, mpsc};
 use std::time::Instant;
 
 use aes::cipher::{BlockCipherEncrypt, KeyInit};
@@ -17,6 +18,8 @@ use str0m::crypto::{
     SupportedAeadAes256Gcm, SupportedAes128CmSha1_80,
 };
 
+use crate::srtp::{Srtp, apply_key_stream};
+
 /// Building it tests all ciphers, so connections share one. ICE has checked the address already,
 /// which saves the round trip of a cookie.
 static DTLS: LazyLock<Result<Arc<dimpl::Config>, dimpl::Error>> = LazyLock::new(|| {
@@ -25,6 +28,19 @@ static DTLS: LazyLock<Result<Arc<dimpl::Config>, dimpl::Error>> = LazyLock::new(
         .build()
         .map(Arc::new)
 });
+
+thread_local! {
+    /// For the DTLS instance that [`export_keys`] is creating.
+    static KEY_SENDER: Cell<Option<mpsc::SyncSender<Srtp>>> = const { Cell::new(None) };
+}
+
+/// The receiver gets the keys of the connection that `build` creates, once. `str0m` neither shows
+/// them nor passes anything of ours to the provider, so the way leads through the thread.
+pub fn export_keys<T>(build: impl FnOnce() -> T) -> (T, mpsc::Receiver<Srtp>) {
+    let (sender, keys) = mpsc::sync_channel(1);
+    KEY_SENDER.set(Some(sender));
+    (build(), keys)
+}
 
 pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(CryptoProvider {
@@ -114,15 +130,8 @@ impl Aes128CmSha1_80Cipher for Counter {
         let output = output
             .get_mut(..input.len())
             .ok_or_else(|| failed("short buffer"))?;
-        let mut counter = u128::from_be_bytes(*iv);
-        for (from, to) in input.chunks(16).zip(output.chunks_mut(16)) {
-            let mut block = counter.to_be_bytes().into();
-            self.0.encrypt_block(&mut block);
-            for (index, byte) in to.iter_mut().enumerate() {
-                *byte = from[index] ^ block[index];
-            }
-            counter = counter.wrapping_add(1);
-        }
+        output.copy_from_slice(input);
+        apply_key_stream(&self.0, u128::from_be_bytes(*iv), output);
         Ok(())
     }
 
@@ -244,56 +253,65 @@ impl DtlsProvider for Ring {
         _mtu: Option<usize>,
     ) -> Result<Box<dyn DtlsInstance>, CryptoError> {
         let config = DTLS.as_ref().map_err(failed)?;
-        Ok(Box::new(Dtls(dimpl::Dtls::new_12(
-            config.clone(),
-            cert.clone(),
-            now,
-        ))))
+        Ok(Box::new(Dtls {
+            inner: dimpl::Dtls::new_12(config.clone(), cert.clone(), now),
+            key_sender: KEY_SENDER.take(),
+        }))
     }
 }
 
 #[derive(Debug)]
-struct Dtls(dimpl::Dtls);
+struct Dtls {
+    inner: dimpl::Dtls,
+    key_sender: Option<mpsc::SyncSender<Srtp>>,
+}
 
 impl DtlsInstance for Dtls {
     fn set_active(&mut self, active: bool) {
-        self.0.set_active(active);
+        self.inner.set_active(active);
     }
 
     fn handle_packet(&mut self, packet: &[u8]) -> Result<(), DtlsImplError> {
-        self.0.handle_packet(packet)
+        self.inner.handle_packet(packet)
     }
 
     fn poll_output<'a>(&mut self, buffer: &'a mut [u8]) -> DtlsOutput<'a> {
-        self.0.poll_output(buffer)
+        let output = self.inner.poll_output(buffer);
+        if let DtlsOutput::KeyingMaterial(material, profile) = &output
+            && let Some(sender) = self.key_sender.take()
+            && let Some(keys) = Srtp::new(*profile, material, self.inner.is_active())
+        {
+            _ = sender.try_send(keys);
+        }
+        output
     }
 
     fn handle_timeout(&mut self, now: Instant) -> Result<(), DtlsImplError> {
-        self.0.handle_timeout(now)
+        self.inner.handle_timeout(now)
     }
 
     fn send_application_data(&mut self, data: &[u8]) -> Result<usize, DtlsImplError> {
-        self.0.send_application_data(data)
+        self.inner.send_application_data(data)
     }
 
     fn is_active(&self) -> bool {
-        self.0.is_active()
+        self.inner.is_active()
     }
 
     fn protocol_version(&self) -> Option<ProtocolVersion> {
-        self.0.protocol_version()
+        self.inner.protocol_version()
     }
 
     fn is_closing(&self) -> bool {
-        self.0.is_closing()
+        self.inner.is_closing()
     }
 
     fn is_closed(&self) -> bool {
-        self.0.is_closed()
+        self.inner.is_closed()
     }
 
     fn close(&mut self) -> Result<(), DtlsImplError> {
-        self.0.close()
+        self.inner.close()
     }
 }
 

@@ -77,6 +77,11 @@ pub enum Way {
     Relay(mpsc::Sender<(SocketAddr, Vec<u8>)>),
 }
 
+/// The first byte tells STUN from DTLS and RTP (RFC 7983).
+pub fn is_stun(packet: &[u8]) -> bool {
+    matches!(packet, [0..4, ..])
+}
+
 /// A packet on its way to a thread.
 #[derive(Debug)]
 pub struct Arrival {
@@ -104,8 +109,8 @@ impl Arrival {
             stun::BINDING => message.is_signed_with(&door.ice_key),
             kind => kind == stun::BINDING | stun::SUCCESS,
         };
-        if packet.len() > PACKET_BYTES
-            || (*packet.first()? < 4 && !stun::Message::parse(packet).is_some_and(is_expected))
+        if !(1..=PACKET_BYTES).contains(&packet.len())
+            || (is_stun(packet) && !stun::Message::parse(packet).is_some_and(is_expected))
         {
             return None;
         }
@@ -123,7 +128,18 @@ impl Arrival {
 
     /// It is a check of ICE that bears the password, or claims to answer one of ours.
     pub fn is_stun(&self) -> bool {
-        self.bytes[0] < 4
+        is_stun(&self.bytes)
+    }
+
+    /// The second byte tells RTCP from RTP (RFC 5761).
+    pub fn is_rtcp(&self) -> bool {
+        matches!(self.bytes[..], [128..192, 192..224, ..])
+    }
+
+    /// `None` unless it is RTP.
+    pub fn rtp_ssrc(&self) -> Option<u32> {
+        let ssrc = u32::from_be_bytes(*self.bytes.get(8..)?.first_chunk()?);
+        (matches!(self.bytes[0], 128..192) && !self.is_rtcp()).then_some(ssrc)
     }
 }
 
@@ -158,7 +174,7 @@ impl Doors {
     /// The door of a datagram: a check names it, an answer names our check, and all else comes
     /// from a proven address.
     pub fn find(&self, from: SocketAddr, packet: &[u8]) -> Option<Arc<Door>> {
-        if *packet.first()? >= 4 {
+        if !is_stun(packet) {
             return self.by_address.read().get(&from).cloned();
         }
         let message = stun::Message::parse(packet)?;

@@ -18,7 +18,7 @@ use crate::api::{CallId, Joining, Options, Rights, Roster, Stats};
 use crate::connection::Connection;
 use crate::doors::{Arrival, Door, Secrets, Way};
 use crate::inbox::{Command, Inbox};
-use crate::peer::{self, FIRST_ESTIMATE, Peer};
+use crate::peer::{self, Peer};
 use crate::relay::Relay;
 use crate::seat::Line;
 use crate::shared::Shared;
@@ -146,7 +146,6 @@ impl Forwarder {
         let (peer, answer, secrets, offer) = accept
             .await
             .map_err(|_| Fault::new(Code::Invalid, "the offer cannot be read"))??;
-        let estimate = offer.allows_estimate.then_some(FIRST_ESTIMATE);
 
         let (reply, seat) = oneshot::channel();
         {
@@ -165,7 +164,7 @@ impl Forwarder {
             self.inboxes[thread].command(
                 id,
                 Command::Join(
-                    Box::new((joining, Line::new(connection, estimate, Instant::now()))),
+                    Box::new((joining, Line::new(connection, Instant::now()))),
                     reply,
                 ),
             );

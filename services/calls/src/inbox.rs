@@ -1,6 +1,6 @@
 //! What waits for a thread.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use folkmoot_wire::proto::{CallTraffic, SeatEnd};
 use folkmoot_wire::{Fault, NodeId, UserId};
@@ -15,6 +15,9 @@ use crate::seat::Line;
 const PACKETS: usize = 8_192;
 /// While so many commands wait, traffic from other nodes is dropped.
 const COMMANDS: usize = 2_048;
+/// RTCP does not wake a thread that wakes within this time anyway. Each viewer reports up to 20
+/// times a second, and waking costs more than the report.
+const REPORTS_WAIT: Duration = Duration::from_millis(20);
 
 /// Something to do with a call.
 #[derive(Debug)]
@@ -35,6 +38,8 @@ pub struct Work {
     pub commands: Vec<(CallId, Command)>,
     pub packets: Vec<Arrival>,
     pub is_last: bool,
+    /// When the sleeping thread wakes by itself.
+    alarm: Option<Instant>,
 }
 
 #[derive(Debug, Default)]
@@ -58,9 +63,15 @@ impl Inbox {
         let mut work = self.work.lock();
         let has_room = work.packets.len() < PACKETS;
         if has_room {
+            let can_wait = arrival.is_rtcp()
+                && work
+                    .alarm
+                    .is_some_and(|alarm| alarm <= arrival.at + REPORTS_WAIT);
             work.packets.push(arrival);
             drop(work);
-            self.has_work.notify_one();
+            if !can_wait {
+                self.has_work.notify_one();
+            }
         }
         has_room
     }
@@ -75,6 +86,7 @@ impl Inbox {
         let mut work = self.work.lock();
         let is_last = work.is_last;
         if work.commands.is_empty() && work.packets.is_empty() && !is_last {
+            work.alarm = until;
             match until {
                 Some(until) => _ = self.has_work.wait_until(&mut work, until),
                 None => self.has_work.wait(&mut work),

@@ -104,3 +104,24 @@ pub fn key_frame_height(payload: &[u8]) -> Option<u32> {
         _ => None,
     }
 }
+
+/// Writes the numbers of a picture into VP8's descriptor. Sound has none, and stays as it is.
+/// `None` if the payload is too short for them.
+pub fn renumber_vp8(payload: &mut [u8], numbers: Numbers) -> Option<()> {
+    let mut next = 2;
+    if let Some([high, low]) = numbers.picture.map(u16::to_be_bytes) {
+        // Some senders have room for only 7 bits.
+        let bytes: &[u8] = match payload.get(next)? & 0x80 {
+            0 => &[low & 0x7f],
+            _ => &[high | 0x80, low],
+        };
+        payload
+            .get_mut(next..next + bytes.len())?
+            .copy_from_slice(bytes);
+        next += bytes.len();
+    }
+    if let Some(number) = numbers.base_picture {
+        *payload.get_mut(next)? = number;
+    }
+    Some(())
+}

@@ -17,8 +17,8 @@ pub struct Offer {
     /// The client's password of ICE.
     pub password: String,
     pub has_channel: bool,
-    /// It receives pictures, and reports when each packet arrived.
-    pub allows_estimate: bool,
+    /// The places for which the client reports when each packet arrived.
+    pub reported_mids: Vec<String>,
 }
 
 /// Fails with `too_large`.
@@ -57,7 +57,7 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
         mids: Vec::new(),
         password: password.unwrap_or_default().into(),
         has_channel,
-        allows_estimate: false,
+        reported_mids: Vec::new(),
     };
     let (mut voices, mut pictures) = (0, 0);
     for section in lines.chunk_by(|_, next| !next.starts_with("m=")) {
@@ -74,12 +74,8 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
             Some("m=video") => ("picture", &mut pictures),
             _ => continue,
         };
-        offer.mids.extend(
-            section
-                .iter()
-                .find_map(|line| line.strip_prefix("a=mid:"))
-                .map(String::from),
-        );
+        let mid = section.iter().find_map(|line| line.strip_prefix("a=mid:"));
+        offer.mids.extend(mid.map(String::from));
         if !section
             .iter()
             .any(|line| matches!(*line, "a=sendonly" | "a=inactive"))
@@ -88,8 +84,9 @@ pub fn clean(text: &str) -> Result<Offer, Fault> {
             offer.sdp += &format!("a=msid:pair{places} {kind}{places}\r\n");
             *places += 1;
             let has = |word: &str| section.iter().any(|line| line.contains(word));
-            offer.allows_estimate |=
-                kind == "picture" && has("transport-wide-cc") && has(" transport-cc");
+            if has("transport-wide-cc") && has(" transport-cc") {
+                offer.reported_mids.extend(mid.map(String::from));
+            }
         }
     }
     Ok(offer)

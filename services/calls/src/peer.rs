@@ -1,29 +1,32 @@
-//! One WebRTC connection. Of the forwarder, only this file and `crypto.rs` know `str0m`.
+//! One WebRTC connection: its handshakes, its data channel, and what the client sends. Of the
+//! forwarder, only this module and `crypto.rs` know `str0m`.
+
+mod feedback;
 
 use std::net::SocketAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::mpsc;
 use std::time::{Duration, Instant, SystemTime};
 
 use folkmoot_wire::{Code, Fault};
-use str0m::bwe::{Bitrate, BweKind};
 use str0m::change::SdpOffer;
 use str0m::channel::{ChannelConfig, ChannelId};
 use str0m::format::Codec;
 use str0m::media::{KeyframeRequestKind, Mid, Pt};
 use str0m::net::{Protocol, Receive};
-use str0m::rtp::{ExtensionValues, RtpPacket, RtpWrite, Ssrc, VideoOrientation, Vp8Descriptor};
+use str0m::rtp::{Extension, RtpPacket, Vp8Descriptor};
 use str0m::{Candidate, IceCreds, Input, Output, Rtc, RtcConfig, RtcError};
 
 use crate::crypto;
 use crate::doors::Secrets;
+use crate::egress::{ExtensionIds, Format, StreamId};
 use crate::media::{Numbers, Packet, RIDS, Track, key_frame_height};
 use crate::offer::Offer;
+use crate::srtp::Srtp;
+use feedback::Reports;
 
-/// What a seat is assumed to take until its reports say more, in bits a second.
-pub const FIRST_ESTIMATE: u64 = 1_000_000;
-/// The library lets this time pass after each packet. To wait for it would send one packet in each
-/// round of the thread, so that the voices would leave no turn for a picture.
-const BETWEEN_PACKETS: Duration = Duration::from_micros(1);
+/// Higher ids of RTP's header extensions need a longer form, which we do not write.
+const LAST_EXTENSION_ID: u8 = 14;
 /// The largest message from a client.
 const MESSAGE_BYTES: u32 = 4_096;
 /// While so much waits in the data channel, news wait too: each replaces the earlier one.
@@ -38,8 +41,6 @@ pub enum Event {
     Message(Vec<u8>),
     /// The index of a place for pictures.
     NeedsKeyFrame(usize),
-    /// Bits a second that reach the client.
-    Estimate(u64),
 }
 
 /// The tracks of one kind.
@@ -48,25 +49,46 @@ struct Tracks {
     /// `None` if the client lacks our codec.
     payload_type: Option<Pt>,
     sources: Vec<Mid>,
-    places: Vec<Mid>,
+    places: Vec<Format>,
 }
 
-/// The numbers that the answer has announced for a place.
-#[derive(Debug)]
-struct UnusedStream {
-    mid: Mid,
-    ssrc: Ssrc,
-    rtx: Option<Ssrc>,
-}
-
-impl UnusedStream {
-    fn remove_from(rtc: &mut Rtc, mid: Mid) -> Option<Self> {
-        let mut api = rtc.direct_api();
-        let stream = api.stream_tx_by_mid(mid, None)?;
-        let (ssrc, rtx) = (stream.ssrc(), stream.rtx());
-        api.remove_stream_tx(ssrc)
-            .then_some(Self { mid, ssrc, rtx })
-    }
+/// Takes the stream of a place away from the library, since `Egress` sends it.
+fn detach_place(rtc: &mut Rtc, mid: Mid, payload_type: Pt, offer: &Offer) -> Option<Format> {
+    let mut api = rtc.direct_api();
+    let stream = api.stream_tx_by_mid(mid, None)?;
+    let (ssrc, rtx) = (stream.ssrc(), stream.rtx());
+    api.remove_stream_tx(ssrc);
+    let media = rtc.media(mid)?;
+    let codec = rtc
+        .codec_config()
+        .find(|codec| codec.pt() == payload_type)?;
+    let id =
+        |extension| (media.remote_extmap().id_of(extension)).filter(|id| *id <= LAST_EXTENSION_ID);
+    let is_reported = offer
+        .reported_mids
+        .iter()
+        .any(|reported| **reported == *mid);
+    Some(Format {
+        mid: mid.to_string(),
+        cname: media.cname().into(),
+        media: StreamId {
+            ssrc: *ssrc,
+            payload_type: *payload_type,
+        },
+        rtx: rtx
+            .zip(codec.resend())
+            .map(|(ssrc, payload_type)| StreamId {
+                ssrc: *ssrc,
+                payload_type: *payload_type,
+            }),
+        extensions: ExtensionIds {
+            mid: id(Extension::RtpMid),
+            level: id(Extension::AudioLevel),
+            rotation: id(Extension::VideoOrientation),
+            transport_seq: id(Extension::TransportSequenceNumber).filter(|_| is_reported),
+            send_time: id(Extension::AbsoluteSendTime),
+        },
+    })
 }
 
 /// The forwarder's end of a connection.
@@ -76,9 +98,8 @@ pub struct Peer {
     rtc: Option<Box<Rtc>>,
     sound: Tracks,
     pictures: Tracks,
-    /// The library visits each of its streams for each packet, so it gets the stream of a place
-    /// only with the first packet.
-    unused_streams: Vec<UnusedStream>,
+    /// `None` once they are taken.
+    keys: Option<mpsc::Receiver<Srtp>>,
     channel: Option<ChannelId>,
     opened_channels: usize,
 }
@@ -127,21 +148,16 @@ impl Peer {
                 "the offer is not the SDP of a WebRTC connection",
             )
         })?;
-        let mut rtc = config()
+        let config = config()
             .set_ice_lite(true)
             .set_local_ice_credentials(IceCreds {
                 ufrag: secrets.name.clone(),
                 pass: secrets.ice_password.clone(),
             })
             .set_sctp_max_message_size(MESSAGE_BYTES)
-            // Browsers put sound and picture in step only after a report about each.
-            .set_rtcp_report_interval_audio(Duration::from_secs(2))
-            .enable_bwe(
-                offer
-                    .allows_estimate
-                    .then_some(Bitrate::bps(FIRST_ESTIMATE)),
-            )
-            .build(now);
+            // A browser adapts the error correction of its voice to these reports.
+            .set_rtcp_report_interval_audio(Duration::from_secs(2));
+        let (mut rtc, keys) = crypto::export_keys(|| config.build(now));
         for candidate in addresses
             .iter()
             .flat_map(|address| Candidate::host(*address, Protocol::Udp))
@@ -151,38 +167,29 @@ impl Peer {
         let answer = (rtc.sdp_api().accept_offer(parsed)).map_err(|error| {
             Fault::new(Code::Invalid, format!("the offer cannot be used: {error}"))
         })?;
-        let tracks = |is_picture: bool| {
+        let mut tracks = |is_picture: bool| {
             let mut tracks = Tracks {
                 payload_type: payload_type(&rtc, is_picture),
                 ..Tracks::default()
             };
-            for media in offer
-                .mids
-                .iter()
-                .filter_map(|mid| rtc.media(mid.as_str().into()))
-            {
-                if media.kind().is_video() == is_picture
-                    && tracks
-                        .payload_type
-                        .is_some_and(|ours| media.remote_pts().contains(&ours))
+            for mid in offer.mids.iter().map(|mid| Mid::from(mid.as_str())) {
+                if let (Some(media), Some(ours)) = (rtc.media(mid), tracks.payload_type)
+                    && media.kind().is_video() == is_picture
+                    && media.remote_pts().contains(&ours)
                 {
                     tracks
                         .sources
-                        .extend(media.direction().is_receiving().then_some(media.mid()));
-                    tracks
-                        .places
-                        .extend(media.direction().is_sending().then_some(media.mid()));
+                        .extend(media.direction().is_receiving().then_some(mid));
+                    if media.direction().is_sending() {
+                        tracks
+                            .places
+                            .extend(detach_place(&mut rtc, mid, ours, offer));
+                    }
                 }
             }
             tracks
         };
         let (sound, pictures) = (tracks(false), tracks(true));
-        // The first of each kind stays: reports and padding need a stream.
-        let unused_streams = [&sound, &pictures]
-            .into_iter()
-            .flat_map(|tracks| tracks.places.iter().skip(1))
-            .filter_map(|mid| UnusedStream::remove_from(&mut rtc, *mid))
-            .collect();
         let channel = offer
             .has_channel
             .then(|| rtc.direct_api().create_data_channel(channel_config()));
@@ -190,7 +197,7 @@ impl Peer {
             rtc: Some(Box::new(rtc)),
             sound,
             pictures,
-            unused_streams,
+            keys: Some(keys),
             channel,
             opened_channels: 0,
         };
@@ -205,9 +212,27 @@ impl Peer {
         }
     }
 
-    /// The mids of the places for pictures or voices.
-    pub fn places(&self, is_picture: bool) -> impl Iterator<Item = String> {
-        self.tracks(is_picture).places.iter().map(Mid::to_string)
+    /// The places for pictures or voices.
+    pub fn places(&self, is_picture: bool) -> &[Format] {
+        &self.tracks(is_picture).places
+    }
+
+    /// Returns the keys once, when the library has checked the client's certificate.
+    pub fn take_keys(&mut self) -> Option<Srtp> {
+        let is_connected = self.is_connected();
+        let keys = self.keys.take_if(|_| is_connected)?.try_recv().ok();
+        if keys.is_none() {
+            tracing::warn!(
+                "a connection to a call has no keys for sending, and ends; please report this"
+            );
+            self.close();
+        }
+        keys
+    }
+
+    /// Reads unprotected RTCP.
+    pub fn parse_reports(&mut self, datagram: &[u8], now: Instant) -> Option<Reports> {
+        self.with(|_| Ok(Reports::parse(datagram, now)))
     }
 
     pub fn has_ended(&self) -> bool {
@@ -255,7 +280,7 @@ impl Peer {
     /// call it again.
     pub fn run(
         &mut self,
-        mut now: Instant,
+        now: Instant,
         events: &mut Vec<Event>,
         mut send: impl FnMut(SocketAddr, SocketAddr, Vec<u8>),
     ) -> Option<Instant> {
@@ -267,8 +292,8 @@ impl Peer {
                     send(packet.source, packet.destination, packet.contents.into());
                 }
                 Output::Event(event) => events.extend(self.translate(event)),
-                Output::Timeout(at) if at <= now + BETWEEN_PACKETS && idle_rounds < 3 => {
-                    (idle_rounds, now) = (idle_rounds + 1, now.max(at));
+                Output::Timeout(at) if at <= now && idle_rounds < 3 => {
+                    idle_rounds += 1;
                     self.with(|rtc| rtc.handle_input(Input::Timeout(now)))?;
                 }
                 Output::Timeout(at) => {
@@ -287,19 +312,6 @@ impl Peer {
             str0m::Event::RtpPacket(packet) => return self.read(packet).map(Event::Packet),
             str0m::Event::ChannelData(data) if Some(data.id) == self.channel => {
                 return Some(Event::Message(data.data));
-            }
-            str0m::Event::KeyframeRequest(request) => {
-                return self
-                    .pictures
-                    .places
-                    .iter()
-                    .position(|mid| *mid == request.mid)
-                    .map(Event::NeedsKeyFrame);
-            }
-            str0m::Event::EgressBitrateEstimate(
-                BweKind::Twcc { estimate, .. } | BweKind::Remb { estimate, .. },
-            ) => {
-                return Some(Event::Estimate(estimate.as_u64()));
             }
             str0m::Event::ChannelOpen(..) => {
                 self.opened_channels += 1;
@@ -365,63 +377,6 @@ impl Peer {
             .copied()
     }
 
-    /// Sends a packet in a place of its kind. `at` is when it was recorded.
-    pub fn write(&mut self, place: usize, packet: &Packet, numbers: Numbers, at: Instant) {
-        let is_picture = packet.track.is_picture();
-        let tracks = self.tracks(is_picture);
-        let (Some(payload_type), Some(&mid)) = (tracks.payload_type, tracks.places.get(place))
-        else {
-            return;
-        };
-        let extensions = ExtensionValues {
-            audio_level: packet.level,
-            voice_activity: packet.level.map(|_| true),
-            video_orientation: packet.rotation.map(VideoOrientation::from),
-            ..ExtensionValues::default()
-        };
-        let mut write = RtpWrite::new(
-            payload_type,
-            numbers.seq.into(),
-            numbers.time,
-            at,
-            packet.payload.clone(),
-        )
-        .marker(packet.marker)
-        .nackable(is_picture)
-        .ext_vals(extensions);
-        if is_picture && let Ok(vp8) = Vp8Descriptor::parse(&packet.payload) {
-            let patch = |mask: u16| {
-                let patch = numbers
-                    .picture
-                    .map_or(vp8.patch(), |number| vp8.patch().picture_id(number & mask));
-                match numbers.base_picture {
-                    Some(number) => patch.tl0_pic_idx(number).build(),
-                    None => patch.build(),
-                }
-            };
-            // Some senders have room for only 7 bits.
-            let Ok(patch) = patch(0x7fff).or_else(|_| patch(0x7f)) else {
-                return;
-            };
-            write = write.vp8_patch(patch);
-        }
-        let unused = self
-            .unused_streams
-            .iter()
-            .position(|stream| stream.mid == mid);
-        let unused = unused.map(|index| self.unused_streams.swap_remove(index));
-        self.with(|rtc| {
-            let mut api = rtc.direct_api();
-            if let Some(UnusedStream { mid, ssrc, rtx }) = unused {
-                api.declare_stream_tx(ssrc, rtx, mid, None);
-            }
-            if let Some(stream) = api.stream_tx_by_mid(mid, None) {
-                stream.write_rtp(write);
-            }
-            Ok(())
-        });
-    }
-
     pub fn ask_for_key_frame(&mut self, track: Track, layer: usize) {
         let Some(mid) = self.mid_of(track) else {
             return;
@@ -434,15 +389,6 @@ impl Peer {
                     break;
                 }
             }
-            Ok(())
-        });
-    }
-
-    /// Lets the estimate grow: padding fills the line up to `least`, and probes try `desired`.
-    pub fn aim_at(&mut self, least: u64, desired: u64) {
-        self.with(|rtc| {
-            rtc.bwe()
-                .set_bitrate(Bitrate::bps(least), Bitrate::bps(desired));
             Ok(())
         });
     }

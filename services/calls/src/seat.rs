@@ -18,6 +18,8 @@ use crate::users::Ticket;
 /// The most of a seat's sound that passes, in bits a second. Voices go to all seats at any load, so
 /// one sender could otherwise fill the node's line.
 const SOUND_BITS: u64 = 320_000;
+/// With our headers, a larger payload would not fit into a packet of Ethernet.
+const PAYLOAD_BYTES: usize = 1_400;
 
 /// What has arrived from a seat.
 #[derive(Debug)]
@@ -59,10 +61,6 @@ pub struct Line {
     received: Received,
     pub voices: Vec<Place>,
     pub pictures: Vec<Place>,
-    /// Bits a second, if the client reports anything.
-    pub estimate: Option<u64>,
-    /// What the estimate was last told to aim at.
-    pub aim: (u64, u64),
     /// When a picture last shrank for lack of bandwidth.
     pub shrunk: Option<Instant>,
     pub lacks_bandwidth: bool,
@@ -82,12 +80,13 @@ pub struct ToldView {
 }
 
 impl Line {
-    pub fn new(connection: Connection, estimate: Option<u64>, now: Instant) -> Self {
+    pub fn new(connection: Connection, now: Instant) -> Self {
         let places = |is_picture| {
             connection
                 .peer()
                 .places(is_picture)
-                .map(Place::new)
+                .iter()
+                .map(|format| Place::new(format.mid.clone()))
                 .collect()
         };
         Self {
@@ -98,8 +97,6 @@ impl Line {
             prodded: None,
             sound: Allowance::new(SOUND_BITS, now),
             received: Received::default(),
-            estimate,
-            aim: (0, 0),
             shrunk: None,
             lacks_bandwidth: false,
             told_places: None,
@@ -210,8 +207,11 @@ impl Seat {
         }
     }
 
-    /// False for sound beyond its allowance.
+    /// False for a packet that is too large, and for sound beyond its allowance.
     pub fn admits(&mut self, packet: &Packet, now: Instant) -> bool {
+        if packet.payload.len() > PAYLOAD_BYTES {
+            return false;
+        }
         let bytes = packet.payload.len() + HEADER_BYTES;
         packet.track.is_picture()
             || (self.line.as_mut()).is_none_or(|line| line.sound.take(bytes, now))

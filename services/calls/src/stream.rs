@@ -1,12 +1,12 @@
 //! Makes one continuous RTP stream of whatever passes through a place.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::media::{Numbers, Packet, Source};
 
-/// A larger step of a sender's seq begins a new feed. Passed on, it could confuse the receiver's
-/// count of rollovers, and the place would stay silent also for later sources.
-const LARGEST_STEP: u64 = 1_000;
+/// A sender that skips more seqs within a second begins a new feed. Passed on, they could confuse the
+/// receiver's count of rollovers, and the place would stay silent also for later sources.
+const MOST_SKIPPED: u64 = 1_000;
 const PICTURE_MASK: u16 = 0x7fff;
 
 /// The packets that pass at present, and what is added to their numbers.
@@ -31,6 +31,8 @@ pub struct Stream {
     /// The highest numbers sent, and when that packet was recorded.
     last: Numbers,
     last_at: Option<Instant>,
+    /// When the present second began, and the seqs that were skipped in it.
+    skipped: Option<(Instant, u64)>,
 }
 
 impl Stream {
@@ -60,8 +62,8 @@ impl Stream {
             .as_ref()
             .filter(|feed| feed.source == source && feed.layer == packet.layer)
         {
-            is_fed =
-                feed.ssrc == packet.ssrc && seq <= feed.highest_seq.saturating_add(LARGEST_STEP);
+            let gap = seq.saturating_sub(feed.highest_seq).saturating_sub(1);
+            is_fed = feed.ssrc == packet.ssrc && (gap == 0 || self.allows_gap(gap, at));
             if !is_fed {
                 self.interrupt();
             }
@@ -103,6 +105,15 @@ impl Stream {
             self.last_at = Some(at);
         }
         Some(numbers)
+    }
+
+    fn allows_gap(&mut self, gap: u64, at: Instant) -> bool {
+        self.skipped
+            .take_if(|(since, _)| at - *since >= Duration::from_secs(1));
+        let (_, skipped) = self.skipped.get_or_insert((at, 0));
+        let is_allowed = gap <= MOST_SKIPPED - *skipped;
+        *skipped += if is_allowed { gap } else { 0 };
+        is_allowed
     }
 
     fn feed_from(&self, source: Source, packet: &Packet, at: Instant) -> Feed {

@@ -89,17 +89,19 @@ test("a call on a weak line", { timeout: 600_000 }, async (t) => {
     return looks;
   }
   const isLarge = (look) => look.height > CAMERA.height / 2;
+  const isSmall = (look) => look.height > 0 && !isLarge(look);
   const isMoreThanSlow = (looks) => lastAre(looks, 4, isLarge) && kbitOf(looks.slice(-4)) > SLOW_KBIT;
   await watch(t, "a picture that needs more than the slow line", isMoreThanSlow);
 
-  await t.test(`at ${SLOW_KBIT} kbit/s the picture shrinks or stops`, async (part) => {
+  await t.test(`at ${SLOW_KBIT} kbit/s the picture becomes small`, async (part) => {
     bob.computer.limit(SLOW_KBIT);
-    await watch(part, "a small picture or none", (looks) => lastAre(looks, 3, (look) => !isLarge(look)));
+    await watch(part, "a small picture", (looks) => lastAre(looks, 3, isSmall));
   });
 
   await t.test("then the voice has no gap", async (part) => {
     const looks = await watch(part, "1,000 packets of the voice", (looks) => total(looks, "packets") >= 1_000);
     assert.equal(total(looks, "lost"), 0, "lost packets of the voice");
+    assert.ok(looks.filter(isSmall).length > 0.75 * looks.length, "the small picture has stopped");
     // A busy processor also makes a browser conceal a little.
     assert.ok(total(looks, "concealed") < 0.02 * total(looks, "samples"), "2 % of the voice came too late");
   });

@@ -29,8 +29,6 @@ fn a_step_upwards_needs_a_reserve() {
         shares,
         Shares {
             layers: vec![Some(0)],
-            used: 80,
-            next_step: 370,
             desired: 1_800
         }
     );

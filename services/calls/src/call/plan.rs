@@ -16,10 +16,12 @@ use crate::speakers;
 
 /// After a picture has shrunk, none of that seat grows for this long.
 const RECOVERY: Duration = Duration::from_secs(3);
-/// Kept free for each voice, in bits a second with all headers.
+/// The least that is kept free for each voice, in bits a second with all headers.
 const VOICE_BITS: u64 = 56_000;
 /// The most that a seat gets, and what one gets that reports nothing about its line.
 const MOST_BITS: u64 = 8_000_000;
+/// A screen needs this much for each new slide, however little it sends in between.
+const SCREEN_BITS: u64 = 1_500_000;
 
 impl Call {
     pub(super) fn plan(&mut self, load: Load, now: Instant) {
@@ -65,7 +67,9 @@ impl Call {
             places::fill(&mut line.voices, &heard, &line.pictures);
             let offered = pictures.iter().filter(|(source, _)| is_for_it(source));
             let wanted = wanted_pictures(offered, seat.wanted.as_deref(), line.pictures.len());
-            show(line, &wanted, heard.len() as u64 * VOICE_BITS, load, now);
+            let measured = line.connection.egress.voice_rate(now);
+            let voice_bits = measured.max(heard.len() as u64 * VOICE_BITS);
+            show(line, &wanted, voice_bits, load, now);
             let unfed = line
                 .pictures
                 .iter()
@@ -184,7 +188,9 @@ fn show(
         _ => Growth::Nothing,
     };
     let mut bits = line
-        .estimate
+        .connection
+        .egress
+        .estimate()
         .unwrap_or(MOST_BITS)
         .min(MOST_BITS)
         .saturating_sub(voice_bits);
@@ -212,31 +218,29 @@ fn show(
         .zip(&shares.layers)
         .filter_map(|((source, ..), layer)| Some((*source, (*layer)?)))
         .collect();
+    let were_filled =
+        Vec::from_iter((0..line.pictures.len()).filter(|n| line.pictures[*n].source.is_some()));
     places::fill(&mut line.pictures, &shown, &line.voices);
-
-    // Without padding up to the next step, the estimate would never grow beyond what is sent.
-    let is_short = shares.next_step > 0 && load == Load::Light;
-    let least = if is_short {
-        shares.used + shares.next_step
-    } else {
-        0
-    };
-    let desired = if load == Load::Light {
-        shares.desired + shares.desired / 4
-    } else {
-        shares.used
-    };
-    // In coarse steps, since each rise starts a probe.
-    let coarse = |bits: u64| {
-        if bits == 0 {
-            0
-        } else {
-            (bits + voice_bits).next_multiple_of(100_000).min(MOST_BITS)
+    for place in were_filled {
+        if line.pictures[place].source.is_none() {
+            line.connection.egress.discard_pictures(place);
         }
-    };
-    let aim = (coarse(least), coarse(desired));
-    if aim != line.aim {
-        line.aim = aim;
-        line.connection.change().aim_at(aim.0, aim.1);
     }
+
+    // Probes cost bandwidth, so they look only for what the load allows.
+    let has_screen = wanted
+        .iter()
+        .any(|(source, ..)| source.track == Track::Screen);
+    let smallest = |wish: &Wish| wish.bits.into_iter().flatten().next();
+    let pictures = match load {
+        Load::Light if has_screen => shares.desired.max(SCREEN_BITS),
+        Load::Light => shares.desired,
+        Load::High => wishes.iter().filter_map(smallest).sum(),
+        Load::VoicesOnly | Load::Full => 0,
+    };
+    let desired = match pictures {
+        0 => 0,
+        bits => (bits + bits / 4 + voice_bits).min(MOST_BITS),
+    };
+    line.connection.egress.aim_at(desired, now);
 }

@@ -80,6 +80,10 @@ impl Routes {
         self.proven.iter().any(|route| route.theirs == theirs)
     }
 
+    pub fn joins(&self, theirs: SocketAddr, ours: SocketAddr) -> bool {
+        self.proven.iter().any(|route| route.joins(theirs, ours))
+    }
+
     /// Drops packets for which there is no proven route.
     pub fn send(&self, batch: Option<Batch>) {
         if let Some(batch) = batch
@@ -117,7 +121,7 @@ impl Routes {
     fn is_proven(&self, route: &Route) -> bool {
         matches!(route.way, Way::Relay(_))
             || (self.shared.doors.is_admitted(route.theirs, &self.door)
-                && (self.proven.iter()).any(|known| known.joins(route.theirs, route.ours)))
+                && self.joins(route.theirs, route.ours))
     }
 
     /// False if there is no room.
@@ -158,7 +162,7 @@ impl Routes {
             .signed(&self.client_key)
             .finish();
         self.shared
-            .send(&route.way, &Batch::of(route.ours, route.theirs, request));
+            .send(&route.way, &Batch::of(route.ours, route.theirs, &request));
         self.challenges.push(Challenge {
             transaction,
             route,

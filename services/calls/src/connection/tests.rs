@@ -230,7 +230,7 @@ fn one_run_sends_all_packets_that_are_due() {
             recorded: None,
             payload: [0; 40].into(),
         };
-        ends.connection.change().write(0, &packet, numbers, now);
+        ends.connection.egress.write(0, &packet, numbers, now, now);
     }
     ends.connection.run(now, &mut Vec::new());
     assert!(node.shared.stats(0).packets_out >= before + 20);

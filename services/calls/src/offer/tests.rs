@@ -13,7 +13,7 @@ fn candidates_go_and_places_get_their_pairs() {
          m=video 9|a=mid:2|a=msid:pair0 picture0|m=application 9|a=mid:3|"
     );
     assert_eq!(offer.mids, ["0", "1", "2"]);
-    assert!(offer.has_channel && !offer.allows_estimate);
+    assert!(offer.has_channel && offer.reported_mids.is_empty());
 }
 
 #[test]

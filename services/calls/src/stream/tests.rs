@@ -97,3 +97,11 @@ fn a_sender_cannot_make_the_seq_jump() {
     assert_eq!(seq(&mut stream, 0, packet(0, 30_000, false)), None);
     assert_eq!(seq(&mut stream, 0, packet(0, 60_000, true)), Some(2));
 }
+
+#[test]
+fn nor_can_it_do_so_in_many_small_steps() {
+    let (mut stream, now) = (Stream::default(), Instant::now());
+    let mut pass = |seq, at| stream.pass(ANN, 0, &packet(0, seq, true), at).unwrap().seq;
+    assert_eq!([0, 900, 1_800].map(|seq| pass(seq, now)), [1, 901, 902]);
+    assert_eq!(pass(2_700, now + Duration::from_secs(1)), 1_802);
+}

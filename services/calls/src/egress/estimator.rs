@@ -1,0 +1,258 @@
+//! Estimates the bandwidth to a client from its reports of each packet's arrival (transport-cc).
+//!
+//! A forwarder cannot change its rate gradually, as an encoder does. So the estimate follows a
+//! share of a rate that the line has delivered: when it was congested, or during a probe.
+
+mod congestion;
+mod probe;
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use congestion::{Congestion, Detector};
+use probe::Probe;
+
+/// What a line is assumed to take until it shows otherwise. All rates are bits a second.
+const FIRST_ESTIMATE: u64 = 1_000_000;
+const LEAST_ESTIMATE: u64 = 60_000;
+/// Percent of a delivered rate. The rest lets queues drain.
+const USABLE: u64 = 85;
+/// The pace on a line whose capacity is unknown, in percent of the estimate.
+const FREE_PACE: u64 = 250;
+/// Percent of the estimate, and milliseconds. After congestion the probes begin with the first,
+/// which hardly delays a voice on a full line. Each success leads to the next.
+const PROBES: [(u64, u64); 4] = [(130, 1_000), (130, 1_000), (160, 500), (200, 250)];
+/// The pause after congestion. It doubles with each probe that fails.
+const SHORTEST_PAUSE: Duration = Duration::from_secs(2);
+const LONGEST_PAUSE: Duration = Duration::from_secs(8);
+/// The estimate halves if so many packets, sent over so many microseconds, have had no report for
+/// this time. One lost report covers less.
+const OVERDUE_PACKETS: usize = 20;
+const OVERDUE_SPAN: i64 = 500_000;
+const OVERDUE: Duration = Duration::from_secs(2);
+/// Packets that wait for their report. A further one replaces the oldest.
+const UNREPORTED_PACKETS: usize = 8_192;
+/// On a calm line, only one burst of pictures in this time asks for a report, because a report costs
+/// the node as much as several packets...
+const SAMPLE_EVERY: Duration = Duration::from_millis(200);
+/// ...but all packets do for this long after a loss, a delay, or a report that is late.
+const VIGILANCE: Duration = Duration::from_secs(3);
+const LATE_REPORT: i64 = 500_000;
+/// The usual loss is an average over about so many packets.
+const LOSS_PACKETS: f64 = 200.0;
+
+/// What became of a packet.
+#[derive(Debug, Clone, Copy)]
+enum Fate {
+    /// Both in microseconds. `at` is by the client's clock, so `delay` includes the difference of
+    /// the two clocks, and only its changes have a meaning.
+    Arrived {
+        at: i64,
+        delay: i64,
+    },
+    Lost,
+    /// Its report was lost. It counts as delivered.
+    Unknown,
+}
+
+fn rate(bits: u64, micros: i64) -> u64 {
+    bits.saturating_mul(1_000_000) / micros.max(1).unsigned_abs()
+}
+
+#[derive(Debug)]
+pub struct Estimator {
+    estimate: u64,
+    /// The line has shown its limit, and no bold probe has passed since.
+    is_limited: bool,
+    /// When each packet left, in microseconds since `started`, and its bits.
+    unreported: VecDeque<(i64, u64)>,
+    next_seq: u64,
+    /// Of the packets without a transport seq. They count with the next one that has one.
+    unnumbered_bits: u64,
+    last_sample: Option<Instant>,
+    vigilant_until: Instant,
+    started: Instant,
+    detector: Detector,
+    /// The share of the packets that are lost between probes.
+    usual_loss: f64,
+    probe: Option<Probe>,
+    /// An index of [`PROBES`].
+    boldness: usize,
+    next_probe: Instant,
+    pause: Duration,
+}
+
+impl Estimator {
+    pub fn new(now: Instant) -> Self {
+        Self {
+            estimate: FIRST_ESTIMATE,
+            is_limited: false,
+            unreported: VecDeque::new(),
+            next_seq: 1,
+            unnumbered_bits: 0,
+            last_sample: None,
+            vigilant_until: now,
+            started: now,
+            detector: Detector::default(),
+            usual_loss: 0.0,
+            probe: None,
+            boldness: PROBES.len() - 1,
+            next_probe: now,
+            pause: SHORTEST_PAUSE,
+        }
+    }
+
+    pub fn estimate(&self) -> u64 {
+        self.estimate
+    }
+
+    /// How fast packets may leave. Never 0.
+    pub fn pace(&self) -> u64 {
+        match &self.probe {
+            Some(probe) if probe.is_sending() => probe.rate,
+            _ if self.is_limited => self.estimate * 100 / USABLE,
+            _ => self.estimate * FREE_PACE / 100,
+        }
+    }
+
+    /// Padding shall fill the line up to the pace.
+    pub fn is_probing(&self) -> bool {
+        self.probe.as_ref().is_some_and(Probe::is_sending)
+    }
+
+    fn micros(&self, now: Instant) -> i64 {
+        (now - self.started).as_micros() as i64
+    }
+
+    /// Asks for reports about all packets for a while.
+    pub fn alert(&mut self, now: Instant) {
+        self.vigilant_until = now + VIGILANCE;
+    }
+
+    /// Whether a packet that leaves now shall get a transport seq.
+    pub fn wants_report(&mut self, is_picture: bool, now: Instant) -> bool {
+        if is_picture
+            && self
+                .last_sample
+                .is_none_or(|last| last + SAMPLE_EVERY <= now)
+        {
+            self.last_sample = Some(now);
+        }
+        self.last_sample == Some(now) || now < self.vigilant_until || self.probe.is_some()
+    }
+
+    /// Notes a packet that leaves, and returns its transport seq if it is to have one.
+    pub fn register(&mut self, bits: u64, is_numbered: bool, now: Instant) -> Option<u16> {
+        self.unnumbered_bits += bits;
+        let bits = is_numbered.then(|| std::mem::take(&mut self.unnumbered_bits))?;
+        if self.unreported.len() == UNREPORTED_PACKETS {
+            self.unreported.pop_front();
+        }
+        self.unreported.push_back((self.micros(now), bits));
+        let seq = self.next_seq;
+        self.next_seq += 1;
+        if let Some(probe) = &mut self.probe {
+            probe.register(seq, now);
+        }
+        Some(seq as u16)
+    }
+
+    /// Notices missing reports, and starts a probe if the estimate is below `desired`.
+    pub fn aim_at(&mut self, desired: u64, voice_rate: u64, now: Instant) {
+        if (self.unreported.front()).is_some_and(|(sent, _)| sent + LATE_REPORT < self.micros(now))
+        {
+            self.alert(now);
+        }
+        let overdue = self.micros(now) - OVERDUE.as_micros() as i64;
+        let count = self.unreported.partition_point(|(sent, _)| *sent < overdue);
+        if count >= OVERDUE_PACKETS
+            && self.unreported[count - 1].0 - self.unreported[0].0 >= OVERDUE_SPAN
+        {
+            self.unreported.clear();
+            self.detector = Detector::default();
+            self.back_off(self.estimate / 2, now);
+        }
+        if let Some(probe) = self.probe.take_if(|probe| probe.until + OVERDUE < now) {
+            self.judge(&probe, now);
+        }
+        // Voices leave anyway. Below their rate, a probe would have no room for its padding.
+        self.estimate = self.estimate.max(voice_rate);
+        if self.probe.is_none() && self.estimate < desired && self.next_probe <= now {
+            let (percent, millis) = PROBES[self.boldness];
+            // Somewhat more than is desired, or each small rise would need another probe.
+            let rate = (self.estimate * percent / 100).min(desired * 110 / USABLE);
+            let until = now + Duration::from_millis(millis);
+            self.probe = Some(Probe::new(rate, self.next_seq, until, self.usual_loss));
+        }
+    }
+
+    /// `arrival` is in microseconds, or `None` for a lost packet. Only a packet's first report counts.
+    pub fn report(&mut self, seq: u16, arrival: Option<i64>, now: Instant) {
+        let oldest = self.next_seq - self.unreported.len() as u64;
+        let reported = oldest + u64::from(seq.wrapping_sub(oldest as u16));
+        if reported >= self.next_seq {
+            return;
+        }
+        if self.probe.is_none() {
+            self.usual_loss += (f64::from(arrival.is_none()) - self.usual_loss) / LOSS_PACKETS;
+        }
+        for seq in oldest..=reported {
+            let Some((sent, bits)) = self.unreported.pop_front() else {
+                return;
+            };
+            let fate = match arrival {
+                _ if seq < reported => Fate::Unknown,
+                Some(at) => Fate::Arrived {
+                    at,
+                    delay: at - sent,
+                },
+                None => Fate::Lost,
+            };
+            if !self.detector.is_calm(fate) {
+                self.alert(now);
+            }
+            if let Some(probe) = self.probe.take_if(|probe| probe.observe(seq, bits, fate)) {
+                self.judge(&probe, now);
+            }
+            if let Some(Congestion {
+                delivered,
+                is_severe,
+            }) = self.detector.observe(bits, fate)
+            {
+                // Others may fill the queue while we send little, so our rate can be far below our share.
+                let least = if is_severe { 0 } else { self.estimate / 2 };
+                self.back_off((delivered / 100 * USABLE).clamp(least, self.estimate), now);
+            }
+        }
+    }
+
+    fn judge(&mut self, probe: &Probe, now: Instant) {
+        let delivered = probe.delivered();
+        let usable = delivered.map_or(self.estimate, |rate| rate * USABLE / 100);
+        if delivered.is_some() && !probe.has_failed() {
+            self.estimate = self.estimate.max(usable);
+            if self.boldness + 1 < PROBES.len() {
+                self.boldness += 1;
+            } else {
+                (self.is_limited, self.pause) = (false, SHORTEST_PAUSE);
+            }
+            return;
+        }
+        // A line can fail the probe and still carry the estimate, and a stall makes it look too slow.
+        let is_confirmed = delivered.is_some_and(|rate| rate >= self.estimate);
+        let least = self.estimate / if is_confirmed { 1 } else { 2 };
+        // One that drops without a queue lets a burst pass first, and so looks too fast.
+        let most = if probe.has_queue() {
+            u64::MAX
+        } else {
+            self.estimate
+        };
+        self.back_off(usable.clamp(least, most), now);
+        self.pause = (self.pause * 2).min(LONGEST_PAUSE);
+    }
+
+    fn back_off(&mut self, estimate: u64, now: Instant) {
+        (self.estimate, self.is_limited) = (estimate.max(LEAST_ESTIMATE), true);
+        (self.probe, self.boldness, self.next_probe) = (None, 0, now + self.pause);
+    }
+}
