@@ -6,7 +6,7 @@ use anyhow::anyhow;
 use folkmoot_calls::simple_client::{Client as Peer, Setup, Track};
 use folkmoot_client::{Client, Code, Group, GroupId, NewGroup};
 use folkmoot_wire::proto::to_forwarder::What;
-use folkmoot_wire::proto::{WantedPicture, WantedPictures};
+use folkmoot_wire::proto::{CallSeat, WantedPicture, WantedPictures};
 use tokio::time::{Instant, sleep};
 
 use crate::peer::{self, Node};
@@ -56,6 +56,18 @@ struct Joined {
     seat: u64,
     /// When it asked for the seat.
     asked: Instant,
+}
+
+/// Real clients have processors of their own. So the thread of this one gets the lowest priority,
+/// which it inherits from the thread that starts it.
+fn connect_in_background(peer: &mut Peer, seat: &CallSeat) -> anyhow::Result<()> {
+    let connect = || {
+        #[cfg(target_os = "linux")]
+        rustix::process::nice(19)?;
+        Ok(peer.connect(seat)?)
+    };
+    std::thread::scope(|scope| scope.spawn(connect).join())
+        .map_err(|_| anyhow!("a client panicked"))?
 }
 
 /// One call, in a group of its own.
@@ -117,7 +129,7 @@ impl<'a> Audience<'a> {
         group.join(format!("member {member}")).await?;
         let (mut peer, asked) = (Peer::new(setup)?, Instant::now());
         let seat = group.join_call(self.seq, &offer_of(&peer), None).await?;
-        peer.connect(&seat)?;
+        connect_in_background(&mut peer, &seat)?;
         Ok(Joined {
             peer,
             seat: seat.seat,
