@@ -32,6 +32,8 @@ struct Layer {
 #[derive(Debug)]
 pub struct Layers {
     stopped_after: Duration,
+    /// Its sender says that it goes on, so no pause ends it.
+    pub is_held: bool,
     layers: [Layer; LAYERS],
 }
 
@@ -76,6 +78,7 @@ impl Layers {
         };
         Self {
             stopped_after,
+            is_held: false,
             layers: Default::default(),
         }
     }
@@ -107,7 +110,7 @@ impl Layers {
     fn has(&self, layer: usize, now: Instant) -> bool {
         self.layers[layer]
             .last_packet
-            .is_some_and(|last| now - last < self.stopped_after)
+            .is_some_and(|last| self.is_held || now - last < self.stopped_after)
     }
 
     pub fn choice(&self, now: Instant) -> Choice {

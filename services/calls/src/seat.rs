@@ -220,6 +220,10 @@ impl Seat {
     pub fn set_signals(&mut self, signals: OwnSignals) {
         self.is_silenced &= signals.microphone;
         self.signals = Some(signals);
+        // Some sources send nothing at all while a slide stands still.
+        if let Some(received) = self.received() {
+            received.tracks[Track::Screen as usize].is_held = signals.screen;
+        }
     }
 
     pub fn mute(&mut self) {

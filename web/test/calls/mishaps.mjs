@@ -4,11 +4,12 @@ import { randomBytes, randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "node:tls";
 import { promisify } from "node:util";
 import { step } from "../user.mjs";
 import { joinWith, runningCall, until } from "./chat_node.mjs";
-import { hears } from "./media.mjs";
+import { hears, statsOf, watches } from "./media.mjs";
 import { NODE_NAME } from "./network.mjs";
 import { hangUp, startScene } from "./scene.mjs";
 
@@ -30,6 +31,15 @@ function plugHeadsetIn() {
   navigator.mediaDevices.enumerateDevices = async () => [headset, ...(await list())];
   window.builtIn = window.peer.getSenders()[0].track;
   navigator.mediaDevices.dispatchEvent(new Event("devicechange"));
+}
+
+/** Runs in the page: its screen sends a frame only after `paint`. */
+function useCanvasAsScreen() {
+  const canvas = document.createElement("canvas");
+  let slide = 0;
+  window.paint = () => canvas.getContext("2d").fillText(slide, slide++, 50);
+  window.painting = setInterval(window.paint, 300);
+  navigator.mediaDevices.getDisplayMedia = async () => canvas.captureStream();
 }
 
 test("mishaps", { timeout: 900_000 }, async (t) => {
@@ -82,6 +92,20 @@ test("mishaps", { timeout: 900_000 }, async (t) => {
       "the new microphone",
     );
     await stillTalk();
+  });
+
+  await step("a slide that stands still stays, and the next one arrives", async () => {
+    const frames = async () => Math.max(...(await statsOf(bob, "inbound-rtp")).map((one) => one.framesDecoded ?? 0));
+    await ann.browser.value(`(${useCanvasAsScreen})()`);
+    await ann.press("Share the screen", ".call");
+    await watches(bob);
+    await ann.browser.value("clearInterval(painting)");
+    // Longer than the forwarder waits for a screen whose sender says nothing.
+    await sleep(13_000);
+    await bob.sees('document.querySelector(".call video")?.videoWidth > 0', "the slide");
+    const before = await frames();
+    await ann.browser.value("paint()");
+    await until("the next slide", async () => (await frames()) > before);
   });
 
   await step("noise at the UDP port gets no answer from the calls", async () => {

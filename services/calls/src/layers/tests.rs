@@ -42,3 +42,14 @@ fn an_early_need_for_a_key_frame_waits_or_is_met() {
     camera.count(0, 100, Some(180), now + KEY_FRAMES_EVERY);
     assert!(!camera.take_request(0, now + KEY_FRAMES_EVERY * 2));
 }
+
+#[test]
+fn a_still_screen_stays_while_its_sender_shares_it() {
+    let (mut screen, now) = (Layers::new(Track::Screen), Instant::now());
+    screen.count(0, 930, Some(720), now);
+    for is_held in [true, false] {
+        screen.is_held = is_held;
+        let layers = screen.choice(now + SCREEN_STOPPED * 100).bits;
+        assert_eq!(layers.map(|bits| bits.is_some()), [is_held, false, false]);
+    }
+}
