@@ -86,6 +86,7 @@ impl Layers {
     /// Notes a packet, with the height if it begins a key frame. True if the layer had stopped.
     pub fn count(&mut self, layer: usize, bytes: usize, height: Option<u32>, now: Instant) -> bool {
         let is_new = !self.has(layer, now);
+        let known_bits = self.bits(layer, now);
         let layer = &mut self.layers[layer];
         let since = layer.counted_since.filter(|_| !is_new);
         match since.map(|since| now - since) {
@@ -94,7 +95,7 @@ impl Layers {
                 if let Some(time) = time {
                     let bits = layer.bytes * 8_000 / time.as_millis() as u64;
                     // One key frame must not look like a new rate.
-                    layer.bits = Some(layer.bits.map_or(bits, |before| (2 * before + bits) / 3));
+                    layer.bits = Some(known_bits.map_or(bits, |before| (2 * before + bits) / 3));
                 }
                 (layer.counted_since, layer.bytes) = (Some(now), 0);
             }
@@ -113,11 +114,22 @@ impl Layers {
             .is_some_and(|last| self.is_held || now - last < self.stopped_after)
     }
 
+    /// A held layer that has long been still must not keep the bandwidth of its last movement.
+    fn bits(&self, layer: usize, now: Instant) -> Option<u64> {
+        let layer = &self.layers[layer];
+        let is_still = self.is_held && now - layer.last_packet? >= self.stopped_after;
+        if is_still {
+            Some(USUAL_BITS[0])
+        } else {
+            layer.bits
+        }
+    }
+
     pub fn choice(&self, now: Instant) -> Choice {
         Choice {
             bits: std::array::from_fn(|n| {
                 self.has(n, now)
-                    .then(|| self.layers[n].bits.unwrap_or(USUAL_BITS[n]))
+                    .then(|| self.bits(n, now).unwrap_or(USUAL_BITS[n]))
             }),
             heights: std::array::from_fn(|n| self.layers[n].height.unwrap_or(USUAL_HEIGHTS[n])),
         }

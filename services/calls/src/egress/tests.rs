@@ -154,6 +154,21 @@ fn a_missing_packet_is_sent_again_but_not_without_end() {
             (step + 1).min(RETRANSMISSION_BURST as u32 / 2_500)
         );
     }
+    let later = now + RETRANSMISSION_PAUSE * 50;
+    write(&mut egress, packet(Track::Camera, 0x1_0001, 1_000), later);
+    drain(&mut egress, later);
+    egress.receive(
+        Feedback::Missing {
+            ssrc: PICTURE,
+            seq: 1,
+        },
+        later,
+    );
+    assert_eq!(
+        sent(&mut egress, later),
+        [(RTX, 41)],
+        "new packets earn more"
+    );
     assert_eq!(ssrc_and_seq(&repeats[1]), (RTX, 2));
     let header_bytes = 16 + 4 * usize::from(repeats[1][15]);
     // A second encryption undoes the first.
@@ -161,6 +176,23 @@ fn a_missing_packet_is_sent_again_but_not_without_end() {
         .protect_rtp(repeats.remove(1), header_bytes, RTX, 2)
         .unwrap();
     assert_eq!(plain[header_bytes..][..5], [0xff, 0xff, 7, 7, 7]);
+}
+
+#[test]
+fn after_a_loss_also_voices_ask_for_a_report() {
+    let now = Instant::now();
+    let mut egress = egress(now);
+    for (seq, extension_words) in [(1, 0), (2, 1)] {
+        write(&mut egress, packet(Track::Microphone, seq, 60), now);
+        assert_eq!(drain(&mut egress, now)[0][15], extension_words);
+        egress.receive(
+            Feedback::Missing {
+                ssrc: PICTURE,
+                seq: 1,
+            },
+            now,
+        );
+    }
 }
 
 #[test]

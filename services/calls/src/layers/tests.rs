@@ -50,6 +50,6 @@ fn a_still_screen_stays_while_its_sender_shares_it() {
     for is_held in [true, false] {
         screen.is_held = is_held;
         let layers = screen.choice(now + SCREEN_STOPPED * 100).bits;
-        assert_eq!(layers.map(|bits| bits.is_some()), [is_held, false, false]);
+        assert_eq!(layers, [is_held.then_some(USUAL_BITS[0]), None, None]);
     }
 }
