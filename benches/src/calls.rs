@@ -3,6 +3,7 @@
 
 mod audience;
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -12,7 +13,7 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use crate::flags::Common;
-use crate::machine::{Cores, Machine, Meter};
+use crate::machine::{Cores, Machine, Meter, pin_this_thread};
 use crate::peer::{self, Cluster, Peer};
 use crate::progress::Progress;
 use crate::run::{self, Clean};
@@ -73,13 +74,9 @@ struct Commits {
     mbit: Spread,
 }
 
-/// Measures and prints. The node is not pinned, because it gives calls half of its cores.
+/// Measures and prints.
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
-    let cores = Cores {
-        server: None,
-        generator: None,
-        ..Cores::choose()?
-    };
+    let cores = Cores::choose()?;
     folkmoot_ops::open_files::raise()?;
     let report = run::until_interrupted(Box::pin(measure(options, cores)))?;
     match options.common.json {
@@ -131,31 +128,46 @@ fn spread(runs: &[f64]) -> anyhow::Result<Spread> {
     Spread::of(runs).context("no run")
 }
 
+/// A new node in that folder, with its users.
+async fn start_node(
+    options: &Options,
+    folder: &Path,
+    core: Option<usize>,
+) -> anyhow::Result<(Cluster, Members)> {
+    let mut product = peer::Folkmoot::new(options.common.folkmoot.clone())?.with_shards(1);
+    product.prepare().await?;
+    std::fs::create_dir_all(folder)?;
+    let setup = peer::Setup::of_one(folder.to_owned(), core);
+    let cluster = Cluster::start(&product, &setup, Vec::new()).await?;
+    let members = Members::connect(&cluster.nodes[0], options.viewers.into()).await?;
+    Ok((cluster, members))
+}
+
 async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     let folder = run::folder(options.common.data.as_deref())?;
     let data = folder.path().join("servers");
-    let mut product = peer::Folkmoot::new(options.common.folkmoot.clone())?.with_shards(1);
-    product.prepare().await?;
-    std::fs::create_dir(&data)?;
     let _clean = Clean(&data);
-    let setup = peer::Setup::of_one(data.clone(), None);
-    let cluster = Cluster::start(&product, &setup, Vec::new()).await?;
-    let viewers = usize::from(options.viewers);
-    let members = Members::connect(&cluster.nodes[0], viewers).await?;
     let progress = Progress::show(3);
 
+    // This node is not pinned, because it gives calls half of its cores.
+    progress.step("commits beside full calls");
+    let (cluster, members) = start_node(options, &data.join("commits"), None).await?;
+    let commits = commits(options, &members).await?;
+    drop(members);
+    cluster.stop().await?;
+
+    cores.generator.map(pin_this_thread).transpose()?;
+    let (cluster, members) = start_node(options, &data.join("packets"), cores.server).await?;
     let mut costs = Vec::new();
     let mut waits = Vec::new();
     for has_voice in [false, true] {
         progress.step("the cost of a packet");
         let mut audience = Audience::start(&members, 1, has_voice).await?;
-        for _ in 0..viewers {
+        for _ in 0..options.viewers {
             waits.push(audience.add_viewer().await?.as_secs_f64() * 1_000.0);
         }
         costs.push(cost(options, &audience, &cluster, cores).await?);
     }
-    progress.step("commits beside full calls");
-    let commits = commits(options, &members).await?;
     cluster.stop().await?;
     Ok(Report {
         machine: Machine::here(&cores, folder.path()),
