@@ -32,7 +32,7 @@ struct Layer {
 #[derive(Debug)]
 pub struct Layers {
     stopped_after: Duration,
-    /// Its sender says that it goes on, so no pause ends it.
+    /// The sender still shares the track, so a pause does not count as a stop.
     pub is_held: bool,
     layers: [Layer; LAYERS],
 }

@@ -2,7 +2,8 @@ use super::*;
 
 const RTP_HEADER: &str = "806000010000000201020304";
 const RTCP: &str = "81ce00020102030405060708";
-/// What libsrtp makes of both as a DTLS client whose keying material is 0, 1, 2…; the RTP after one rollover.
+/// libsrtp has protected both packets as a DTLS client with the keying material 0, 1, 2…
+/// The RTP packet comes after one rollover.
 const EXAMPLES: [(SrtpProfile, &str, &str); 3] = [
     (
         SrtpProfile::AES128_CM_SHA1_80,
