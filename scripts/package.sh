@@ -14,8 +14,8 @@ if [ -n "$program" ]; then
     echo "==> FOLKMOOT is set: packing $program instead of an optimised build"
 else
     [ "$(uname -m)" != x86_64 ] || scripts/wasm.sh --check
-    cargo build --locked --profile dist --package folkmoot-node --bin folkmoot
-    program="$(scripts/target-dir.sh)/dist/folkmoot"
+    scripts/pgo/build.sh
+    program="$(scripts/target-dir.sh)/pgo/dist/folkmoot"
 fi
 if [ "$("$program" --version)" != "folkmoot $version" ]; then
     echo "$program is not folkmoot $version: nothing was packed." >&2

@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Prints the path of an llvm-profdata that has the LLVM version of rustc.
+# Unless rustup has it, installs it from conda-forge into the folder of tools, once.
+set -euo pipefail
+version=$(rustc --version --verbose | sed -n 's/^LLVM version: \([0-9]*\.[0-9]*\).*/\1/p')
+tools="$("$(dirname "$0")/../tools-dir.sh")/llvm-$version"
+for folder in "$(dirname "$(rustc --print target-libdir)")" "$tools"; do
+    if [ -x "$folder/bin/llvm-profdata" ]; then
+        echo "$folder/bin/llvm-profdata"
+        exit
+    fi
+done
+if ! command -v micromamba >/dev/null; then
+    echo "llvm-profdata is missing: run \`rustup component add llvm-tools\`, or install micromamba." >&2
+    exit 1
+fi
+echo "==> Installing the tools of LLVM $version into $tools" >&2
+micromamba create --quiet --yes --prefix "$tools" --channel conda-forge "llvm-tools=$version" >&2
+echo "$tools/bin/llvm-profdata"
