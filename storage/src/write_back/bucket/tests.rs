@@ -27,6 +27,24 @@ fn writes() -> impl Strategy<Value = Vec<(Vec<u8>, Option<Vec<u8>>)>> {
     prop::collection::vec((key(), value), 0..4 * RUN_MAX)
 }
 
+#[test]
+fn a_range_removes_exactly_its_keys_at_each_border_of_a_run() {
+    let key = |number: usize| [&[7; 16][..], &number.to_be_bytes()].concat();
+    let count = 3 * RUN_MAX;
+    for first in 0..count {
+        for end in [first + 1, first + RUN_MAX] {
+            let (mut bucket, mut records) = (Bucket::default(), Records::default());
+            for number in 0..count {
+                bucket.set(&mut records, &key(number), None);
+            }
+            bucket.remove(&records, (&key(first), &key(end)));
+            let left = bucket.iter().map(|record| records.key(*record).to_vec());
+            let expected = (0..first).chain(end..count).map(key);
+            assert!(left.eq(expected), "{first}..{end}");
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(100))]
 
