@@ -13,8 +13,8 @@ counts=$folder/counts
 profile=$folder/folkmoot.profdata
 llvm_profdata=$(scripts/pgo/ensure-profdata.sh)
 # Cargo would take the crates of another run's step for its own.
-mkdir -p "$folder"
-exec 9>"$folder/lock"
+mkdir -p "$(dirname "$folder")"
+exec 9>"$folder.lock"
 flock 9
 
 # The way of a message. Code of these packages that the training does not run becomes small instead
@@ -36,6 +36,14 @@ compile() {
         cargo build "${flags[@]}" --package folkmoot-node --bin folkmoot
 }
 
+# Ends unless the step $1 has left the file $2.
+require() {
+    if [ ! -f "$2" ]; then
+        echo "$2 is missing: run the step \`$1\` first." >&2
+        exit 1
+    fi
+}
+
 instrument() {
     rm -f "$profile"
     compile "-Cprofile-generate=$counts"
@@ -45,10 +53,12 @@ instrument() {
 
 load() {
     echo "    folkmoot-bench $*"
-    "$bench" "$@" --folkmoot "$instrumented" >/dev/null
+    # A node that outlives the load must not keep the lock.
+    "$bench" "$@" --folkmoot "$instrumented" >/dev/null 9>&-
 }
 
 train() {
+    require instrument "$instrumented"
     if [ -z "$bench" ]; then
         cargo build --locked --package folkmoot-bench --bin folkmoot-bench
         bench="$(scripts/target-dir.sh)/debug/folkmoot-bench"
@@ -75,6 +85,7 @@ train() {
 }
 
 optimize() {
+    require train "$profile"
     compile "-Cprofile-use=$profile"
     if grep --quiet --text __llvm_prf_cnts "$program"; then
         rm "$program"

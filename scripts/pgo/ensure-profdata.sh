@@ -4,6 +4,9 @@
 set -euo pipefail
 version=$(rustc --version --verbose | sed -n 's/^LLVM version: \([0-9]*\.[0-9]*\).*/\1/p')
 tools="$("$(dirname "$0")/../tools-dir.sh")/llvm-$version"
+mkdir -p "$(dirname "$tools")"
+exec 9>"$tools.lock"
+flock 9
 for folder in "$(dirname "$(rustc --print target-libdir)")" "$tools"; do
     if [ -x "$folder/bin/llvm-profdata" ]; then
         echo "$folder/bin/llvm-profdata"
