@@ -344,6 +344,13 @@ pub const SESSIONS_MAX: usize = 100_000;
 /// ...and if more clients than this are receiving this answer, further ones are
 /// disconnected.
 pub const TURNED_AWAY: usize = 1_024;
+/// UDP sockets of a node for QUIC. Beyond it: the node does not start. The sockets divide 2²⁴
+/// connection ids among them, and each part must suffice for all connections, with 8 ids each.
+pub const QUIC_SOCKETS_MAX: usize = 16;
+/// Datagrams that wait for the endpoint of one such socket after they have arrived at another...
+pub const QUIC_PASSED_QUEUE: usize = 4_096;
+/// ...and the bytes of each, a little more than peers may send. Beyond them: the datagram is lost.
+pub const QUIC_PASSED_BYTES: usize = 1_500;
 /// Maximum number of active groups in a session. Beyond it: `invalid`.
 pub const ACTIVE_GROUPS_MAX: usize = 1_000;
 /// Maximum number of passive groups in a session. Further groups get no bumps.

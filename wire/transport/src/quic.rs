@@ -1,4 +1,4 @@
-//! QUIC: one UDP socket that accepts clients, nodes and joining nodes, distinguished by
+//! QUIC: one UDP port that accepts clients, nodes and joining nodes, distinguished by
 //! ALPN, and that also opens connections.
 //!
 //! The server sends one byte on a one-way stream to a node or joining node that it has
@@ -11,6 +11,7 @@ mod dial;
 mod early;
 mod options;
 mod shared;
+mod sockets;
 mod stream;
 mod tcp;
 #[cfg(test)]
@@ -24,8 +25,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_wire::Code;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
-use quinn::{Runtime, TokioRuntime, TransportConfig, VarInt};
-use socket2::SockRef;
+use quinn::{TokioRuntime, TransportConfig, VarInt};
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::AbortHandle;
 
@@ -33,6 +33,7 @@ pub use demux::OtherDatagrams;
 pub use options::{QuicOptions, TCP_STALL};
 pub use tcp::{NodeAcceptor, NodeTcp, prepare_socket};
 
+use self::sockets::Endpoints;
 use crate::error::{Result, TransportError};
 use crate::pki::{NodeIdentity, PkiError};
 use crate::port::{Connection, Listener};
@@ -40,9 +41,6 @@ use crate::tls::{self, EdgeCertificate, Trust};
 
 /// Number of connections with a completed handshake that wait to be accepted.
 const ACCEPTED_QUEUE: usize = 64;
-/// Size of the socket's receive buffer. The system drops datagrams that do not fit, which
-/// slows the sender down. Systems start with a buffer of about 200 KB.
-const SOCKET_BYTES: usize = 4 * 1024 * 1024;
 /// How long closing waits until the peers have learned of it.
 const CLOSE_WAIT: Duration = Duration::from_secs(3);
 
@@ -79,10 +77,10 @@ impl QuicConfig {
 /// A bound QUIC endpoint: a [`Listener`], if it accepts connections, and a
 /// [`Dial`](crate::Dial). Dropping it stops new connections; existing ones continue.
 pub struct QuicEndpoint {
-    endpoint: quinn::Endpoint,
+    endpoints: Arc<Endpoints>,
     local: SocketAddr,
     accepted: Mutex<mpsc::Receiver<Arc<dyn Connection>>>,
-    accepting: Option<AbortHandle>,
+    accepting: Vec<AbortHandle>,
     node: Option<quinn::ClientConfig>,
     client: Option<quinn::ClientConfig>,
     tcp: Option<Arc<NodeTcp>>,
@@ -112,18 +110,16 @@ impl QuicEndpoint {
     /// Uses a bound socket instead of [`QuicConfig::bind`].
     ///
     /// # Errors
-    /// If a certificate is unusable.
+    /// If a certificate is unusable, or the system refuses further sockets.
     pub fn on(socket: UdpSocket, config: QuicConfig) -> Result<Arc<Self>> {
         let QuicConfig {
             bind,
             edge,
             identity,
             trust,
-            options,
+            mut options,
         } = config;
-        if identity.is_some() {
-            make_room(&socket);
-        }
+        options.sockets = sockets::count(options.sockets, identity.is_some());
         let serves = edge.is_some() || identity.is_some();
         let server = serves
             .then(|| server_config(edge.as_ref(), identity.as_deref(), &options))
@@ -152,28 +148,16 @@ impl QuicEndpoint {
             addr: bind,
             reason: error.to_string(),
         };
-        let mut socket = TokioRuntime.wrap_udp_socket(socket).map_err(failed)?;
-        if let Some(others) = options.other_datagrams.clone() {
-            socket = Arc::new(demux::SharedSocket { socket, others });
-        }
-        let endpoint = quinn::Endpoint::new_with_abstract_socket(
-            options::endpoint(
-                identity.as_deref().map(NodeIdentity::reset_secret),
-                &options,
-            ),
-            server,
-            socket,
-            Arc::new(TokioRuntime),
-        )
-        .map_err(failed)?;
-        let local = endpoint.local_addr().map_err(failed)?;
+        let local = socket.local_addr().map_err(failed)?;
+        let secret = identity.as_deref().map(NodeIdentity::reset_secret);
+        let endpoints = Endpoints::on(socket, secret, server, &options).map_err(failed)?;
         let (tx, rx) = mpsc::channel(ACCEPTED_QUEUE);
-        let accepting = serves.then(|| {
-            let task = accept::run(endpoint.clone(), options.clone(), tcp.clone(), tx);
-            tokio::spawn(task).abort_handle()
-        });
+        let accepting = match serves {
+            true => accept::start(&endpoints, &options, tcp.as_ref(), &tx),
+            false => Vec::new(),
+        };
         Ok(Arc::new(Self {
-            endpoint,
+            endpoints,
             local,
             accepted: Mutex::new(rx),
             accepting,
@@ -200,9 +184,9 @@ impl QuicEndpoint {
             quinn::Endpoint::new(config, None, socket, Arc::new(TokioRuntime)).map_err(failed)?;
         Ok(Arc::new(Self {
             local: endpoint.local_addr().map_err(failed)?,
-            endpoint,
+            endpoints: Endpoints::new(vec![endpoint]),
             accepted: Mutex::new(mpsc::channel(1).1),
-            accepting: None,
+            accepting: Vec::new(),
             node: None,
             client: self.client.clone(),
             tcp: None,
@@ -220,15 +204,13 @@ impl QuicEndpoint {
     /// Number of open connections in both directions.
     #[must_use]
     pub fn open_connections(&self) -> usize {
-        self.endpoint.open_connections()
+        self.endpoints.open_connections()
     }
 }
 
 impl Drop for QuicEndpoint {
     fn drop(&mut self) {
-        if let Some(accepting) = &self.accepting {
-            accepting.abort();
-        }
+        self.accepting.iter().for_each(AbortHandle::abort);
     }
 }
 
@@ -244,22 +226,12 @@ impl Listener for QuicEndpoint {
 
     async fn close(&self) {
         let code = VarInt::from_u32(Code::Draining as u32);
-        self.endpoint
-            .close(code, Code::Draining.message().as_bytes());
-        if let Some(accepting) = &self.accepting {
-            accepting.abort();
+        for endpoint in self.endpoints.all() {
+            endpoint.close(code, Code::Draining.message().as_bytes());
         }
+        self.accepting.iter().for_each(AbortHandle::abort);
         // Unreachable peers do not delay this any longer.
-        let _ = tokio::time::timeout(CLOSE_WAIT, self.endpoint.wait_idle()).await;
-    }
-}
-
-/// Enlarges the receive buffer as far as the system allows.
-fn make_room(socket: &UdpSocket) {
-    let socket = SockRef::from(socket);
-    let bytes = socket.recv_buffer_size();
-    if bytes.is_ok_and(|bytes| bytes < SOCKET_BYTES) {
-        let _ = socket.set_recv_buffer_size(SOCKET_BYTES);
+        let _ = tokio::time::timeout(CLOSE_WAIT, sockets::wait_idle(self.endpoints.all())).await;
     }
 }
 
@@ -276,9 +248,10 @@ fn server_config(
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config
         .transport_config(Arc::new(options::server(options)))
-        .max_incoming(options.handshakes)
+        // quinn counts these for each socket.
+        .max_incoming(options.handshakes.div_ceil(options.sockets))
         .incoming_buffer_size(64 * 1024)
-        .incoming_buffer_size_total(8 * 1024 * 1024);
+        .incoming_buffer_size_total(8 * 1024 * 1024 / options.sockets as u64);
     Ok(config)
 }
 

@@ -9,27 +9,54 @@ use futures_util::future::OptionFuture;
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connecting, ConnectionError, Incoming, VarInt, ZeroRttAccepted};
 use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::task::AbortHandle;
 use tokio::time::{Instant, timeout_at};
 
 use super::connection::QuicConnection;
 use super::options::{QuicOptions, raise_to_node};
 use super::shared::{ACCEPTED, certificate};
+use super::sockets::Endpoints;
 use super::tcp::NodeTcp;
 use super::web_transport;
 use crate::origin::Origins;
 use crate::pki::{NodeName, PkiError};
 use crate::port::{Connection, PeerKind};
 
-pub(super) async fn run(
+/// Starts a task for each endpoint. The limits hold for all of them together.
+pub(super) fn start(
+    endpoints: &Arc<Endpoints>,
+    options: &QuicOptions,
+    tcp: Option<&Arc<NodeTcp>>,
+    accepted: &mpsc::Sender<Arc<dyn Connection>>,
+) -> Vec<AbortHandle> {
+    let handshakes = Arc::new(Semaphore::new(options.handshakes));
+    let origins = Arc::new(Origins::default());
+    let start = |endpoint: &quinn::Endpoint| {
+        let task = run(
+            endpoint.clone(),
+            endpoints.clone(),
+            handshakes.clone(),
+            origins.clone(),
+            options.clone(),
+            tcp.cloned(),
+            accepted.clone(),
+        );
+        tokio::spawn(task).abort_handle()
+    };
+    endpoints.all().iter().map(start).collect()
+}
+
+async fn run(
     endpoint: quinn::Endpoint,
+    endpoints: Arc<Endpoints>,
+    handshakes: Arc<Semaphore>,
+    origins: Arc<Origins>,
     options: QuicOptions,
     tcp: Option<Arc<NodeTcp>>,
     accepted: mpsc::Sender<Arc<dyn Connection>>,
 ) {
-    let handshakes = Arc::new(Semaphore::new(options.handshakes));
-    let origins = Arc::new(Origins::default());
     while let Some(incoming) = endpoint.accept().await {
-        if endpoint.open_connections() >= options.connections {
+        if endpoints.open_connections() >= options.connections {
             incoming.refuse();
             continue;
         }

@@ -16,8 +16,8 @@ const FIXED_BIT: u8 = 0x40;
 
 /// Takes the datagrams on the socket of QUIC that belong to other protocols.
 pub trait OtherDatagrams: Debug + Send + Sync + 'static {
-    /// Must not wait: all QUIC of the node passes the same task. `to`: the address of this machine at
-    /// which the datagram has arrived, if the system tells it.
+    /// Must not wait: all QUIC of a socket passes the same task. Several sockets may call it at once.
+    /// `to`: the address of this machine at which the datagram has arrived, if the system tells it.
     fn receive(&self, from: SocketAddr, to: Option<IpAddr>, datagram: &[u8]);
 }
 
@@ -29,13 +29,28 @@ pub(super) struct SharedSocket {
 }
 
 /// Passes the datagrams of other protocols to `other`, and moves those of QUIC to the front. Returns
-/// their length. The system joins the datagrams of one sender: all but the last have `stride` bytes.
+/// their length.
 fn keep_quic(joined: &mut [u8], stride: usize, mut other: impl FnMut(&[u8])) -> usize {
+    retain(joined, stride, |datagram| {
+        let is_quic = datagram[0] & FIXED_BIT != 0;
+        if !is_quic {
+            other(datagram);
+        }
+        is_quic
+    })
+}
+
+/// Moves the datagrams to keep to the front, and returns their length. The system joins the
+/// datagrams of one sender: all but the last have `stride` bytes. `keep` gets no empty one.
+pub(super) fn retain(
+    joined: &mut [u8],
+    stride: usize,
+    mut keep: impl FnMut(&[u8]) -> bool,
+) -> usize {
     let (stride, mut kept) = (stride.max(1), 0);
     for start in (0..joined.len()).step_by(stride) {
         let end = joined.len().min(start + stride);
-        if joined[start] & FIXED_BIT == 0 {
-            other(&joined[start..end]);
+        if !keep(&joined[start..end]) {
             continue;
         }
         if kept < start {

@@ -34,7 +34,8 @@ impl QuicEndpoint {
         addr: SocketAddr,
         server_name: &str,
     ) -> Result<quinn::Connecting> {
-        self.endpoint
+        self.endpoints
+            .for_dial()
             .connect_with(config, addr, server_name)
             .map_err(|error| TransportError::Unreachable {
                 addr,

@@ -60,6 +60,9 @@ pub struct QuicOptions {
     pub handshakes: usize,
     /// Maximum number of connections; further ones are rejected.
     pub connections: usize,
+    /// Number of UDP sockets on the port, at most [`limits::QUIC_SOCKETS_MAX`]. Only a node on Linux
+    /// uses more than one.
+    pub sockets: usize,
     /// Deadline for the handshake of an incoming connection.
     pub handshake_deadline: Duration,
     /// Deadline for opening a connection.
@@ -88,6 +91,7 @@ impl Default for QuicOptions {
             frames: FrameLimits::default(),
             handshakes: 512,
             connections: limits::SESSIONS_MAX + 10_000,
+            sockets: 1,
             handshake_deadline: Duration::from_secs(10),
             dial_deadline: Duration::from_secs(5),
             tcp_stall: TCP_STALL,
@@ -100,7 +104,7 @@ impl Default for QuicOptions {
     }
 }
 
-/// Minimum time between two stateless resets. After a restart, the node answers each
+/// Minimum time between two stateless resets of a socket. After a restart, the node answers each
 /// packet of an earlier connection with one, and it may have had thousands of
 /// connections.
 const RESET_EVERY: Duration = Duration::from_millis(1);
@@ -118,12 +122,7 @@ pub(super) fn endpoint(secret: Option<&[u8; 32]>, options: &QuicOptions) -> Endp
         return config;
     };
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
-    // Packets of earlier connections are recognized by their connection ids. These
-    // contain a hash, so its key must survive a restart too.
-    let tag = hmac::sign(&key, b"connection ids");
-    let mut number = [0; 8];
-    number.copy_from_slice(&tag.as_ref()[..8]);
-    let ids = u64::from_le_bytes(number);
+    let ids = id_key(secret);
     let mut config = EndpointConfig::new(Arc::new(key));
     config
         .cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(ids)))
@@ -131,6 +130,16 @@ pub(super) fn endpoint(secret: Option<&[u8; 32]>, options: &QuicOptions) -> Endp
         // Calls share the socket.
         .grease_quic_bit(false);
     config
+}
+
+/// Packets of earlier connections are recognized by their connection ids. These contain a hash,
+/// so its key must survive a restart too.
+pub(super) fn id_key(secret: &[u8; 32]) -> u64 {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
+    let tag = hmac::sign(&key, b"connection ids");
+    let mut number = [0; 8];
+    number.copy_from_slice(&tag.as_ref()[..8]);
+    u64::from_le_bytes(number)
 }
 
 fn idle(after: Duration) -> Option<IdleTimeout> {
