@@ -289,6 +289,7 @@ async fn open(
         identity: Some(node_identity),
         trust: None,
         options: QuicOptions {
+            sockets: config.quic_sockets()?,
             other_datagrams: calls.clone().map(|calls| calls as _),
             ..QuicOptions::default()
         },

@@ -23,6 +23,7 @@ use folkmoot_dns::{Zone, ZoneError};
 use folkmoot_outgoing::{InvalidNetwork, Networks};
 use folkmoot_steering::{Location, LocationError};
 use folkmoot_transport::pki::NodeName;
+use folkmoot_wire::limits::QUIC_SOCKETS_MAX;
 use folkmoot_wire::proto::SurvivalGoal;
 
 use crate::survival;
@@ -211,6 +212,7 @@ impl Config {
         }
         self.admin_login()?;
         self.reserve()?;
+        self.quic_sockets()?;
         self.local_http()?;
         self.app()?;
         self.accounts()?;
@@ -374,6 +376,21 @@ impl Config {
     pub fn reserve(&self) -> Result<Option<u64>, ConfigError> {
         let bytes = |_| Ok(u64::from(self.number("reserve_mb")?) * 1_000_000);
         self.optional("reserve_mb").map(bytes).transpose()
+    }
+
+    /// The number of UDP sockets for QUIC.
+    ///
+    /// # Errors
+    /// When the value is not a whole number from 1 to [`QUIC_SOCKETS_MAX`].
+    pub fn quic_sockets(&self) -> Result<usize, ConfigError> {
+        let Some(text) = self.optional("quic_sockets") else {
+            let cores = std::thread::available_parallelism().map_or(1, usize::from);
+            return Ok((cores / 8).clamp(1, QUIC_SOCKETS_MAX));
+        };
+        match text.parse::<usize>() {
+            Ok(count @ 1..=QUIC_SOCKETS_MAX) => Ok(count),
+            _ => Err(self.invalid("quic_sockets", "a whole number from 1 to 16")),
+        }
     }
 
     /// Checks the keys of the chat app.

@@ -64,6 +64,11 @@ pub const KEYS: &[Key] = &[
         "127.0.0.1:7443",
         "address for clients and nodes: QUIC (UDP) and HTTPS (TCP)",
     ),
+    key(
+        "quic_sockets",
+        "",
+        "number of UDP sockets on the port of `listen`, 1 to 16; only Linux uses more than one; default: one for each 8 cores",
+    ),
     key("gossip", "127.0.0.1:7444", "address for gossip (UDP)"),
     key(
         "admin",
