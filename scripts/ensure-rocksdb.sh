@@ -37,6 +37,9 @@ flags=(-std=c++20 -fPIC -fno-omit-frame-pointer -w -include cstdint
     -DNDEBUG -DLZ4=1 -DZSTD=1 -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION
     -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT
     -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT)
+# With -fPIC alone, GCC inlines no exported function. Folkmoot reads none of RocksDB's counters for
+# each thread.
+flags+=(-fno-semantic-interposition -DNPERF_CONTEXT -DNIOSTATS_CONTEXT)
 # Checksums use the processor's instructions. Nothing else does, so that the
 # program can still say on an older processor what it lacks.
 case "$(uname -m)" in
