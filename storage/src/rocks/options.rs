@@ -59,7 +59,7 @@ pub struct RocksOptions {
     /// Size of all WAL files, in bytes. Beyond it the tables that need the oldest file are
     /// written to disk.
     pub wal_bytes: u64,
-    /// Number of concurrent flushes and compactions.
+    /// Number of concurrent flushes and compactions. By default, one for each two cores, from 2 to 16.
     pub background_jobs: i32,
     /// Number of files that stay open.
     pub open_files: i32,
@@ -67,11 +67,12 @@ pub struct RocksOptions {
 
 impl Default for RocksOptions {
     fn default() -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
             cache_bytes: 256 * MIB,
             write_buffer_bytes: 128 * MIB,
             wal_bytes: 128 * MIB as u64,
-            background_jobs: 2,
+            background_jobs: (cores / 2).clamp(2, 16) as i32,
             open_files: 1_000,
         }
     }
