@@ -135,6 +135,20 @@ fn cursors_only_move_forward_and_not_past_the_head() {
 }
 
 #[test]
+fn a_late_mark_does_not_undo_the_cursor_of_a_message() {
+    let mut home = chatting();
+    for seq in [8, 10] {
+        // Changes nothing, but brings the row into the cache.
+        read(&mut home, user(1), 3);
+        home.say(group(1), user(1));
+        home.say(group(1), user(1));
+        read(&mut home, user(1), seq - 1);
+        assert_eq!(cursor(&home, user(1)).map(|cursor| cursor.seq), Some(seq));
+        check_laws(&*home.store);
+    }
+}
+
+#[test]
 fn only_members_have_cursors_and_invalid_ones_are_skipped() {
     let mut home = chatting();
     let change = |user: UserId, seq| CursorChange {
