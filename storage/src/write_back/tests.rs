@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 use tokio::time::sleep;
 
-use super::{CheckpointOptions, FROZEN_MAX, WriteBack};
+use super::{BYTES_PER_GROUP, CheckpointOptions, FROZEN_MAX, WriteBack};
 use crate::conformance::Harness;
 use crate::model_tests::{Step, batch, everything, step};
 use crate::{
@@ -149,6 +149,25 @@ fn a_checkpoint_writes_only_the_last_value() {
     store.sync().unwrap();
     assert_eq!(disk.writes(), 1);
     assert_eq!(disk.get(Table::Heads, b"head").unwrap().unwrap(), "999");
+}
+
+#[test]
+fn values_of_any_size_pass_a_checkpoint() {
+    let (store, disk) = open(CheckpointOptions::default());
+    let model = MemStore::new();
+    let lengths = [0, 1, 4_095, 4_096, 70_000, 262_143, 600_000, 300].repeat(2);
+    // The second pass replaces each value in its place, and the third one with a longer value.
+    for (byte, longer) in [(1, 0), (2, 0), (3, 1)] {
+        for (key, length) in (0_u8..).zip(&lengths) {
+            let mut batch = Batch::new();
+            batch.put(Table::Log, vec![key], vec![key + byte; length + longer]);
+            model.write(batch.clone()).unwrap();
+            store.write(batch).unwrap();
+        }
+        assert!(everything(&*store) == everything(&model));
+    }
+    store.sync().unwrap();
+    assert!(everything(&*disk) == everything(&model));
 }
 
 #[test]
@@ -326,4 +345,28 @@ async fn checkpoints_come_by_time_or_by_size_and_never_without_writes() {
 
     store.close().unwrap();
     checkpoints.await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn more_groups_wait_for_a_larger_checkpoint() {
+    let (store, disk) = open(CheckpointOptions {
+        busy_bytes: SMALL.busy_bytes,
+        ..CheckpointOptions::default()
+    });
+    let commit = TaskCommit::start(store.clone(), CommitOptions::default(), Duration::ZERO);
+    let commit: Arc<dyn Commit> = Arc::new(commit);
+    tokio::spawn(Arc::clone(&store).run_checkpoints(Arc::downgrade(&commit)));
+    let checkpoints_after = async |writes: &[(&'static str, usize)]| {
+        for (group, shares) in writes {
+            let head = vec![0; shares * BYTES_PER_GROUP];
+            store.write(put(group, head)).unwrap();
+        }
+        sleep(SMALL.after / 10).await;
+        disk.writes()
+    };
+    assert_eq!(checkpoints_after(&[("a", 1)]).await, 1);
+    assert_eq!(checkpoints_after(&[("a", 0), ("b", 1)]).await, 1);
+    // The changes are full, then not, then full again. That makes only one checkpoint.
+    assert_eq!(checkpoints_after(&[("a", 1), ("c", 0), ("c", 1)]).await, 2);
+    assert_eq!(checkpoints_after(&[("a", 0)]).await, 2);
 }

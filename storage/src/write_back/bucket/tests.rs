@@ -7,9 +7,10 @@ use crate::write_back::records::{Record, Records};
 
 /// Keys of one bucket. Some differ within their rank, some only after it, some only in length.
 fn key() -> impl Strategy<Value = Vec<u8>> {
-    (0..40_u8, prop::sample::select(&[0, 3, 15, 20][..]), 0..8_u8).prop_map(
-        |(first, zeros, last)| [&[7; 16][..], &[first], &vec![0; zeros], &[last]].concat(),
-    )
+    let zeros = prop::sample::select(&[0, 3, 15, 21, 22, 23, 30][..]);
+    (0..20_u8, zeros, 0..8_u8).prop_map(|(first, zeros, last)| {
+        [&[7; 16][..], &[first], &vec![0; zeros], &[last]].concat()
+    })
 }
 
 /// The bounds of a scan may belong to other buckets.
