@@ -315,3 +315,13 @@ fn windows_have_the_defaults_of_the_edge_unless_they_are_set() {
         assert!(error.to_string().contains(key), "{error}");
     }
 }
+
+#[test]
+fn quic_sockets_are_bounded() {
+    let config = |value| layers("", &[], &[("quic_sockets", value)]);
+    assert_eq!(config("16").unwrap().quic_sockets().unwrap(), 16);
+    for value in ["0", "17", "many"] {
+        let error = config(value).expect_err("an invalid value");
+        assert!(error.to_string().contains("from 1 to 16"), "{error}");
+    }
+}
