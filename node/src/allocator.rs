@@ -4,7 +4,8 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 use std::{env, io};
 
-/// A node makes and drops millions of small buffers a second.
+/// A node makes and drops millions of small buffers a second. RocksDB keeps the system's allocator:
+/// with mimalloc's feature `override`, the program crashes under libfaketime, and is no faster.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
