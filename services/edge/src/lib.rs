@@ -248,6 +248,21 @@ impl Edge {
         requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden).await
     }
 
+    /// Changes [`EdgeOptions::user_limits`], also for users who are connected.
+    pub fn set_user_limits(&self, limits: UserLimits) {
+        self.core.quotas.set_limits(limits, Instant::now());
+    }
+
+    /// Changes [`EdgeOptions::find_users`].
+    pub fn set_find_users(&self, is_on: bool) {
+        self.core.find_users.store(is_on, Ordering::Relaxed);
+    }
+
+    /// Changes [`EdgeOptions::link_previews`].
+    pub fn set_link_previews(&self, is_on: bool) {
+        self.core.link_previews.store(is_on, Ordering::Relaxed);
+    }
+
     /// Admits TCP connections to their TLS handshake.
     #[must_use]
     pub fn handshakes(&self) -> Arc<Admission> {

@@ -43,6 +43,8 @@ pub struct EdgeOptions {
     pub drain: Duration,
     /// Whether users can look up others by their ids in the application.
     pub find_users: bool,
+    /// Whether users get previews of links from [`EdgeOptions::previews`].
+    pub link_previews: bool,
     /// Which new conversations can be encrypted.
     pub encryption: EncryptionMode,
     /// Whether a user may make links with which people create accounts.
@@ -80,6 +82,7 @@ impl Default for EdgeOptions {
             stall: limits::SESSION_STALL,
             drain: Duration::from_secs(10),
             find_users: true,
+            link_previews: true,
             encryption: EncryptionMode::Offer,
             may_invite_accounts: |_, _| false,
             steering: Arc::default(),

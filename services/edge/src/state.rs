@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::ledger::{Accounts, Ledger};
+use folkmoot_ports::previews::PreviewService;
 use folkmoot_wire::proto::Hello;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
@@ -46,6 +47,9 @@ pub(crate) struct Core {
     pub(crate) counters: Counters,
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
+    /// These two begin as in the options, and can change.
+    pub(crate) find_users: AtomicBool,
+    pub(crate) link_previews: AtomicBool,
     pub(crate) report_quota: ReportQuota,
     pub(crate) names: Names,
     pub(crate) directory: Directory,
@@ -115,6 +119,8 @@ impl Core {
             handshakes: Arc::new(Admission::new(options.handshakes, limits::HANDSHAKE_WAIT)),
             refusals: WaiterLimit::new(limits::TURNED_AWAY),
             quotas: UserQuotas::new(options.user_limits),
+            find_users: options.find_users.into(),
+            link_previews: options.link_previews.into(),
             report_quota: ReportQuota::default(),
             names: Names::default(),
             directory: Directory::default(),
@@ -142,6 +148,16 @@ impl Core {
     pub(crate) fn retry_within(&self, spread: Duration, code: Code) -> Fault {
         let after = 1 + self.random() % spread.as_millis() as u64;
         Fault::from(code).retry_after(after)
+    }
+
+    pub(crate) fn finds_users(&self) -> bool {
+        self.find_users.load(Ordering::Relaxed)
+    }
+
+    /// `None` while link previews are off.
+    pub(crate) fn previews(&self) -> Option<&Arc<dyn PreviewService>> {
+        let is_on = self.link_previews.load(Ordering::Relaxed);
+        self.options.previews.as_ref().filter(|_| is_on)
     }
 
     pub(crate) fn random(&self) -> u64 {

@@ -52,7 +52,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     let (identity, user, access) = authenticate(core, &hello.token).await.map_err(fault)?;
     let Some(quota) = core.quotas.open_session(user, Instant::now()) else {
         let fault = core.retry_within(limits::GREETING_WAIT, Code::Busy);
-        let max = core.options.user_limits.sessions;
+        let max = core.quotas.limits().sessions;
         let detail = format!("at most {max} sessions for each user");
         return Err((id, Fault { detail, ..fault }));
     };

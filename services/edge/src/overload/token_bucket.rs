@@ -55,6 +55,17 @@ impl TokenBucket {
         }
     }
 
+    /// Continues with the rate and the burst of a new bucket. What is used stays used.
+    pub(super) fn change_to(&mut self, mut new: Self) {
+        if (self.per_second, self.burst) == (new.per_second, new.burst) {
+            return;
+        }
+        let since = new.updated.saturating_duration_since(self.updated);
+        let used = self.burst - self.tokens - since.as_secs_f64() * self.per_second;
+        new.tokens -= used.clamp(0.0, new.burst);
+        *self = new;
+    }
+
     /// Returns a token that was taken for something that did not happen.
     pub(super) fn give_back(&mut self) {
         self.tokens = (self.tokens + 1.0).min(self.burst);

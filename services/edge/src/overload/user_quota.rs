@@ -105,6 +105,20 @@ impl UserQuota {
         }
     }
 
+    fn set_limits(&self, limits: &UserLimits, now: Instant) {
+        let new = Self::new(limits, now);
+        for (bucket, new) in [
+            (&self.sends, new.sends),
+            (&self.daily_bytes, new.daily_bytes),
+            (&self.daily_groups, new.daily_groups),
+            (&self.daily_adds, new.daily_adds),
+            (&self.daily_lookups, new.daily_lookups),
+        ] {
+            bucket.lock().change_to(new.into_inner());
+        }
+        *self.work.lock() = new.work.into_inner();
+    }
+
     /// Charges a message that costs as much as `cost` small ones, or returns how long to
     /// wait.
     pub(crate) fn may_send(&self, cost: u32, now: Instant) -> Result<(), Duration> {
@@ -290,20 +304,42 @@ impl Drop for SessionQuota {
 
 /// The quotas of all users with a session here, and of users who left a short time ago.
 pub(crate) struct UserQuotas {
-    limits: UserLimits,
+    limits: Mutex<UserLimits>,
     users: Mutex<HashMap<UserId, Arc<UserQuota>>>,
     /// How often strangers may still add each user to groups. These users need no session here.
     added: Mutex<RateLimiter<UserId, Instant>>,
 }
 
+fn added_limiter(limits: &UserLimits) -> RateLimiter<UserId, Instant> {
+    let keys = Keys::ForgetBeyond(limits::ADDED_USERS);
+    RateLimiter::new(limits.daily.added.into(), Duration::from_hours(24), keys)
+}
+
 impl UserQuotas {
     pub(crate) fn new(limits: UserLimits) -> Self {
-        let keys = Keys::ForgetBeyond(limits::ADDED_USERS);
-        let added = RateLimiter::new(limits.daily.added.into(), Duration::from_hours(24), keys);
         Self {
-            limits,
+            limits: Mutex::new(limits),
             users: Mutex::default(),
-            added: Mutex::new(added),
+            added: Mutex::new(added_limiter(&limits)),
+        }
+    }
+
+    pub(crate) fn limits(&self) -> UserLimits {
+        *self.limits.lock()
+    }
+
+    /// Changes the limits, also for users who are connected. Open sessions stay.
+    pub(crate) fn set_limits(&self, limits: UserLimits, now: Instant) {
+        let users = self.users.lock();
+        let old = std::mem::replace(&mut *self.limits.lock(), limits);
+        if old == limits {
+            return;
+        }
+        if old.daily.added != limits.daily.added {
+            *self.added.lock() = added_limiter(&limits);
+        }
+        for quota in users.values() {
+            quota.set_limits(&limits, now);
         }
     }
 
@@ -333,7 +369,7 @@ impl UserQuotas {
         if let Some(quota) = users.get(&user) {
             // The lock on the map keeps other tasks from adding sessions.
             let sessions = quota.sessions.load(Ordering::Acquire);
-            return (sessions < self.limits.sessions).then(|| SessionQuota::new(quota));
+            return (sessions < self.limits().sessions).then(|| SessionQuota::new(quota));
         }
         if users.len() == users.capacity() {
             users.retain(|_, quota| Arc::strong_count(quota) > 1 || !quota.is_full(now));
@@ -341,7 +377,7 @@ impl UserQuotas {
             let more = users.len().max(16);
             users.reserve(more);
         }
-        let quota = Arc::new(UserQuota::new(&self.limits, now));
+        let quota = Arc::new(UserQuota::new(&self.limits(), now));
         let session = SessionQuota::new(&quota);
         users.insert(user, quota);
         Some(session)

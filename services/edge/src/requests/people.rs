@@ -153,7 +153,7 @@ pub(super) async fn find_user(
     if let Some(wait) = session.quota.may_look_up(Instant::now()) {
         return Err(too_many("look-ups", wait));
     }
-    if !core.options.find_users {
+    if !core.finds_users() {
         return nobody();
     }
     let nodes = core.cluster_port.placement().nodes().count() as u32;

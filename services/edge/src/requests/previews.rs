@@ -11,7 +11,7 @@ pub(super) async fn preview_link(
     session: &Session,
     request: &PreviewLink,
 ) -> Result<server_frame::Body, Fault> {
-    let Some(previews) = &session.core.options.previews else {
+    let Some(previews) = session.core.previews() else {
         let detail = "the operator has turned link previews off";
         return Err(Fault::new(Code::Forbidden, detail));
     };

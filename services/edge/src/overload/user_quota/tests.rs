@@ -113,3 +113,20 @@ fn each_node_allows_its_share_of_the_daily_look_ups() {
     let found = (0..1_000).filter(|_| quota.may_find(5, now).is_ok());
     assert_eq!(found.count(), limits::LOOKUPS_DAILY as usize / 5);
 }
+
+#[test]
+fn new_limits_hold_for_connected_users_and_refill_nothing() {
+    let (now, quotas) = (Instant::now(), quotas());
+    let quota = quotas.open_session(user(1), now).unwrap();
+    let sent = |now| (0..100).filter(|_| quota.may_send(1, now).is_ok()).count();
+    assert_eq!(sent(now), 16);
+    let limits = UserLimits {
+        sends: (5, 20),
+        sessions: 1,
+        ..quotas.limits()
+    };
+    quotas.set_limits(limits, now);
+    assert_eq!(sent(now), 4);
+    assert_eq!(sent(now + Duration::from_secs(2)), 10);
+    assert!(quotas.open_session(user(1), now).is_none());
+}
