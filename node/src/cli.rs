@@ -30,6 +30,7 @@ mod retention;
 mod roles;
 mod search;
 mod shards;
+mod shared_config;
 mod signals;
 mod start;
 mod status;
@@ -164,6 +165,7 @@ fn command() -> Command {
         .subcommand(status::command())
         .subcommand(doctor::command())
         .subcommand(disk::command())
+        .subcommand(shared_config::commands(listing("config", "The configuration that all nodes share")))
         .subcommand(backup::command())
         .subcommand(restore::command(configured))
         .subcommand(offline::commands(leave::commands(listing(
@@ -337,6 +339,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
             Some(done) => done,
             None => leave::run(&api, args).await,
         },
+        Some(("config", args)) => shared_config::run(&api, args).await,
         Some(("region", args)) => regions::run(&api, args).await,
         Some(("shard", args)) => shards::run(&api, args).await,
         Some(("search", args)) => search::run(&api, args).await,

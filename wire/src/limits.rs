@@ -507,6 +507,8 @@ pub const KEEP_ALIVE_ANSWER: Duration = Duration::from_secs(10);
 /// Time without a packet after which an edge ends a QUIC connection. If the client names a
 /// shorter time, both sides use that.
 pub const EDGE_IDLE: Duration = Duration::from_secs(60);
+/// Maximum size of the keys and values that all nodes share, in bytes. Beyond it: `too_large`.
+pub const SHARED_CONFIG_BYTES: usize = 64 * 1024;
 /// Maximum number of TLS tickets that an edge keeps for returning clients. Beyond it, the older
 /// half goes, and their clients need a full handshake.
 pub const TLS_TICKETS: usize = 100_000;

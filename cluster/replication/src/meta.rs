@@ -18,6 +18,7 @@ mod providers;
 mod removed_nodes;
 mod retention;
 mod roles;
+pub mod shared_config;
 mod splits;
 mod team;
 #[cfg(test)]
@@ -65,6 +66,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::AddToken(AddToken { token })) => add_token(state, now, token),
         Some(meta_command::Op::SetSetting(set)) => set_setting(state, set.setting),
         Some(meta_command::Op::ReplaceSetting(replace)) => replace_setting(state, replace),
+        Some(meta_command::Op::ChangeConfig(change)) => shared_config::change(state, change),
         Some(meta_command::Op::AddRegion(add)) => add_region(state, add.region),
         Some(meta_command::Op::UpdateNode(update)) => update_node(state, update.node),
         Some(meta_command::Op::SetGoal(set)) => set_goal(state, &set),

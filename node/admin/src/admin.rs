@@ -34,6 +34,7 @@ mod route;
 mod search_index;
 mod session;
 mod shards;
+mod shared_config;
 mod state;
 mod table;
 mod ticket;

@@ -20,6 +20,7 @@ mod repeated_erasures;
 pub mod restored_folder;
 mod running_file;
 mod search;
+pub mod shared_config;
 mod sign_in;
 mod sockets;
 
@@ -93,6 +94,8 @@ pub const CLUSTER_KEY: &str = "cluster";
 pub struct Running {
     /// The node.
     pub node: Arc<Node>,
+    /// The configuration with which it has started, with the shared values.
+    pub config: Config,
     /// Its identity in the cluster.
     pub identity: Identity,
     /// Its certificate for clients.
@@ -220,7 +223,7 @@ fn now() -> Duration {
 }
 
 async fn open(
-    config: &Config,
+    own_config: &Config,
     folder: &Folder,
     identity: Identity,
     sockets: Sockets,
@@ -241,7 +244,7 @@ async fn open(
     let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
     let store = Indexed::over(write_back.clone()).context("cannot update the index of members")?;
     let (store, sums) = RowSums::over(store, rows_key);
-    let (search, store) = search::options(config, folder, store)?;
+    let (search, store) = search::options(own_config, folder, store)?;
     let commit = Arc::new(ThreadCommit::start(
         Arc::clone(&store),
         CommitOptions::default(),
@@ -260,6 +263,7 @@ async fn open(
         Some(meta) => meta,
         None => folder.first_meta()?.unwrap_or_default(),
     };
+    let config = &shared_config::at_start(own_config, &meta)?;
     let last = meta.nodes.iter().find(|node| node.id == identity.node);
     at.advertise
         .recall(last.map(|node| node.quic_addr.as_str()));
@@ -374,8 +378,9 @@ async fn open(
                 "direct" => EncryptionMode::Direct,
                 _ => EncryptionMode::Offer,
             },
-            find_users: config.text("find_users") != "off",
-            previews,
+            find_users: config.is_on("find_users"),
+            link_previews: config.is_on("link_previews"),
+            previews: Some(previews),
             forwarder: calls.clone().map(|calls| calls as _),
             may_invite_accounts: accounts.may_invite_accounts,
             steering: Arc::clone(&steering),
@@ -438,7 +443,10 @@ async fn open(
     });
     let rechecks = Arc::clone(&providers).recheck();
     finding.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
+    let changes = shared_config::follow(Arc::clone(&node), own_config.clone(), config.clone());
+    finding.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
+        config: config.clone(),
         packs: packs::open(config, &at, &node, &sign_in, &issuer)?,
         sign_in,
         oidc,
@@ -479,13 +487,10 @@ async fn open(
 }
 
 /// Every user chooses what previews read, so they never get `outgoing_networks`.
-fn previews(config: &Config, at: &Addresses) -> anyhow::Result<Option<Arc<dyn PreviewService>>> {
-    if config.text("link_previews") == "off" {
-        return Ok(None);
-    }
+fn previews(config: &Config, at: &Addresses) -> anyhow::Result<Arc<dyn PreviewService>> {
     let networks = config.networks("preview_networks")?;
     let previews = Previews::new(networks.without(at.http_sockets()))?;
-    Ok(Some(Arc::new(previews)))
+    Ok(Arc::new(previews))
 }
 
 /// The ledger of the application, if there is one.

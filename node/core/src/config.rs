@@ -1,12 +1,14 @@
-//! The configuration. It has four layers, and later layers win: defaults, TOML file,
-//! environment variables that begin with `FOLKMOOT_`, flags. A key has the same name in
-//! all layers. An unknown key is an error that suggests the most similar known key.
+//! The configuration. It has five layers, and later layers win: defaults, the values that the
+//! cluster shares, TOML file, environment variables that begin with `FOLKMOOT_`, flags. A key has
+//! the same name in all layers.
+//! An unknown key is an error that suggests the most similar known key.
 
 mod environment;
 mod error;
 mod keys;
 mod paths;
 mod portable;
+pub mod shared;
 mod syntax;
 #[cfg(test)]
 mod tests;
@@ -299,6 +301,12 @@ impl Config {
     #[must_use]
     pub fn optional(&self, name: &str) -> Option<&str> {
         Some(self.text(name)).filter(|text| !text.is_empty())
+    }
+
+    /// Whether a key that is `on` or `off` is on.
+    #[must_use]
+    pub fn is_on(&self, name: &str) -> bool {
+        self.text(name) == "on"
     }
 
     /// Whether a layer above the defaults set this key.

@@ -14,6 +14,7 @@ use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
+use folkmoot_node_core::boot::shared_config;
 use folkmoot_node_core::config::{Config, KEYS, Layers};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
@@ -159,6 +160,7 @@ async fn restore_files(
         folder.path().display()
     );
     folder.check_owner()?;
+    let config = shared_config::with_bucket(&config, folder)?;
     // No recall would ever reach the files of another node in this node's folder.
     let me = folder.identity()?.node;
     let serves_others =

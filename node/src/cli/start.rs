@@ -128,6 +128,7 @@ pub(super) async fn run_node(
         started = boot::start(&config) => started?,
     };
     let running = Arc::new(running);
+    let config = running.config.clone();
     let _reports = folkmoot_node_admin::report::start(&running);
     let marks = folkmoot_node_admin::access::keep_marks(Arc::clone(&running));
     let _marks = AbortOnDropHandle::new(tokio::spawn(marks));

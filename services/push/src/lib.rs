@@ -96,6 +96,14 @@ impl fmt::Debug for Push {
     }
 }
 
+/// Checks settings, without calling any service.
+///
+/// # Errors
+/// As [`Push::open`].
+pub fn check(options: PushOptions) -> Result<(), SettingsError> {
+    Services::new(options).map(drop)
+}
+
 impl Push {
     /// Opens the service.
     ///

@@ -69,6 +69,7 @@ mod scripts;
 mod sdk;
 mod search;
 mod settings;
+mod shared_config;
 mod sites;
 mod small_disk;
 mod splitting;

@@ -54,6 +54,14 @@ impl Raw {
 
     /// A session.
     pub async fn hello(node: &Node, subject: &str, carrier: Carrier) -> Self {
+        match Self::try_hello(node, subject, carrier).await {
+            (client, Some(Body::Welcome(_))) => client,
+            (_, other) => panic!("not welcome: {other:?}"),
+        }
+    }
+
+    /// A connection, and the answer to its Hello.
+    pub async fn try_hello(node: &Node, subject: &str, carrier: Carrier) -> (Self, Option<Body>) {
         let mut client = Self::connect(node, carrier).await;
         client
             .ask(Request::Hello(Hello {
@@ -66,10 +74,8 @@ impl Raw {
             }))
             .await
             .expect("written");
-        match client.frame().await {
-            Some(Body::Welcome(_)) => client,
-            other => panic!("not welcome: {other:?}"),
-        }
+        let answer = client.frame().await;
+        (client, answer)
     }
 
     pub async fn ask(&mut self, request: Request) -> Result<u64, TransportError> {

@@ -6,7 +6,7 @@ use super::route::Route;
 use super::{
     audit, backup, console_passkeys, doctor, groups, holders, holds, homes, hooks, keys, laptops,
     nodes, owner_link, packs, providers, regions, retention, roles, search_index, session, shards,
-    views,
+    shared_config, views,
 };
 use crate::access::Right;
 
@@ -137,6 +137,8 @@ fn access() -> Vec<Route> {
         Route::change("/providers/{provider}/detach", Right::ManageAccess, "provider.detach", "Takes a provider from an account, and ends the sessions that began there", providers::detach).body(&["user"]).hiding(&["user"]),
         Route::change("/passwords", Right::ManageAccess, "passwords.set", "Leaves passwords to owners, or to everybody", providers::set_passwords).body(&["for"]),
         Route::change("/providers/{provider}/remove", Right::ManageAccess, "provider.remove", "Removes a provider, and so ends its sessions", providers::remove),
+        Route::read("/config", Right::ManageAccess, "Lists the shared configuration, and the nodes on which a value does not hold", shared_config::list),
+        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes, or removes those whose value is null", shared_config::set).body(&["values"]),
         Route::read("/keys", Right::ManageAccess, "Lists the keys", keys::list),
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create).body(&["name", "scopes", "role", "groups", "seconds"]),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke).body(&["name"]),

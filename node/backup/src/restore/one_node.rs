@@ -7,6 +7,7 @@ use bytes::Bytes;
 use folkmoot_chat::applied;
 use folkmoot_consensus::export::begin_alone;
 use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED};
+use folkmoot_replication::meta::shared_config;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
@@ -64,6 +65,8 @@ pub(super) fn hand_to_founder(
     // A token may have been used after the time of the restore.
     meta.tokens.clear();
     meta.challenges.clear();
+    // The restore may put the files into another place. The node's own configuration names it.
+    shared_config::remove(&mut meta, |key| key.starts_with("s3_"));
     let first_new_node = meta.next_node.to_string();
     for (key, value) in [
         (PAUSED, now_ms.to_string()),

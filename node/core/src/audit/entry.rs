@@ -157,9 +157,30 @@ impl Entry {
         }
     }
 
+    fn hide_configured_secrets(&mut self) {
+        if self.action != "config.set" {
+            return;
+        }
+        let sides = [&mut self.old, &mut self.new].into_iter();
+        for values in sides.filter_map(|side| side.get_mut("values")) {
+            let Some(values) = values.as_object_mut() else {
+                *values = HIDDEN.into();
+                continue;
+            };
+            for (name, value) in values.iter_mut().filter(|(_, value)| !value.is_null()) {
+                if !crate::config::shared::is_public(name) {
+                    *value = HIDDEN.into();
+                } else if let Some(url) = value.as_str().filter(|text| text.contains("://")) {
+                    *value = without_path(url).into();
+                }
+            }
+        }
+    }
+
     /// Removes the secrets, and limits the size.
     pub(super) fn cleaned(mut self) -> Self {
         self.hide_called_path();
+        self.hide_configured_secrets();
         for text in [&mut self.target, &mut self.reason, &mut self.error] {
             *text = text.chars().take(TEXT_MAX).collect();
         }

@@ -15,7 +15,7 @@ use super::CLUSTER_KEY;
 use crate::config::Config;
 
 /// Shortest secret, in bytes, that nobody can guess by trying.
-const SECRET_MIN: usize = 32;
+pub(super) const SECRET_MIN: usize = 32;
 /// Length of the longest answer of an identity provider, in bytes.
 const ANSWER_MAX: usize = 256 * 1024;
 /// How long an identity provider may take to answer.
@@ -66,27 +66,30 @@ pub(super) fn auth(
     if let Some(secret) = config.optional("jwt_old_secret") {
         auth = auth.with_hs256("old", secret.as_bytes());
     }
-    let fixed = match config.optional("jwt_public_key") {
-        Some(text) => parse(text).context("jwt_public_key")?,
-        None => Vec::new(),
-    };
-    let source = auth.key_source();
+    let (fixed, source) = (fixed_keys(config)?, auth.key_source());
     source.set(fixed.clone());
-    let origin = match (
-        config.optional("jwt_public_key_file"),
-        config.optional("jwt_public_key_url"),
-    ) {
-        (None, None) => return Ok((auth, None)),
-        (Some(_), Some(_)) => bail!("set either jwt_public_key_file or jwt_public_key_url"),
-        (Some(path), None) => {
-            // An unusable file stops the start, while the operator is watching.
-            source.set([&fixed[..], &read_file(path)?].concat());
-            Origin::File(path.to_owned())
-        }
-        (None, Some(url)) => Origin::provider(url)?,
+    let Some(origin) = Origin::of(config)? else {
+        return Ok((auth, None));
     };
+    if let Origin::File(path) = &origin {
+        // An unusable file stops the start, while the operator is watching.
+        source.set([&fixed[..], &read_file(path)?].concat());
+    }
     let task = tokio::spawn(keep(source, fixed, origin));
     Ok((auth, Some(AbortOnDropHandle::new(task))))
+}
+
+/// Checks the keys in the configuration. Reads no file, and calls no provider.
+pub(super) fn check(config: &Config) -> anyhow::Result<()> {
+    fixed_keys(config)?;
+    Origin::of(config).map(drop)
+}
+
+fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
+    match config.optional("jwt_public_key") {
+        Some(text) => parse(text).context("jwt_public_key"),
+        None => Ok(Vec::new()),
+    }
 }
 
 /// Reads the keys regularly, and when no known key fits the token of a client.
@@ -140,6 +143,16 @@ enum Origin {
 }
 
 impl Origin {
+    fn of(config: &Config) -> anyhow::Result<Option<Self>> {
+        let file = config.optional("jwt_public_key_file");
+        match (file, config.optional("jwt_public_key_url")) {
+            (None, None) => Ok(None),
+            (Some(_), Some(_)) => bail!("set either jwt_public_key_file or jwt_public_key_url"),
+            (Some(path), None) => Ok(Some(Self::File(path.to_owned()))),
+            (None, Some(url)) => Self::provider(url).map(Some),
+        }
+    }
+
     fn provider(url: &str) -> anyhow::Result<Self> {
         let url: reqwest::Url = url.parse().context("jwt_public_key_url")?;
         if !matches!(url.scheme(), "https" | "http") {

@@ -49,6 +49,14 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
     Ok((objects, folder))
 }
 
+/// Checks the keys of the bucket, without calling it.
+pub(super) fn check(config: &Config) -> anyhow::Result<()> {
+    if let Some(bucket) = bucket(config) {
+        Objects::in_bucket(&bucket).context("`s3_endpoint`")?;
+    }
+    Ok(())
+}
+
 fn bucket(config: &Config) -> Option<Bucket> {
     let name = config.optional("s3_bucket")?;
     Some(Bucket {

@@ -25,6 +25,9 @@ pub enum ConfigError {
         key: &'static str,
         other: &'static str,
     },
+    /// The key describes one node.
+    #[error("`{key}` cannot be shared: set it on each node")]
+    NotShared { key: &'static str },
     /// The value of an environment variable is not text.
     #[error("{origin}: the value is not valid UTF-8")]
     Encoding { origin: String },

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::url::IMPLIED;
-use super::{Config, KEYS};
+use super::{Config, KEYS, shared};
 
 /// Keys that only the first start of one node needs.
 const OF_FIRST_START: [&str; 2] = ["join", "token"];
@@ -21,6 +21,11 @@ impl Config {
             let Some(value) = value.filter(|value| value.origin != IMPLIED) else {
                 continue;
             };
+            // The backup has the shared values, but a restore needs these before it reads them.
+            let is_for_restore = key.name.starts_with("s3_") || key.name == "issuer";
+            if value.origin == shared::ORIGIN && !is_for_restore {
+                continue;
+            }
             let text = match std::path::absolute(&value.text) {
                 Ok(path) if key.path => path.to_string_lossy().into_owned(),
                 _ => value.text.clone(),

@@ -1,0 +1,108 @@
+//! The configuration that all nodes share. Each key is a setting `config.KEY`.
+
+use std::collections::BTreeMap;
+
+use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting};
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use super::checks::supports;
+
+const PREFIX: &str = "config.";
+
+/// Values by their keys.
+pub type Values = BTreeMap<String, String>;
+
+/// The shared values, with the secret ones.
+#[must_use]
+pub fn values(state: &MetaState) -> Values {
+    let value = |setting: &Setting| {
+        let key = setting.key.strip_prefix(PREFIX)?;
+        Some((key.to_owned(), setting.value.clone()))
+    };
+    state.settings.iter().filter_map(value).collect()
+}
+
+/// The values after a change, in which an empty value removes its key.
+#[must_use]
+pub fn values_after(state: &MetaState, changes: &[Setting]) -> Values {
+    let mut values = values(state);
+    let changes = changes.iter().cloned();
+    values.extend(changes.map(|change| (change.key, change.value)));
+    values.retain(|_, value| !value.is_empty());
+    values
+}
+
+/// Removes the keys for which `is_removed` holds.
+pub fn remove(state: &mut MetaState, is_removed: impl Fn(&str) -> bool) {
+    let settings = &mut state.settings;
+    settings.retain(|setting| !setting.key.strip_prefix(PREFIX).is_some_and(&is_removed));
+}
+
+pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32, Fault> {
+    if !supports(state, version::APPLY_SHARED_CONFIG) {
+        return Err(Code::UnknownRequest.into());
+    }
+    let new = values_after(state, &change.values);
+    // The proposer has checked the change together with the values that it has read.
+    if state.version != change.read_version && new != values(state) {
+        let detail = "the cluster has changed meanwhile: try again";
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    let bytes: usize = new.iter().map(|(key, text)| key.len() + text.len()).sum();
+    if bytes > limits::SHARED_CONFIG_BYTES {
+        let most = limits::SHARED_CONFIG_BYTES;
+        let detail = format!("the shared configuration can have at most {most} bytes");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    remove(state, |_| true);
+    for (key, value) in new {
+        let key = format!("{PREFIX}{key}");
+        state.settings.push(Setting { key, value });
+    }
+    Ok(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn run(state: &mut MetaState, read_version: u64, pairs: &[(&str, &str)]) -> Option<Code> {
+        let setting = |&(key, value): &(&str, &str)| Setting {
+            key: key.into(),
+            value: value.into(),
+        };
+        let values = pairs.iter().map(setting).collect();
+        let changed = change(
+            state,
+            ChangeConfig {
+                values,
+                read_version,
+            },
+        );
+        changed.err().map(|fault| fault.code)
+    }
+
+    #[test]
+    fn a_change_is_whole_or_refused_and_leaves_other_settings_alone() {
+        let state = &mut MetaState::default();
+        let own = Setting {
+            key: "a".into(),
+            value: "own".into(),
+        };
+        state.settings.push(own.clone());
+        assert_eq!(run(state, 0, &[("a", "1")]), Some(Code::UnknownRequest));
+        state.apply_version = version::APPLY_SHARED_CONFIG;
+        assert_eq!(run(state, 0, &[("a", "1"), ("b", "2")]), None);
+        state.version = 1;
+        assert_eq!(run(state, 0, &[("a", "1")]), None, "a repetition");
+        assert_eq!(run(state, 0, &[("b", "3")]), Some(Code::Conflict));
+        let large = "x".repeat(limits::SHARED_CONFIG_BYTES);
+        assert_eq!(
+            run(state, 1, &[("b", "3"), ("c", &large)]),
+            Some(Code::TooLarge)
+        );
+        assert_eq!(run(state, 1, &[("a", "")]), None);
+        assert_eq!(values(state), Values::from([("b".into(), "2".into())]));
+        assert_eq!(state.settings[0], own);
+    }
+}

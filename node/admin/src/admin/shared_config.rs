@@ -1,0 +1,129 @@
+//! Shows and changes the configuration that all nodes share.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::{Extension, Json};
+use folkmoot_node_core::audit::{Notes, without_secrets};
+use folkmoot_node_core::boot::shared_config::{Differences, check, differences};
+use folkmoot_node_core::config::shared;
+use folkmoot_replication::meta::shared_config::{values, values_after};
+use folkmoot_replication::meta::supports;
+use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
+use folkmoot_wire::{Code, Fault, version};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::time::timeout;
+
+use super::state::{Admin, Refusal};
+use crate::access;
+
+/// How often a change is checked again because the cluster has changed, and the longest pause.
+const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
+
+fn shown(name: &str, value: &str) -> String {
+    match shared::is_public(name) {
+        true if value.contains("://") => without_secrets(value),
+        true => value.to_owned(),
+        false => "(secret)".to_owned(),
+    }
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let cluster = &admin.running.node.cluster;
+    let state = Arc::clone(cluster.view.placement().state());
+    let (mut answers, mut unanswered) = (BTreeMap::new(), Vec::new());
+    for (node, answer) in differences(cluster, state.version).await {
+        match answer {
+            Ok(answer) => drop(answers.insert(node.0, answer)),
+            Err(_) => unanswered.push(node.0),
+        }
+    }
+    let values = values(&state);
+    // A removed key stays in the list while a node still runs with it.
+    let outdated = answers.values().flat_map(|answer| &answer.needs_restart);
+    let names: BTreeSet<&String> = values.keys().chain(outdated).collect();
+    let row = |name: &String| {
+        let nodes = |keys: fn(&Differences) -> &BTreeSet<String>| -> Vec<u32> {
+            let found = answers
+                .iter()
+                .filter(|(_, answer)| keys(answer).contains(name));
+            found.map(|(node, _)| *node).collect()
+        };
+        let reasons = answers
+            .iter()
+            .filter_map(|(node, answer)| Some((node, answer.unusable.get(name)?)));
+        json!({
+            "key": name,
+            "value": values.get(name).map(|value| shown(name, value)),
+            "overridden_on": nodes(|answer| &answer.overridden),
+            "needs_restart": nodes(|answer| &answer.needs_restart),
+            "unusable_on": reasons.collect::<BTreeMap<_, _>>(),
+        })
+    };
+    let keys: Vec<Value> = names.into_iter().map(row).collect();
+    Json(json!({ "keys": keys, "unanswered": unanswered }))
+}
+
+#[derive(Deserialize)]
+pub(super) struct Changes {
+    values: BTreeMap<String, Value>,
+}
+
+pub(super) async fn set(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(changes): Json<Changes>,
+) -> Result<Json<Value>, Refusal> {
+    let view = &admin.running.node.cluster.view;
+    let mut retries = 0..RETRIES.0;
+    loop {
+        let state = Arc::clone(view.placement().state());
+        let mut old = values(&state);
+        old.retain(|name, _| changes.values.contains_key(name));
+        notes.old(json!({ "values": old }));
+        match access::change(&admin.running, command(&state, &changes)?).await {
+            Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
+                let _ = timeout(RETRIES.1, view.wait_for_version(state.version + 1)).await;
+            }
+            changed => break changed?,
+        }
+    }
+    Ok(list(State(admin)).await)
+}
+
+fn command(state: &MetaState, changes: &Changes) -> Result<Op, Fault> {
+    if !supports(state, version::APPLY_SHARED_CONFIG) {
+        let detail = "not all nodes support a shared configuration: finish the upgrade first";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    let invalid = |detail: String| Fault::new(Code::Invalid, detail);
+    let (old, mut settings) = (values(state), Vec::new());
+    for (key, value) in &changes.values {
+        if !old.contains_key(key) {
+            shared::key(key).map_err(|error| invalid(error.to_string()))?;
+        }
+        let value = match value {
+            Value::Null => String::new(),
+            Value::Number(number) => number.to_string(),
+            Value::String(text) if !text.trim().is_empty() => text.clone(),
+            // A script that lacks a variable must not remove a secret.
+            _ => {
+                return Err(invalid(format!(
+                    "`{key}` needs a text or a number: to remove it, use `folkmoot config unset`"
+                )));
+            }
+        };
+        settings.push(Setting {
+            key: key.clone(),
+            value,
+        });
+    }
+    check(&old, &values_after(state, &settings)).map_err(|error| invalid(format!("{error:#}")))?;
+    Ok(Op::ChangeConfig(ChangeConfig {
+        values: settings,
+        read_version: state.version,
+    }))
+}

@@ -1,0 +1,191 @@
+//! Applies the configuration that the cluster shares: at the start, and when it changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use folkmoot_cluster::Cluster;
+use folkmoot_ops::Folder;
+use folkmoot_replication::meta::shared_config::{Values, values};
+use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::{Code, Fault, NodeId};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
+
+use super::{client_keys, ledger, media, push, restored_folder};
+use crate::config::{Config, Layers, shared};
+use crate::node::Node;
+use crate::questions;
+
+const TOPIC: &str = "shared_config";
+/// The shared keys of the bucket at the last start, for commands that run beside the node.
+pub(super) const BUCKET_FILE: &str = "bucket.json";
+
+fn check_services(config: &Config) -> anyhow::Result<()> {
+    client_keys::check(config)?;
+    media::check(config)?;
+    push::check(config)?;
+    ledger(config).map(drop)
+}
+
+/// Checks that a node without values of its own can use what a change brings.
+///
+/// # Errors
+/// The reason why it cannot.
+pub fn check(old: &Values, new: &Values) -> anyhow::Result<()> {
+    if let Some(secret) = new.get("jwt_secret") {
+        let least = client_keys::SECRET_MIN;
+        anyhow::ensure!(
+            secret.len() >= least,
+            "`jwt_secret` needs at least {least} bytes, or a user could guess it"
+        );
+    }
+    let defaults = Config::load(Layers::default())?;
+    // A value of a newer build must not block other changes.
+    let known = defaults.with_shared(old, check_services).unusable;
+    for (name, why) in defaults.with_shared(new, check_services).unusable {
+        anyhow::ensure!(
+            known.contains_key(&name) && old.get(&name) == new.get(&name),
+            why
+        );
+    }
+    Ok(())
+}
+
+/// A copy from a backup must not use the services of its cluster.
+fn values_for(own: &Config, meta: &MetaState) -> Values {
+    match restored_folder::is_copy(own.text("data").as_ref()) {
+        true => Values::new(),
+        false => values(meta),
+    }
+}
+
+/// The configuration with which a node starts.
+pub(super) fn at_start(own: &Config, meta: &MetaState) -> anyhow::Result<Config> {
+    let (mut values, folder) = (values_for(own, meta), Folder::new(own.text("data")));
+    let config = own.with_shared(&values, check_services).for_start()?;
+    values.retain(|key, _| key.starts_with("s3_"));
+    if last_bucket(&folder).ok().as_ref() != Some(&values) {
+        folder.write(BUCKET_FILE, &serde_json::to_vec(&values)?)?;
+    }
+    Ok(config)
+}
+
+fn last_bucket(folder: &Folder) -> anyhow::Result<Values> {
+    match folder.path().join(BUCKET_FILE).try_exists()? {
+        true => Ok(serde_json::from_str(&folder.read(BUCKET_FILE)?)?),
+        false => Ok(Values::new()),
+    }
+}
+
+/// Adds the shared bucket with which the node of a folder has started. The node may be running.
+///
+/// # Errors
+/// When the folder cannot be read, or the keys do not fit together.
+pub fn with_bucket(own: &Config, folder: &Folder) -> anyhow::Result<Config> {
+    own.with_shared(&last_bucket(folder)?, media::check)
+        .for_start()
+}
+
+/// The shared keys that do not hold on a node.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Differences {
+    /// The node has its own value.
+    pub overridden: BTreeSet<String>,
+    /// The node has started with another value.
+    pub needs_restart: BTreeSet<String>,
+    /// With the reasons.
+    pub unusable: Values,
+}
+
+/// Asks all nodes. Each waits for this version of the meta shard first.
+pub async fn differences(
+    cluster: &Cluster,
+    version: u64,
+) -> BTreeMap<NodeId, Result<Differences, Fault>> {
+    questions::ask_all(cluster, TOPIC, &version).await
+}
+
+struct Follower {
+    node: Arc<Node>,
+    own: Config,
+    started: Config,
+    applied: Mutex<(Values, Differences)>,
+}
+
+/// Follows the shared configuration until it is dropped. `started`: the result of [`at_start`].
+pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config) {
+    let follower = Arc::new(Follower {
+        node,
+        own,
+        started,
+        applied: Mutex::default(),
+    });
+    let (cluster, weak) = (&follower.node.cluster, Arc::downgrade(&follower));
+    let mut changed = cluster.view.watch();
+    follower.apply(&mut follower.applied.lock(), follower.current());
+    questions::serve(cluster, TOPIC, move |version: u64| {
+        let follower = weak.upgrade();
+        async move {
+            let follower = follower.ok_or(Code::Unavailable)?;
+            let arrived = follower.node.cluster.view.wait_for_version(version);
+            timeout(questions::WAIT, arrived)
+                .await
+                .map_err(|_| Code::Deadline)?;
+            Ok(follower.refresh())
+        }
+    });
+    while changed.changed().await.is_ok() {
+        follower.refresh();
+    }
+}
+
+impl Follower {
+    fn current(&self) -> Values {
+        values_for(&self.own, self.node.cluster.view.placement().state())
+    }
+
+    fn refresh(&self) -> Differences {
+        let mut applied = self.applied.lock();
+        let current = self.current();
+        if current != applied.0 {
+            self.apply(&mut applied, current);
+        }
+        applied.1.clone()
+    }
+
+    fn apply(&self, applied: &mut (Values, Differences), values: Values) {
+        let shared::Combined { config, unusable } = self.own.with_shared(&values, check_services);
+        let edge = &self.node.edge;
+        // `with_shared` has checked the limits.
+        if let Ok(limits) = config.user_limits() {
+            edge.set_user_limits(limits);
+        }
+        edge.set_find_users(config.is_on("find_users"));
+        edge.set_link_previews(config.is_on("link_previews"));
+        for (key, why) in &unusable {
+            tracing::warn!(key, why, "this node cannot use a shared value");
+        }
+        let is_outdated = |name: &&str| {
+            !shared::holds_at_once(name) && config.text(name) != self.started.text(name)
+        };
+        let needs_restart: BTreeSet<_> = shared::names()
+            .filter(is_outdated)
+            .map(str::to_owned)
+            .collect();
+        if !needs_restart.is_empty() {
+            tracing::warn!(keys = ?needs_restart, "the shared configuration has changed: restart this node to use it");
+        }
+        let overridden = values.keys().filter(|name| self.own.is_set(name));
+        let overridden = overridden.cloned().collect();
+        *applied = (
+            values,
+            Differences {
+                overridden,
+                needs_restart,
+                unusable,
+            },
+        );
+    }
+}

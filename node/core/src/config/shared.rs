@@ -1,0 +1,141 @@
+//! The layer of the values that a cluster shares: above the defaults, and below all that a node
+//! sets itself.
+
+#[cfg(test)]
+mod tests;
+
+use anyhow::Context;
+use folkmoot_replication::meta::shared_config::Values;
+
+use super::{Config, ConfigError, KEYS, Key, nearest};
+
+pub(super) const ORIGIN: &str = "the shared configuration";
+
+/// When a node uses a shared value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    AtOnce,
+    AtStart,
+    /// As `AtStart`, and a node that cannot use it does not start. It would accept other tokens,
+    /// keep files where no other node finds them, or pay with play money.
+    RequiredAtStart,
+}
+
+/// The keys that can be shared. A node uses all values of one line, or none.
+#[rustfmt::skip]
+const GROUPS: &[(Effect, &[&str])] = &[
+    (Effect::RequiredAtStart, &["issuer", "audience", "jwt_secret", "jwt_old_secret", "jwt_public_key", "jwt_public_key_url"]),
+    (Effect::RequiredAtStart, &["s3_bucket", "s3_endpoint", "s3_addressing", "s3_checksums", "s3_region", "s3_credentials", "s3_key_id", "s3_secret"]),
+    (Effect::RequiredAtStart, &["ledger_url", "ledger_secret", "opening_balance"]),
+    (Effect::AtOnce, &["sends_per_second", "sends_burst", "work_ms", "user_sessions"]),
+    (Effect::AtOnce, &["messages_daily_mb", "groups_daily", "adds_daily", "added_daily", "lookups_daily"]),
+    (Effect::AtOnce, &["find_users"]),
+    (Effect::AtOnce, &["link_previews"]),
+    (Effect::AtStart, &["preview_networks"]),
+    (Effect::AtStart, &["encryption"]),
+    (Effect::AtStart, &["media_file_mb", "media_daily_mb"]),
+    (Effect::AtStart, &["push_contact", "push_networks"]),
+    (Effect::AtStart, &["apns_key", "apns_key_id", "apns_team", "apns_app", "apns_url", "apns_sandbox_url"]),
+    (Effect::AtStart, &["fcm_account", "fcm_url"]),
+    (Effect::AtStart, &["push_url", "push_secret"]),
+];
+
+fn effect(name: &str) -> Option<Effect> {
+    let group = GROUPS.iter().find(|(_, names)| names.contains(&name));
+    group.map(|(effect, _)| *effect)
+}
+
+/// The names of the keys that can be shared.
+pub fn names() -> impl Iterator<Item = &'static str> {
+    GROUPS.iter().flat_map(|(_, names)| names.iter().copied())
+}
+
+/// Whether running nodes follow a change of this key.
+#[must_use]
+pub fn holds_at_once(name: &str) -> bool {
+    effect(name) == Some(Effect::AtOnce)
+}
+
+/// Whether the value of this key may be shown. An unknown key may be a misspelt secret.
+#[must_use]
+pub fn is_public(name: &str) -> bool {
+    key(name).is_ok_and(|key| !key.secret)
+}
+
+/// The key with this name.
+///
+/// # Errors
+/// When there is none, or it cannot be shared.
+pub fn key(name: &str) -> Result<&'static Key, ConfigError> {
+    match KEYS.iter().find(|key| key.name == name) {
+        Some(key) if effect(name).is_some() => Ok(key),
+        Some(key) => Err(ConfigError::NotShared { key: key.name }),
+        None => Err(ConfigError::Unknown {
+            origin: ORIGIN.to_owned(),
+            key: name.to_owned(),
+            nearest: nearest(name),
+        }),
+    }
+}
+
+/// The configuration of a node with the shared values that it can use.
+#[derive(Debug)]
+pub struct Combined {
+    pub config: Config,
+    /// The other keys, each with the reason.
+    pub unusable: Values,
+}
+
+impl Combined {
+    /// The configuration for a start.
+    ///
+    /// # Errors
+    /// When the node cannot use a value without which it must not run.
+    pub fn for_start(self) -> anyhow::Result<Config> {
+        let mut unusable = self.unusable.into_iter();
+        match unusable.find(|(name, _)| effect(name) == Some(Effect::RequiredAtStart)) {
+            Some((_, why)) => Err(anyhow::Error::msg(why)).context(
+                "this node cannot use the shared configuration, and must not run without it. Correct or override these keys on this node",
+            ),
+            None => Ok(self.config),
+        }
+    }
+}
+
+impl Config {
+    /// Adds shared values to a node's own configuration. `check_services` makes the checks that only
+    /// the services know, such as the form of a key.
+    pub fn with_shared(
+        &self,
+        shared: &Values,
+        check_services: impl Fn(&Self) -> anyhow::Result<()>,
+    ) -> Combined {
+        let unknown = |name: &String| Some((name.clone(), key(name).err()?.to_string()));
+        let mut unusable: Values = shared.keys().filter_map(unknown).collect();
+        let mut config = self.clone();
+        for (_, names) in GROUPS {
+            let open = KEYS
+                .iter()
+                .filter(|key| names.contains(&key.name) && !self.is_set(key.name));
+            let values: Vec<_> = open
+                .filter_map(|key| Some((key, shared.get(key.name)?)))
+                .collect();
+            if values.is_empty() {
+                continue;
+            }
+            let mut extended = config.clone();
+            for &(key, text) in &values {
+                extended.set(key, text.clone(), ORIGIN.to_owned());
+            }
+            let checked = extended.check().map_err(anyhow::Error::from);
+            match checked.and_then(|()| check_services(&extended)) {
+                Ok(()) => config = extended,
+                Err(error) => {
+                    let names = values.iter().map(|(key, _)| key.name.to_owned());
+                    unusable.extend(names.map(|name| (name, format!("{error:#}"))));
+                }
+            }
+        }
+        Combined { config, unusable }
+    }
+}
