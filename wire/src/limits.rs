@@ -338,8 +338,8 @@ pub const SEND_BYTES: usize = 1_024;
 pub const PROFILE_SENDS: u32 = 50;
 /// Number of messages for which the creation of a group counts, because the group stays.
 pub const CREATE_SENDS: u32 = 10;
-/// Maximum number of sessions on one node. Beyond it a client receives `busy` and
-/// retries...
+/// Maximum number of sessions on one node, unless it has more memory or the key `sessions`.
+/// Beyond it a client receives `busy` and retries...
 pub const SESSIONS_MAX: usize = 100_000;
 /// ...and if more clients than this are receiving this answer, further ones are
 /// disconnected.
@@ -509,9 +509,8 @@ pub const KEEP_ALIVE_ANSWER: Duration = Duration::from_secs(10);
 pub const EDGE_IDLE: Duration = Duration::from_secs(60);
 /// Maximum size of the keys and values that all nodes share, in bytes. Beyond it: `too_large`.
 pub const SHARED_CONFIG_BYTES: usize = 64 * 1024;
-/// Maximum number of TLS tickets that an edge keeps for returning clients. Beyond it, the older
-/// half goes, and their clients need a full handshake.
-pub const TLS_TICKETS: usize = 100_000;
+/// QUIC connections of a node beyond its sessions: those of nodes, and of clients that it refuses.
+pub const OTHER_CONNECTIONS: usize = 10_000;
 /// Answers up to this size are not compressed, in bytes: they fit into one packet.
 pub const DEFLATE_ABOVE: usize = 1_024;
 /// The bytes that an edge compresses in a second, which takes about a tenth of a core. Beyond

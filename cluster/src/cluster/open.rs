@@ -36,6 +36,7 @@ use crate::replica::change_feed::Publisher;
 use crate::resubscriber::Resubscriber;
 use crate::server::StatePackets;
 use crate::shared::Shared;
+use crate::write::cursor_batcher::CursorBatcher;
 use crate::write::store_and_forward::{StoreAndForward, StoreAndForwardParts};
 
 impl Cluster {
@@ -137,7 +138,8 @@ fn open_port(parts: &Parts, shared: &Arc<Shared>) -> Result<Arc<NodePort>, Start
         shared: Arc::clone(shared),
         region: parts.region.clone(),
         claim_key: blake3::derive_key("folkmoot v1 user claims", &parts.secret),
-        cursors: Arc::default(),
+        sessions: parts.sessions,
+        cursors: Arc::new(CursorBatcher::for_sessions(parts.sessions)),
         presences,
         store_and_forward,
     })))

@@ -33,16 +33,26 @@ type Change = (GroupId, UserId, Progress);
 pub struct CursorBatcher {
     waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
     many: Notify,
+    sessions: usize,
 }
 
 impl CursorBatcher {
+    /// A batcher with room for two changes of each session, and at least [`limits::CURSORS_WAITING`].
+    #[must_use]
+    pub fn for_sessions(sessions: usize) -> Self {
+        Self {
+            sessions,
+            ..Self::default()
+        }
+    }
+
     /// Moves a cursor; the furthest position wins. Returns false when too many changes are
     /// already waiting.
     #[must_use]
     pub fn put(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
         // Deliveries matter less: they leave room for cursors, and never hasten a report.
         let has_read = progress.read > 0;
-        let room = limits::CURSORS_WAITING / if has_read { 1 } else { 2 };
+        let room = limits::CURSORS_WAITING.max(2 * self.sessions) / if has_read { 1 } else { 2 };
         let mut waiting = self.waiting.lock();
         if waiting.len() >= room && !waiting.contains_key(&(group, user)) {
             return false;

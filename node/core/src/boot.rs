@@ -286,6 +286,7 @@ async fn open(
         token_key: sign_in::public_key(&accounts)?,
         ..record(config, &identity, &at)
     };
+    let sessions = config.sessions()?;
     let calls = calls::start(config, &at, &quic)?;
     let options = QuicConfig {
         bind: at.listen,
@@ -294,6 +295,7 @@ async fn open(
         trust: None,
         options: QuicOptions {
             sockets: config.quic_sockets()?,
+            connections: sessions.max(limits::SESSIONS_MAX) + limits::OTHER_CONNECTIONS,
             other_datagrams: calls.clone().map(|calls| calls as _),
             ..QuicOptions::default()
         },
@@ -342,6 +344,7 @@ async fn open(
             follow_all: follows_all(config),
             names_heads: true,
             catch_up: limits::CATCH_UP_ENTRIES,
+            sessions,
             replace_after: Duration::from_secs(replace_after.into()),
             announce: Some(announced),
             auto_rehome: config.text("follow_people") == "on",
@@ -371,6 +374,7 @@ async fn open(
         listeners: vec![repeated.clone()],
         auth,
         edge: EdgeOptions {
+            sessions,
             user_limits: config.user_limits()?,
             window: config.window()?,
             encryption: match config.text("encryption") {
@@ -409,6 +413,7 @@ async fn open(
         data: folder.path().to_owned(),
         location: config.location()?,
         serves_dns: dns.is_some(),
+        sessions,
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
     let backups = Backups::new(Arc::clone(&node), folder.clone(), config);

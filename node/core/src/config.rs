@@ -8,6 +8,7 @@ mod error;
 mod keys;
 mod paths;
 mod portable;
+mod role;
 pub mod shared;
 mod syntax;
 #[cfg(test)]
@@ -215,6 +216,7 @@ impl Config {
         self.admin_login()?;
         self.reserve()?;
         self.quic_sockets()?;
+        self.check_role()?;
         self.local_http()?;
         self.app()?;
         self.accounts()?;

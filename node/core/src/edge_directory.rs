@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use folkmoot_steering::{Directory, Edge, Host, Load, Location, Steering};
 use folkmoot_wire::proto::NodeRecord;
-use folkmoot_wire::{NodeId, RegionId, limits};
+use folkmoot_wire::{NodeId, RegionId};
 use tokio::time::sleep_until;
 
 use crate::machine_load::{ProcessorLoad, free_disk_percent};
@@ -67,6 +67,8 @@ pub(crate) struct DirectoryKeeper {
     pub data: PathBuf,
     pub location: Option<Location>,
     pub(crate) serves_dns: bool,
+    /// The sessions that this node takes.
+    pub sessions: usize,
 }
 
 impl DirectoryKeeper {
@@ -108,10 +110,11 @@ impl DirectoryKeeper {
         let sessions = stats.sessions_quic + stats.sessions_websocket;
         Load {
             sessions: u32::try_from(sessions).unwrap_or(u32::MAX),
-            sessions_max: u32::try_from(limits::SESSIONS_MAX).unwrap_or(u32::MAX),
+            sessions_max: u32::try_from(self.sessions).unwrap_or(u32::MAX),
             cpu_percent: processors.percent(),
             disk_free_percent: free_disk_percent(&self.data),
-            is_draining: self.node.edge.is_leaving(),
+            // A maximum of 0 alone would mean that it is unknown.
+            is_draining: self.sessions == 0 || self.node.edge.is_leaving(),
         }
     }
 }

@@ -15,6 +15,7 @@ pub mod edge_directory;
 pub mod erasures;
 mod join_secret;
 mod machine_load;
+mod machine_memory;
 pub mod node;
 pub mod providers;
 pub mod questions;

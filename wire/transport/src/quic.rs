@@ -244,7 +244,8 @@ fn server_config(
     identity: Option<&NodeIdentity>,
     options: &QuicOptions,
 ) -> Result<quinn::ServerConfig> {
-    let tls = QuicServerConfig::try_from(tls::quic_server(edge, identity)?).map_err(make)?;
+    let tls = QuicServerConfig::try_from(tls::quic_server(edge, identity, options.connections)?)
+        .map_err(make)?;
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config
         .transport_config(Arc::new(options::server(options)))

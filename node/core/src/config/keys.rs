@@ -145,6 +145,11 @@ pub const KEYS: &[Key] = &[
          never if `advertise`, `advertise_gossip` or `certificate` is set",
     ),
     key(
+        "sessions",
+        "",
+        "sessions of clients that this node takes; 0: none; default: as many as fit into half of its memory, at least 100000",
+    ),
+    key(
         "follow",
         "active",
         "groups of which this node keeps a full copy: `active` (its clients have them open) or `full` (all)",

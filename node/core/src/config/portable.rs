@@ -26,6 +26,10 @@ impl Config {
             if value.origin == shared::ORIGIN && !is_for_restore {
                 continue;
             }
+            // A restored node is alone, so it must take clients.
+            if key.name == "sessions" && matches!(self.sessions(), Ok(0)) {
+                continue;
+            }
             let text = match std::path::absolute(&value.text) {
                 Ok(path) if key.path => path.to_string_lossy().into_owned(),
                 _ => value.text.clone(),

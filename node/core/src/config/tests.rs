@@ -325,3 +325,11 @@ fn quic_sockets_are_bounded() {
         assert!(error.to_string().contains("from 1 to 16"), "{error}");
     }
 }
+
+#[test]
+fn a_restored_node_takes_clients_although_the_writer_of_the_kit_took_none() {
+    for (sessions, is_kept) in [("0", false), ("5000", true)] {
+        let config = layers("", &[], &[("sessions", sessions)]).expect("valid");
+        assert_eq!(config.portable().contains_key("sessions"), is_kept);
+    }
+}

@@ -138,6 +138,7 @@ impl Nodes {
             follow_all: false,
             names_heads: true,
             catch_up: limits::CATCH_UP_ENTRIES,
+            sessions: limits::SESSIONS_MAX,
             replace_after: Duration::from_secs(3_600),
             announce: None,
             auto_rehome: false,

@@ -90,7 +90,7 @@ impl Default for QuicOptions {
         Self {
             frames: FrameLimits::default(),
             handshakes: 512,
-            connections: limits::SESSIONS_MAX + 10_000,
+            connections: limits::SESSIONS_MAX + limits::OTHER_CONNECTIONS,
             sockets: 1,
             handshake_deadline: Duration::from_secs(10),
             dial_deadline: Duration::from_secs(5),

@@ -48,6 +48,7 @@ impl ResolvesServerCert for ByAlpn {
 pub(crate) fn quic_server(
     edge: Option<&EdgeCertificate>,
     identity: Option<&NodeIdentity>,
+    tickets: usize,
 ) -> Result<ServerConfig, PkiError> {
     let builder = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
@@ -74,7 +75,7 @@ pub(crate) fn quic_server(
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     if edge.is_some() {
-        issue_tickets(&mut config);
+        issue_tickets(&mut config, tickets);
     }
     Ok(config)
 }

@@ -6,7 +6,6 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use folkmoot_wire::limits;
 use folkmoot_wire::version::ALPN_CLIENT;
 use parking_lot::Mutex;
 use rustls::client::Resumption;
@@ -19,9 +18,10 @@ const SESSION_BYTES: usize = 256;
 /// The tickets that a client keeps: eight for each of eight names.
 const CLIENT_TICKETS: usize = 64;
 
-/// Makes an edge give each native client a ticket, and accept early data with it.
-pub(super) fn issue_tickets(config: &mut ServerConfig) {
-    config.session_storage = Arc::new(Tickets::new(limits::TLS_TICKETS));
+/// Makes an edge give each native client a ticket, and accept early data with it. Beyond `max`
+/// tickets, the older half goes, and their clients need a full handshake.
+pub(super) fn issue_tickets(config: &mut ServerConfig, max: usize) {
+    config.session_storage = Arc::new(Tickets::new(max));
     config.send_tls13_tickets = 1;
     // QUIC allows no other limit. Its flow control limits the data.
     config.max_early_data_size = u32::MAX;

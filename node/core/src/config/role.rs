@@ -1,0 +1,30 @@
+//! The keys that say what a node does for its cluster.
+
+use folkmoot_wire::limits;
+
+use super::{Config, ConfigError};
+use crate::machine_memory;
+
+/// The memory of a session, with its share of the caches.
+const SESSION_BYTES: u64 = 51 * 1024;
+
+impl Config {
+    pub(super) fn check_role(&self) -> Result<(), ConfigError> {
+        self.sessions().map(drop)
+    }
+
+    /// The number of sessions that this node takes.
+    ///
+    /// # Errors
+    /// When the value is not a whole number up to ten million.
+    pub fn sessions(&self) -> Result<usize, ConfigError> {
+        if self.optional("sessions").is_none() {
+            let fitting = machine_memory::bytes().unwrap_or(0) / 2 / SESSION_BYTES;
+            return Ok((fitting as usize).max(limits::SESSIONS_MAX));
+        }
+        match self.text("sessions").parse() {
+            Ok(sessions @ 0..=10_000_000_usize) => Ok(sessions),
+            _ => Err(self.invalid("sessions", "a whole number from 0 to 10000000")),
+        }
+    }
+}
