@@ -18,7 +18,7 @@ x-node: &node
     context: ..
     dockerfile: deploy/Dockerfile
   restart: unless-stopped
-  stop_grace_period: 30s
+  stop_grace_period: 90s
 
 services:
   eu:

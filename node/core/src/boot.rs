@@ -10,6 +10,7 @@ mod certificate;
 mod client_keys;
 mod empty_folder;
 mod joining;
+mod leaving;
 mod location_database;
 mod media;
 mod new_cluster;

@@ -186,6 +186,12 @@ pub(super) async fn run_node(
     if outcome.is_ok() {
         running.audit.write_reads().await;
         running.node.cluster.hand_over().await;
+        tokio::select! {
+            () = running.move_clients() => {}
+            () = signals.received() => {}
+        }
+        // Applications may have read more in the meantime.
+        running.audit.write_reads().await;
     }
     drop(file);
     servers.stop().await;

@@ -187,7 +187,7 @@ async fn run(
             Code::UserDisabled | Code::TokenExpired => End::Close(code.into()),
             code => End::Broken(code),
         },
-        () = core.draining.cancelled() => {
+        () = core.turn_to_leave() => {
             End::Close(session.retry_within(move_spread(&core), Code::Draining))
         }
         () = core.sent_away() => End::Close(session.retry_within(MOVE_SPREAD, Code::ClockDrift)),
@@ -198,9 +198,15 @@ async fn run(
     sessions.fetch_sub(1, Ordering::Relaxed);
 }
 
-/// The time over which the clients of a stopping edge move. Few clients need not wait.
+/// The time over which the clients of a stopping edge move. Few clients need not wait, nor do those
+/// that leave in turn.
 fn move_spread(core: &Core) -> Duration {
-    let sessions = core.session_count().max(1);
+    let all_leave = core.draining.is_cancelled();
+    let sessions = if all_leave {
+        core.session_count().max(1)
+    } else {
+        1
+    };
     Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 

@@ -156,6 +156,23 @@ impl Edge {
         }
     }
 
+    /// Admits no clients, and sends each to another edge at a random moment `within` this time. Until
+    /// then its session works as before. Call [`Edge::drain`] afterwards.
+    pub async fn leave(&self, within: Duration) {
+        self.core
+            .leave_ms
+            .store(within.as_millis() as u64, Ordering::Release);
+        self.core.leaving.cancel();
+        self.sessions.close();
+        let _ = tokio::time::timeout(within, self.sessions.wait()).await;
+    }
+
+    /// The number of open sessions.
+    #[must_use]
+    pub fn session_count(&self) -> usize {
+        self.core.session_count()
+    }
+
     /// Sends all clients to other edges, and admits none. Waits until their open requests are
     /// answered, but at most for [`EdgeOptions::drain`].
     pub async fn drain(&self) {
@@ -171,7 +188,7 @@ impl Edge {
     /// Whether this edge sends its clients to other edges.
     #[must_use]
     pub fn is_leaving(&self) -> bool {
-        self.core.draining.is_cancelled() || *self.core.away.borrow()
+        self.core.leaving.is_cancelled() || *self.core.away.borrow()
     }
 
     /// Ends everything at once, without a message to the clients.

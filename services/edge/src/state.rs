@@ -63,6 +63,9 @@ pub(crate) struct Core {
     pub(crate) handshakes: Arc<Admission>,
     /// Clients to which the edge is sending a refusal because it is full.
     pub(crate) refusals: WaiterLimit,
+    /// The edge admits no new sessions, and each open one ends within `leave_ms`. A child of `draining`.
+    pub(crate) leaving: CancellationToken,
+    pub(crate) leave_ms: AtomicU64,
     /// The edge admits no new sessions, and sends its clients to other edges.
     pub(crate) draining: CancellationToken,
     /// While true, as `draining`: the clock of this node is wrong.
@@ -109,6 +112,7 @@ impl Core {
             let accounts = Accounts::new(Arc::clone(&cluster_port), limits::OPENING_CENTS);
             Arc::new(accounts)
         });
+        let draining = CancellationToken::new();
         let core = Arc::new(Self {
             ledger,
             subscriptions: GroupSubscriptions::new(Arc::clone(&cluster_port)),
@@ -131,7 +135,9 @@ impl Core {
             timings,
             history_budget: HistoryBudget::default(),
             compression: CompressionBudget::default(),
-            draining: CancellationToken::new(),
+            leaving: draining.child_token(),
+            leave_ms: AtomicU64::new(0),
+            draining,
             away: watch::Sender::new(false),
             stopped: CancellationToken::new(),
             lookups: Mutex::default(),
@@ -175,7 +181,7 @@ impl Core {
     pub(crate) fn admit(&self) -> Result<SessionPermit, Code> {
         let permit = SessionPermit(Arc::clone(&self.sessions));
         let before = self.sessions.fetch_add(1, Ordering::AcqRel);
-        if self.draining.is_cancelled() {
+        if self.leaving.is_cancelled() {
             Err(Code::Draining)
         } else if *self.away.borrow() {
             Err(Code::ClockDrift)
@@ -184,6 +190,17 @@ impl Core {
             Err(Code::Busy)
         } else {
             Ok(permit)
+        }
+    }
+
+    /// Waits until a session has to leave because this node stops.
+    pub(crate) async fn turn_to_leave(&self) {
+        self.leaving.cancelled().await;
+        if !self.draining.is_cancelled() {
+            let wait = self.random() % self.leave_ms.load(Ordering::Acquire).max(1);
+            let turn = tokio::time::timeout(Duration::from_millis(wait), self.draining.cancelled());
+            // In a box, so that sessions need no room for the timer until now.
+            let _ = Box::pin(turn).await;
         }
     }
 

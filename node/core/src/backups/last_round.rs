@@ -16,7 +16,7 @@ use crate::questions;
 /// The topic that asks a node to save what is new. It answers when its logs are saved.
 pub(super) const SAVE_LOGS: &str = "backup_save_logs";
 
-/// With the drain and both hand-overs, a stop stays within the 30 seconds that Kubernetes gives.
+/// With the drain and both hand-overs, a stop stays within 45 s beyond `leave_seconds`.
 const WAIT: Duration = Duration::from_secs(8);
 /// The pause before the second attempt: a successor may not lead yet.
 const NEW_LEADER: Duration = Duration::from_millis(500);

@@ -150,6 +150,11 @@ pub const KEYS: &[Key] = &[
         "sessions of clients that this node takes; 0: none; default: as many as fit into half of its memory, at least 100000",
     ),
     key(
+        "leave_seconds",
+        "",
+        "time over which a stopping node moves its clients to other nodes, at most 3600; default: a second for each 1000 sessions, at most 45",
+    ),
+    key(
         "follow",
         "active",
         "groups of which this node keeps a full copy: `active` (its clients have them open) or `full` (all)",

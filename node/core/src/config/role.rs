@@ -1,5 +1,7 @@
 //! The keys that say what a node does for its cluster.
 
+use std::time::Duration;
+
 use folkmoot_wire::limits;
 
 use super::{Config, ConfigError};
@@ -10,7 +12,20 @@ const SESSION_BYTES: u64 = 51 * 1024;
 
 impl Config {
     pub(super) fn check_role(&self) -> Result<(), ConfigError> {
+        self.leave_time(0)?;
         self.sessions().map(drop)
+    }
+
+    /// The time over which a stopping node with so many sessions moves them to other nodes.
+    ///
+    /// # Errors
+    /// When the value is not a whole number up to an hour.
+    pub fn leave_time(&self, sessions: usize) -> Result<Duration, ConfigError> {
+        match self.optional("leave_seconds").map(str::parse) {
+            None => Ok(Duration::from_secs((sessions as u64 / 1_000).min(45))),
+            Some(Ok(seconds @ 0..=3_600_u64)) => Ok(Duration::from_secs(seconds)),
+            Some(_) => Err(self.invalid("leave_seconds", "a whole number from 0 to 3600")),
+        }
     }
 
     /// The number of sessions that this node takes.

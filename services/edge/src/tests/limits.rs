@@ -373,3 +373,38 @@ async fn a_cursor_without_room_is_refused_temporarily() {
     assert!(detail.retry_after_ms > 0, "the client has to send it again");
     assert!(matches!(bob.call(mark).await, Body::Ok(_)));
 }
+
+#[tokio::test(start_paused = true)]
+async fn sessions_leave_in_turn_and_work_until_then() {
+    let (world, mut clients) = (World::new(), Vec::new());
+    for number in 0..200 {
+        clients.push(Client::connect(&world, &format!("user{number}")).await);
+    }
+    let edge = std::sync::Arc::clone(world.edge());
+    tokio::spawn(async move { edge.leave(Duration::from_secs(20)).await });
+    let is_open = |client: &Client| client.end.closed.borrow().is_none();
+    // The random numbers of this world are not evenly spread.
+    for _ in 0..2 {
+        let before = clients.len();
+        tokio::time::sleep(Duration::from_secs(5)).await;
+        clients.retain(is_open);
+        assert!(
+            (1..=90).contains(&(before - clients.len())),
+            "{before} to {}",
+            clients.len()
+        );
+    }
+    clients[0].create("tea", |_| {}).await;
+    let mut late = Client::silent(&world, true);
+    let closed = late
+        .end
+        .closed
+        .wait_for(Option::is_some)
+        .await
+        .unwrap()
+        .clone();
+    assert_eq!(closed.unwrap().0, Code::Draining as u32);
+    for mut client in clients {
+        assert_eq!(client.closing().await, Code::Draining);
+    }
+}
