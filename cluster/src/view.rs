@@ -244,10 +244,16 @@ impl ClusterView {
         if !matches!(why, TransportError::Closed { code, .. } if *code == Code::Forbidden as u32) {
             return;
         }
+        // The temporary nodes that this node remembers may all be gone.
+        let placement = self.placement();
+        if placement.is_temporary(peer) {
+            return;
+        }
+        let lasting = placement.nodes().filter(|(_, node)| !node.temporary);
         let mut denied_by = self.denied_by.lock();
         denied_by.insert(peer);
-        // The placement on this node still contains this node.
-        let others = self.placement().nodes().count().saturating_sub(1);
+        // The placement on this node still contains this node. A temporary one needs only half.
+        let others = lasting.count().saturating_sub(1);
         if denied_by.len() * 2 > others {
             self.denied.cancel();
         }

@@ -108,6 +108,8 @@ pub const APPLY_ENCRYPTION: u32 = 16;
 pub const APPLY_CALLS: u32 = 16;
 /// The meta shard keeps a configuration for all nodes.
 pub const APPLY_SHARED_CONFIG: u32 = 16;
+/// Nodes can be without votes, and temporary.
+pub const APPLY_NO_VOTES: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.

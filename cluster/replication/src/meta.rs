@@ -217,6 +217,9 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     node.joined_ms = now;
     node.left = false;
     node.has_ca = false;
+    // An older voter would drop both. No node proposes them before all voters know them.
+    node.no_votes &= supports(state, folkmoot_wire::version::APPLY_NO_VOTES);
+    node.temporary &= node.no_votes;
     if !voters_know_version_15(state) {
         // An older voter would drop it. The node announces it later.
         node.site.clear();
@@ -331,7 +334,7 @@ fn make_shards(state: &mut MetaState) {
     for region in regions.iter_mut().filter(|region| !region.made) {
         let here: Vec<u32> = nodes
             .iter()
-            .filter(|node| node.region == region.name && !node.left)
+            .filter(|node| node.region == region.name && !node.left && !node.no_votes)
             .map(|node| node.id)
             .collect();
         let first_voters = plan::initial_voters(region);

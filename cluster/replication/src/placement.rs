@@ -297,10 +297,23 @@ impl Placement {
     /// other.
     #[must_use]
     pub fn should_have_ca(&self, id: NodeId) -> bool {
-        let is_member = self.node(id).is_some_and(|node| !node.left);
+        let is_member = self
+            .node(id)
+            .is_some_and(|node| !node.left && !node.no_votes);
         let meta = self.shard(ShardId::META);
         let votes = meta.is_some_and(|meta| meta.voters.contains(&id));
-        is_member && (votes || self.nodes().count() <= ALL_HAVE_CA)
+        is_member && (votes || self.nodes_with_votes().count() <= ALL_HAVE_CA)
+    }
+
+    /// The nodes that have not left the cluster, and do not only serve clients.
+    pub fn nodes_with_votes(&self) -> impl Iterator<Item = (NodeId, &NodeRecord)> {
+        self.nodes().filter(|(_, node)| !node.no_votes)
+    }
+
+    /// Whether a node may go with its disk at any time.
+    #[must_use]
+    pub fn is_temporary(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| node.temporary)
     }
 
     /// Whether the possible voters of a shard are in several regions.

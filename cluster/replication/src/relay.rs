@@ -13,6 +13,7 @@
 #[cfg(test)]
 mod tests;
 
+use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{NodeId, ShardId};
 
 use crate::placement::{Placement, Shard};
@@ -65,8 +66,10 @@ pub fn upstream(
             .filter(|(id, _)| !shard.replicas.contains(id))
             .filter(|(id, node)| node.region == region && (*id == me || alive(*id)))
     };
-    let all = candidates().any(|(_, node)| node.follows_all);
-    let able = candidates().filter(|(_, node)| node.follows_all == all);
+    // Nodes without votes come last, because they may come and go.
+    let rank = |node: &NodeRecord| (node.follows_all, !node.no_votes);
+    let best = candidates().map(|(_, node)| rank(node)).max();
+    let able = candidates().filter(|(_, node)| Some(rank(node)) == best);
     match rendezvous(region, shard.id, able.map(|(id, _)| id)) {
         Some(relay) if relay != me && !relaying => Upstream::Relay(relay),
         _ => match leader.filter(|leader| voters.contains(leader)) {

@@ -27,6 +27,12 @@ impl Cluster {
         }
     }
 
+    /// Whether accepted messages wait on this node's disk for their home.
+    #[must_use]
+    pub fn has_accepted_messages(&self) -> bool {
+        self.cluster_port.store_and_forward.stores_any()
+    }
+
     /// Sends the cursors that wait, leaves gossip and ends all tasks. `goodbye`: hands
     /// leadership over and tells the other nodes.
     pub async fn leave(&self, goodbye: bool) {

@@ -217,7 +217,7 @@ impl VoteEligibility {
         let voters = mine.iter().flat_map(|shard| shard.replicas.iter().copied());
         let mut others: Vec<NodeId> = voters.collect::<BTreeSet<_>>().into_iter().collect();
         let with_me = others.len();
-        let rest = placement.nodes().map(|(id, _)| id);
+        let rest = placement.nodes_with_votes().map(|(id, _)| id);
         let rest: Vec<NodeId> = rest.filter(|node| !others.contains(node)).collect();
         others.extend(rest);
         others.retain(|node| *node != self.parts.shared.me);
@@ -440,7 +440,7 @@ impl VoteEligibility {
 
     pub(crate) fn other_nodes(&self) -> Vec<NodeId> {
         let placement = self.parts.shared.view.placement();
-        let nodes = placement.nodes().map(|(id, _)| id);
+        let nodes = placement.nodes_with_votes().map(|(id, _)| id);
         nodes.filter(|node| *node != self.parts.shared.me).collect()
     }
 

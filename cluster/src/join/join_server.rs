@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_replication::meta::{shared_config, supports};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::pki::NodeName;
 use folkmoot_transport::{ClusterId, Connection};
 use folkmoot_wire::proto::{
-    JoinReply, JoinRequest, MetaCommand, NodeRecord, RegisterNode, meta_command, node_reply,
-    node_request,
+    JoinReply, JoinRequest, MetaCommand, MetaState, NodeRecord, RegisterNode, meta_command,
+    node_reply, node_request,
 };
 use folkmoot_wire::{Code, Fault, NodeId, limits};
 use prost::Message;
@@ -243,6 +244,33 @@ impl CaJoins {
     }
 }
 
+fn check_without_votes(
+    state: &MetaState,
+    node: &NodeRecord,
+    needs_bucket: bool,
+) -> Result<(), Fault> {
+    let mut regions = state.regions.iter();
+    let (code, lack) = if !supports(state, folkmoot_wire::version::APPLY_NO_VOTES) {
+        (Code::Unavailable, "a cluster whose upgrade is finished")
+    } else if !regions.any(|region| region.name == node.region && region.made) {
+        (
+            Code::Invalid,
+            "a region that has its shards: start its nodes with votes first",
+        )
+    } else if needs_bucket && !shared_config::values(state).contains_key("s3_bucket") {
+        (
+            Code::Invalid,
+            "`s3_bucket`, or its uploads would go with it: set it on all nodes, or share it with `folkmoot config set`",
+        )
+    } else {
+        return Ok(());
+    };
+    Err(Fault::new(
+        code,
+        format!("a node with `votes = off` needs {lack}"),
+    ))
+}
+
 /// Waits until this node knows a token. False: the token did not arrive in time.
 async fn arrives(view: &ClusterView, hash: &[u8]) -> bool {
     let mut changed = view.watch();
@@ -296,11 +324,18 @@ impl Joins for CaJoins {
         if !self.ca.has_key() {
             return Err(lacks_key());
         }
-        let Some(record) = request.node else {
+        let Some(record) = request.node.or(request.node_without_votes) else {
             return Err(Fault::new(Code::Invalid, "a join names the node"));
         };
         let hash = token_hash(&request.token);
         self.check(&record, &hash).await?;
+        if record.no_votes {
+            check_without_votes(
+                self.view.placement().state(),
+                &record,
+                request.needs_shared_bucket,
+            )?;
+        }
         let key = Bytes::copy_from_slice(blake3::hash(&request.csr).as_bytes());
         if is_used(&self.view, &hash, &key) {
             return Err(Code::JoinTokenUsed.into());

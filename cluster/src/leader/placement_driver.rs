@@ -5,11 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_gossip::MemberState;
 use folkmoot_replication::meta::supports;
 use folkmoot_replication::placement::Placement;
-use folkmoot_replication::placement::plan::{Action, Health, View, lost_without, plan};
+use folkmoot_replication::placement::plan::{Action, Health, View, lost_without, plan, to_remove};
 use folkmoot_replication::preview::preview;
-use folkmoot_wire::proto::{LeadShard, MoveShard, NodeStatus, meta_command, node_request};
+use folkmoot_wire::proto::{
+    LeadShard, MoveShard, NodeStatus, RemoveNode, meta_command, node_request,
+};
 use folkmoot_wire::{Fault, NodeId, ShardId, limits, version};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
@@ -135,14 +138,26 @@ impl PlacementDriver {
             health => health,
         };
         self.seen.note_builds(&statuses);
-        let actions = plan(&View {
-            placement,
-            health: &health,
-            leaders: &leaders,
-            replace_after_ms: millis(self.replace_after),
-            lead_after_ms: millis(limits::LEAD_AFTER),
-            behind: &self.seen.behind(),
-        });
+        let (actions, gone) = {
+            let view = View {
+                placement,
+                health: &health,
+                leaders: &leaders,
+                replace_after_ms: millis(self.replace_after),
+                lead_after_ms: millis(limits::LEAD_AFTER),
+                behind: &self.seen.behind(),
+            };
+            let said_goodbye = |node| self.shared.view.state_of(node) == Some(MemberState::Left);
+            (plan(&view), to_remove(&view, said_goodbye))
+        };
+        for NodeId(node) in gone {
+            let remove = meta_command::Op::RemoveNode(RemoveNode { node });
+            if let Err(fault) = self.shared.change_meta(remove).await {
+                tracing::info!(node, %fault, "cannot remove a temporary node: trying again later");
+                break;
+            }
+            tracing::info!(node, "removed a temporary node that is gone");
+        }
         for action in actions {
             tracing::info!(?action, "placement step");
             let (shard, done) = match action {

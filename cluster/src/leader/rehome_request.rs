@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_ports::ClusterPort;
+use folkmoot_replication::placement::plan::takes_votes;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
@@ -99,7 +100,7 @@ impl RehomeRequests {
             Fault::new(Code::UnknownRegion, format!("no region is called {region}"))
         })?;
         let mut nodes = placement.nodes().filter(|(_, node)| node.region == region);
-        let stays = nodes.any(|(id, node)| !node.draining && self.shared.view.alive(id));
+        let stays = nodes.any(|(id, node)| takes_votes(node) && self.shared.view.alive(id));
         let shard = placement.shard_of_slot(id, group.slot());
         let voters = shard.into_iter().flat_map(|shard| &shard.voters);
         let living = voters

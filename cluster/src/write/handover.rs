@@ -125,8 +125,15 @@ impl StoreAndForward {
         batches
     }
 
+    /// Other nodes may go with their disks at any time.
+    fn has_votes(&self, node: NodeId) -> bool {
+        let placement = self.parts.read_router.view.placement();
+        !placement.node(node).is_some_and(|node| node.no_votes)
+    }
+
     fn relay(&self, born: ShardId) -> NodeId {
         let nodes = self.neighbours().into_iter().chain([self.me()]);
+        let nodes = nodes.filter(|node| self.has_votes(*node));
         rendezvous(&self.region(), born, nodes).unwrap_or_else(|| self.me())
     }
 
@@ -267,7 +274,7 @@ fn settled_by(tentative: &Tentative, outcome: Result<Outcome, Fault>) -> Settled
 const STORE_DEADLINE: Duration = Duration::from_secs(1);
 
 impl StoreAndForward {
-    /// Stores a second copy on another node of the region, and tries the living nodes in turn.
+    /// Stores a second copy on a node of the region with votes, and tries the living ones in turn.
     /// When none of them answers, the message is not accepted. It stays on this node all the
     /// same: it will be handed over, and a retry of the client does no harm.
     pub(crate) async fn second_copy(
@@ -278,7 +285,14 @@ impl StoreAndForward {
         let placement = self.parts.read_router.view.placement();
         let born = placement.birth_shard(&group).ok_or(Code::NotFound)?.id;
         let mut others = self.neighbours();
-        let mut last = None;
+        others.retain(|node| self.has_votes(*node));
+        let alone = || {
+            Fault::new(
+                Code::Unavailable,
+                "no node with votes is left in this region",
+            )
+        };
+        let mut last = (!self.has_votes(self.me())).then(alone);
         while let Some(node) = rendezvous(&self.region(), born, others.iter().copied()) {
             others.remove(&node);
             match self.give_with_earlier(node, group, messages).await {

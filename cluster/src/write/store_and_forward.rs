@@ -170,6 +170,11 @@ impl StoreAndForward {
         self.known.lock().len()
     }
 
+    /// Whether this node stores accepted messages that have no outcome yet.
+    pub fn stores_any(&self) -> bool {
+        self.known.lock().groups().next().is_some()
+    }
+
     /// Statistics since the start, by name: messages accepted from clients of this edge, and
     /// the outcomes of the messages that this node stored.
     pub fn counts(&self) -> [(&'static str, u64); 3] {

@@ -270,8 +270,13 @@ impl AuditLog {
         let (backlog, waiting) = (Arc::clone(&self.backlog), entry.clone());
         let pushed = spawn_blocking(move || backlog.push(&waiting)).await;
         self.has_backlog.notify_one();
-        let Err(error) = pushed.unwrap_or_else(|error| Err(error.into())) else {
-            return Ok(());
+        let port = &self.cluster_port;
+        let error = match pushed.unwrap_or_else(|error| Err(error.into())) {
+            Ok(()) if port.placement().is_temporary(port.node()) => anyhow::anyhow!(
+                "the entry waits on the disk of a temporary node, and may go with it"
+            ),
+            Ok(()) => return Ok(()),
+            Err(error) => error,
         };
         let entry = serde_json::to_string(&entry).unwrap_or_default();
         tracing::error!(entry, "cannot write to the audit log: {error:#}");

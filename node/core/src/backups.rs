@@ -362,11 +362,12 @@ impl Backups {
         result
     }
 
-    /// Saves the folders of the media service that have changed; all of them once a day, and when
-    /// an operator asks.
+    /// Saves the folders of the media service that have changed; all of them once a day, when
+    /// an operator asks, and when this node takes them over.
     async fn save_files(&self, mut rounds: watch::Receiver<Round>) {
         let (mut waiting, mut compared_ms, mut answered) = (BTreeSet::new(), 0, 0);
         let mut accepted = self.requests.borrow().accepting_loss;
+        let mut compared = BTreeSet::new();
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             // Only in this round: the operator has not seen later losses.
@@ -377,8 +378,11 @@ impl Backups {
                 waiting.extend(media.take_changed_folders());
                 if round.requests.comparing > answered || compared_ms + DAY_MS <= self.now_ms() {
                     (compared_ms, answered) = (self.now_ms(), round.requests.comparing);
-                    waiting.extend(self.owners_of_files().iter().map(NodeId::to_string));
+                    compared.clear();
                 }
+                let owners = BTreeSet::from_iter(self.owners_of_files());
+                waiting.extend(owners.difference(&compared).map(NodeId::to_string));
+                compared = owners;
                 if accepts_loss {
                     result = self.accept_losses(repository, media.objects()).await;
                 }
@@ -454,7 +458,8 @@ impl Backups {
     }
 
     /// The nodes whose files this node has. With a shared bucket, the first live node has those of
-    /// removed nodes. Otherwise their copies in the backup are the last ones, and nobody may drop them.
+    /// removed nodes, and of dead temporary ones. Otherwise their copies in the backup are the last
+    /// ones, and nobody may drop them.
     fn owners_of_files(&self) -> Vec<NodeId> {
         let (placement, me) = (self.node.cluster.view.placement(), self.node.cluster.me());
         let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
@@ -462,9 +467,13 @@ impl Backups {
         let mut members = placement.nodes().map(|(id, _)| id);
         let is_first = !members.any(|id| id < me && self.node.cluster.view.alive(id));
         let adopts = is_first && media.is_some_and(|(media, _)| media.objects().is_shared());
+        let is_gone = |id| {
+            placement.has_left(id)
+                || (placement.is_temporary(id) && !self.node.cluster.view.alive(id))
+        };
         let is_mine = |node: &NodeId| {
             folkmoot_ports::restored::owner_of_files(placement.state(), *node) == me
-                || (adopts && placement.has_left(*node))
+                || (adopts && is_gone(*node))
         };
         nodes.filter(is_mine).collect()
     }

@@ -171,6 +171,9 @@ pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
             folder.path().display()
         );
     }
+    if !config.is_on("votes") {
+        bail!("a node with `votes = off` cannot create a cluster: set `join`");
+    }
     restored_folder::check_not_interrupted(folder.path())?;
     folder.check_unused()?;
     new_cluster::found(&folder, config, kind, &SystemRandom, now())
@@ -186,6 +189,7 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     let steering = Arc::new(Steering::default());
     let locations = location_database::keep(config, &steering)?;
     let folder = Folder::new(config.text("data"));
+    leaving::finish_clearing(&folder)?;
     let is_new = !folder.exists()?;
     let sockets = Sockets::bind(config, &SystemNames, is_new).await?;
     let joins = config.joins()?;
@@ -266,6 +270,7 @@ async fn open(
     };
     let config = &shared_config::at_start(own_config, &meta)?;
     let last = meta.nodes.iter().find(|node| node.id == identity.node);
+    joining::check_role(config, last)?;
     at.advertise
         .recall(last.map(|node| node.quic_addr.as_str()));
     at.gossip.recall(last.map(|node| node.gossip_addr.as_str()));

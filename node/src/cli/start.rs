@@ -197,13 +197,12 @@ pub(super) async fn run_node(
     servers.stop().await;
     admin_task.abort();
     if outcome.is_ok() {
-        running.backups.save_before_stop().await;
+        return running.stop().await;
     }
     running.stop_checkpoints();
-    let closed = running.node.shutdown(outcome.is_ok()).await;
     // Report the first error: after a disk failure, closing the store fails too.
-    outcome?;
-    Ok(closed?)
+    let _ = running.node.shutdown(false).await;
+    outcome
 }
 
 /// Waits for a signal, for the removal of the node, or for a failure that stops it.

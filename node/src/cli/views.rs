@@ -17,6 +17,8 @@ const NODES: &[Column] = &[
     ("address", "address"),
     ("state", "state"),
     ("draining", "draining"),
+    ("votes", "votes"),
+    ("temporary", "temporary"),
     ("replicas", "replicas"),
     ("sessions", "sessions"),
     ("processor (%)", "cpu_percent"),

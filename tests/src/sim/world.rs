@@ -123,6 +123,7 @@ impl World {
             shards: machine.shards(),
             voters: machine.voters(),
             goal: machine.goal().into(),
+            ..JoinRequest::default()
         };
         async move { ask(&host, &Numeric, &through, token.ca, &request).await }
     }

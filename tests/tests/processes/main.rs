@@ -15,6 +15,7 @@ mod console;
 mod directory;
 mod disks;
 mod dns;
+mod elastic_nodes;
 mod encryption;
 mod environment;
 mod erasure_purge;

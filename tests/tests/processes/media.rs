@@ -535,7 +535,7 @@ fn uploads_and_downloads_follow_tus_and_http() {
 }
 
 /// Starts an S3 server for small objects. Returns its address.
-async fn small_s3() -> String {
+pub async fn small_s3() -> String {
     use axum::extract::Path;
     let objects = Arc::new(Mutex::new(BTreeMap::new()));
     let answer = move |method: Method, Path(name): Path<String>, body: Bytes| {

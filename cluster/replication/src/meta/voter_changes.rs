@@ -36,6 +36,9 @@ pub(super) fn start(state: &mut MetaState, to: MoveShard) -> Result<u32, Fault> 
         if node(state, *id)?.left {
             return Err(invalid(format!("node {id} has left")));
         }
+        if node(state, *id)?.no_votes {
+            return Err(invalid(format!("node {id} only serves clients")));
+        }
     }
     if splits::is_under_way(state, to.shard) {
         let detail = format!("shard {} is being split", to.shard);

@@ -44,7 +44,7 @@ impl Outage {
         for (id, node) in placement.nodes() {
             if is_alive(id) {
                 living_regions.insert(&node.region);
-            } else {
+            } else if !node.temporary {
                 outage.nodes.insert(id, node.region.clone());
             }
         }

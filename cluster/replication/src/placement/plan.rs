@@ -10,12 +10,13 @@
 mod choose_voters;
 mod goals;
 mod survival;
+mod temporary_nodes;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::proto::RegionRecord;
+use folkmoot_wire::proto::{NodeRecord, RegionRecord};
 use folkmoot_wire::{NodeId, ShardId, limits};
 
 use super::{Placement, Shard};
@@ -24,6 +25,7 @@ use goals::VoterRegions;
 
 pub use goals::initial_voters;
 pub use survival::{Survives, fatal_site, lost_without, survives, survives_with_goal};
+pub use temporary_nodes::to_remove;
 
 /// The health of a node, as this node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,7 +83,7 @@ impl View<'_> {
     /// Whether a node may get or keep voters.
     fn serves(&self, node: NodeId) -> bool {
         let record = self.placement.node(node);
-        let here = record.is_some_and(|record| !record.left && !record.draining);
+        let here = record.is_some_and(|record| !record.left && takes_votes(record));
         let gone = |ms| ms >= self.replace_after_ms;
         here && !matches!((self.health)(node), Health::Gone(ms) if gone(ms))
     }
@@ -119,11 +121,17 @@ impl View<'_> {
     }
 }
 
+/// Whether the operator lets a node have voters.
+#[must_use]
+pub fn takes_votes(node: &NodeRecord) -> bool {
+    !node.draining && !node.no_votes
+}
+
 /// The number of nodes in the region, and the number of regions with nodes.
 /// Dead nodes count, because a loss must not change the goal. Draining
-/// nodes do not count.
+/// nodes and those without votes do not count.
 fn strength(placement: &Placement, region: &str) -> (usize, usize) {
-    let nodes = placement.nodes().filter(|(_, node)| !node.draining);
+    let nodes = placement.nodes().filter(|(_, node)| takes_votes(node));
     let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
     let regions: BTreeSet<&str> = of.iter().copied().collect();
     let here = of.iter().filter(|of| **of == region).count();

@@ -68,6 +68,8 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 "admin": record.admin_addr,
                 "state": member.map_or("unknown", |member| state_name(member.state)),
                 "draining": record.draining,
+                "votes": !record.no_votes,
+                "temporary": record.temporary,
                 "has_ca": holders.contains(&id),
                 "replicas": replicas(&admin, id),
                 "incarnation": member.map_or(0, |member| member.incarnation),

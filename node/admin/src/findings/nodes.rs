@@ -38,6 +38,12 @@ pub(super) fn of_node(survey: &Survey, id: NodeId, record: &NodeRecord) -> Vec<F
         Finding::new(area, kind, text, meaning).at_node(survey, id)
     };
     let mut findings = Vec::new();
+    if record.temporary && !survey.has_answered(id) {
+        let meaning = "Its users connect to other nodes, and the cluster removes it after a day. Until then, erasures wait for it. If it is lost, you can remove it now.";
+        let text = "is temporary and does not answer";
+        let gone = finding(Area::Nodes, "temporary_node_gone", text, meaning);
+        return vec![gone.next("folkmoot node decommission NODE")];
+    }
     if !survey.has_answered(id) {
         let meaning = "Its users connect to other nodes, and its shards have one voter less. Start it again, or check its network. If it is lost, take it out of service.";
         let silent = finding(Area::Outage, "node_unreachable", "does not answer", meaning);

@@ -14,7 +14,7 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
     }
     let (placement, mut lacks) = (&survey.placement, Vec::new());
     let join = "folkmoot token create";
-    match placement.nodes().count() {
+    match placement.nodes_with_votes().count() {
         1 => {
             let meaning = "All messages are on one disk. With three nodes, the chat survives the loss of one.";
             lacks.push(lack("second_node", "Add a second node", meaning).next(join));

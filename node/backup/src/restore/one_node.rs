@@ -91,6 +91,8 @@ fn leave_only_founder(nodes: &mut Vec<NodeRecord>, replaced: NodeId) -> anyhow::
     let founder = NodeRecord {
         id: FOUNDER.0,
         public_key: Bytes::new(),
+        no_votes: false,
+        temporary: false,
         ..model.context("the backup has no node")?.clone()
     };
     nodes.retain(|node| node.id != FOUNDER.0);

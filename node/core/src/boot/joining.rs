@@ -39,7 +39,15 @@ pub(super) async fn join(
     })?;
     // Check the folder first, because the cluster counts on every node that it has admitted.
     folder.try_out()?;
-    let reply = ask(&*dial, &SystemNames, through, token.ca, &request).await?;
+    let reply = ask(&*dial, &SystemNames, through, token.ca, &request).await;
+    let reply =
+        reply.map_err(
+            |error| match format!("{error:#}").contains("a join names the node") {
+                // The answer of releases that do not know `node_without_votes`.
+                true => error.context("upgrade all nodes before one with `votes = off` joins"),
+                false => error,
+            },
+        )?;
     let identity = Identity {
         cluster: hex::encode(&reply.cluster),
         node: reply.node,
@@ -93,9 +101,16 @@ fn request(
         jwt_secret: String::new(),
     };
     let survive = config.survive()?;
+    let (votes, node) = (config.is_on("votes"), record(config, &unnamed, at));
     Ok(JoinRequest {
         token: token.secret().to_owned(),
-        node: Some(record(config, &unnamed, at)),
+        node: votes.then(|| node.clone()),
+        node_without_votes: (!votes).then(|| NodeRecord {
+            no_votes: true,
+            temporary: config.is_on("temporary"),
+            ..node
+        }),
+        needs_shared_bucket: !votes && config.optional("s3_bucket").is_none(),
         csr: key.request()?.into(),
         shards: config.number("shards")?,
         voters: survive.1,
@@ -118,6 +133,23 @@ pub(super) fn record(config: &Config, identity: &Identity, at: &Addresses) -> No
         site: config.text("site").to_owned(),
         ..NodeRecord::default()
     }
+}
+
+/// Checks the configuration against the record of the node, which has what it chose when it joined.
+pub(super) fn check_role(config: &Config, record: Option<&NodeRecord>) -> anyhow::Result<()> {
+    let votes = record.is_none_or(|node| !node.no_votes);
+    let is_temporary = record.is_some_and(|node| node.temporary);
+    for (key, is_on) in [("votes", votes), ("temporary", is_temporary)] {
+        if config.is_set(key) && config.is_on(key) != is_on {
+            bail!(
+                "`{key}` cannot change for this node: remove the key, or join as a new node with an empty data folder"
+            );
+        }
+    }
+    if !votes && config.optional("s3_bucket").is_none() {
+        bail!("this node has no votes, so it needs `s3_bucket`: its uploads would go with it");
+    }
+    Ok(())
 }
 
 /// Whether this node keeps full copies of all groups.

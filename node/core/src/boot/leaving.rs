@@ -1,9 +1,107 @@
 //! What a node does before a clean stop, so that its users and its cluster hardly notice.
 
+use std::fs;
+use std::io::ErrorKind;
+use std::time::Duration;
+
+use anyhow::Context;
+use folkmoot_ops::Folder;
+use folkmoot_wire::proto::{DrainNode, meta_command::Op};
+use tokio::time::{sleep, timeout};
+
 use super::Running;
 use crate::edge_directory::Published;
 
+/// How long a temporary node waits until the cluster has what waits on its disk.
+const HAND_OVER: Duration = Duration::from_secs(10);
+const POLL: Duration = Duration::from_millis(100);
+/// This file exists while a temporary node deletes its data.
+const CLEARING: &str = "clearing";
+/// What it deletes. The folder may also have files of the operator, and a certificate worth keeping.
+const DATA: [&str; 12] = [
+    "db",
+    "search",
+    "media",
+    "ballast",
+    "admin.key",
+    super::shared_config::BUCKET_FILE,
+    "media.keys",
+    "meta.first",
+    "node.crt",
+    "node.key",
+    "identity.json",
+    CLEARING,
+];
+
+/// Deletes the data of a temporary node that has left, if that has begun.
+pub(super) fn finish_clearing(folder: &Folder) -> anyhow::Result<()> {
+    if !folder.path().join(CLEARING).exists() {
+        return Ok(());
+    }
+    for path in DATA.map(|name| folder.path().join(name)) {
+        let removed = match path.is_dir() {
+            true => fs::remove_dir_all(&path),
+            false => fs::remove_file(&path),
+        };
+        // A folder that is a volume of its own stays, but is empty.
+        match removed {
+            Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::ResourceBusy) => {
+            }
+            removed => removed.with_context(|| format!("cannot delete {}", path.display()))?,
+        }
+    }
+    Ok(())
+}
+
 impl Running {
+    /// Stops the node cleanly, after its HTTP servers. A temporary node also leaves the cluster, and
+    /// deletes its data.
+    ///
+    /// # Errors
+    /// When the store does not close, or a temporary node has data that the cluster lacks.
+    pub async fn stop(&self) -> anyhow::Result<()> {
+        let cluster = &self.node.cluster;
+        let is_temporary = cluster.view.placement().is_temporary(cluster.me());
+        self.backups.save_before_stop().await;
+        let retired = if is_temporary {
+            self.retire().await
+        } else {
+            Ok(())
+        };
+        self.stop_checkpoints();
+        // After a goodbye, the cluster would remove a temporary node that an operator has drained.
+        self.node.shutdown(retired.is_ok()).await?;
+        retired?;
+        if is_temporary {
+            finish_clearing(&self.folder)?;
+        }
+        Ok(())
+    }
+
+    /// Waits until nothing depends on this node's disk. Then lets the cluster remove it after its goodbye.
+    async fn retire(&self) -> anyhow::Result<()> {
+        let cluster = &self.node.cluster;
+        self.node.edge.drain().await;
+        let handed_over = async {
+            while cluster.has_accepted_messages() || self.audit.waiting() > 0 {
+                sleep(POLL).await;
+            }
+        };
+        timeout(HAND_OVER, handed_over).await.ok().context(
+            "this temporary node keeps its data, because messages or entries of the audit log still wait for their home. Another node has the messages too, and this log has the entries. If you can, start the node again within a day",
+        )?;
+        // After a crash from now on, the next start makes a new node, and not a drained one.
+        self.folder.write(CLEARING, b"")?;
+        let (node, draining) = (cluster.me().0, true);
+        if let Err(fault) = cluster
+            .change_meta(Op::DrainNode(DrainNode { node, draining }))
+            .await
+        {
+            tracing::warn!(%fault, "cannot leave the cluster now: it removes this node after a day");
+        }
+        Ok(())
+    }
+
     /// Moves the clients to other nodes, a few at a time: each sign-in there costs processor time.
     pub async fn move_clients(&self) {
         let (node, cluster) = (&self.node, &self.node.cluster);

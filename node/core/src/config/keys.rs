@@ -155,6 +155,16 @@ pub const KEYS: &[Key] = &[
         "time over which a stopping node moves its clients to other nodes, at most 3600; default: a second for each 1000 sessions, at most 45",
     ),
     key(
+        "votes",
+        "on",
+        "`off`: this node only serves clients, and never gets a shard; needs `s3_bucket`; fixed when it joins",
+    ),
+    key(
+        "temporary",
+        "off",
+        "`on`: this node leaves the cluster and deletes its data when it stops; needs `votes = off`; fixed when it joins",
+    ),
+    key(
         "follow",
         "active",
         "groups of which this node keeps a full copy: `active` (its clients have them open) or `full` (all)",

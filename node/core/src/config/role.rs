@@ -12,6 +12,11 @@ const SESSION_BYTES: u64 = 51 * 1024;
 
 impl Config {
     pub(super) fn check_role(&self) -> Result<(), ConfigError> {
+        self.one_of("votes", &["on", "off"], "`on` or `off`")?;
+        self.one_of("temporary", &["on", "off"], "`on` or `off`")?;
+        if self.is_on("votes") {
+            self.one_of("temporary", &["off"], "`off`, unless `votes` is `off`")?;
+        }
         self.leave_time(0)?;
         self.sessions().map(drop)
     }

@@ -16,7 +16,7 @@ export const MAP: Crumb = [t.pages.map, addressOf("map")];
 export const crumbOf = (region: string): Crumb => [words.regionTitle(region), addressOf("regions", region)];
 export const nodesOf = (cluster: Cluster): ClusterNode[] => cluster.regions.flatMap((region) => region.nodes);
 /** The state of a node that is being drained does not say this. */
-const isSilent = (node: ClusterNode): boolean => node.troubles.some(({ kind }) => kind === "node_unreachable");
+const isSilent = (node: ClusterNode): boolean => node.troubles.some(({ kind }) => kind === "node_unreachable" || kind === "temporary_node_gone");
 export const nodesUp = ({ nodes }: Region): string => words.nodesUp(nodes.filter((node) => !isSilent(node)).length, nodes.length);
 
 export function NodeTag({ node: { state, health } }: { node: ClusterNode }) {

@@ -9,6 +9,7 @@ const named = (group: string): string => (group === "" ? "某个私聊" : `“${
 const CHINESE: Readonly<Record<string, (subject: string) => [string, string]>> = {
   region_unreachable: (region) => [`区域 ${region} 没有响应`, "发往该区域群组的消息可能需要等待。请检查该区域的机器和网络。"],
   node_unreachable: (node) => [`节点 ${node} 没有响应`, "仍有多数投票节点的分片会继续工作。请检查这台机器并重新启动节点；如果它无法恢复，请将其停用。"],
+  temporary_node_gone: (node) => [`临时节点 ${node} 没有响应`, "它的用户会连接到其他节点，集群会在一天后将其移除。如果它无法恢复，可以现在将其停用。"],
   no_majority: (shards) => [`分片 ${shards.replace(/^shards? /, "")} 失去了多数`, "在足够多的节点恢复之前，这些分片中的群组无法提交新消息。请启动已停止的节点。"],
   no_meta_majority: () => ["元数据分片失去了多数", "聊天不受影响，但节点、角色和设置都无法更改。请启动已停止的节点。"],
   node_not_ready: (node) => [`节点 ${node} 尚未就绪`, "负载均衡器不会给它分配新用户。启动或选举之后会自行恢复；否则请查看它的日志。"],

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{RegionRecord, SurvivalGoal};
 
-use super::{Shape, Shard, View};
+use super::{Shape, Shard, View, takes_votes};
 
 /// Regions with voters that are needed to survive the loss of one.
 const REGIONS: usize = 3;
@@ -55,7 +55,7 @@ pub fn initial_voters(region: &RegionRecord) -> u32 {
 /// The voters of the meta shard. It changes rarely, and every recovery needs
 /// it, so its voters are spread as widely as the nodes allow.
 pub(super) fn of_meta<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
-    let staying = view.placement.nodes().filter(|(_, node)| !node.draining);
+    let staying = view.placement.nodes().filter(|(_, node)| takes_votes(node));
     if staying.count() >= NODES {
         return over_regions(view, shard, "");
     }
