@@ -19,4 +19,5 @@ helm lint --strict deploy/helm/folkmoot
 helm template chat deploy/helm/folkmoot >/dev/null
 helm template chat deploy/helm/folkmoot --values deploy/helm/three-regions.yaml >/dev/null
 helm template chat deploy/helm/folkmoot --set service.udp=same,updateStrategy=OnDelete >/dev/null
+deploy/helm/test.sh
 echo "The alerts and the chart are in order."

@@ -23,6 +23,19 @@ regions:
     partition: 0 # an upgrade leaves out the pods with lower numbers
     sites: [] # the zone of each pod's volume, such as [a, b, c]; default: the pod's label for its zone
     config: {} # keys for this region alone, such as `location`
+    # A second StatefulSet, RELEASE-REGION-temp, of nodes that only serve clients: without votes and
+    # volumes. They need `s3_bucket` and `certificateSecret`. The set begins with one pod; scale it
+    # with `schedule`, a HorizontalPodAutoscaler or `kubectl scale`.
+    temporary:
+      enabled: false
+      schedule: [] # such as [{ cron: "30 7 * * 1-5", replicas: 6 }, { cron: "0 20 * * *", replicas: 0 }]
+      timeZone: Etc/UTC
+      autoscaler: "" # the name of your HorizontalPodAutoscaler: `schedule` then sets its minReplicas
+      config: {} # keys for these nodes alone
+      # `nodeSelector`, `tolerations` and `resources` here replace those of the permanent pods.
+
+# For the jobs of `schedule`: an image with kubectl, at most one minor version from your Kubernetes.
+kubectlImage: ""
 
 # The pods of a region prefer different zones and machines. For the keys in this list, they must:
 # topology.kubernetes.io/zone, kubernetes.io/hostname. Set it before the first install, because a
@@ -32,7 +45,7 @@ mustSpreadOver: []
 # RollingUpdate, or OnDelete: you restart each pod yourself.
 updateStrategy: RollingUpdate
 
-# Refuses `helm upgrade` while a node is down or not ready.
+# Refuses `helm upgrade` while a permanent node is down or not ready.
 checkBeforeUpgrade: true
 
 # An existing ServiceAccount, such as one with an AWS role for the buckets.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Fails unless all nodes are ready and reach each other. An update of a StatefulSet stops the next
-# pod even if another one is down, and two missing voters of three stop their shards.
+# Fails unless all permanent nodes are ready and reach each other. An update of a StatefulSet stops
+# the next pod even if another one is down, and two missing voters of three stop their shards.
 set -euo pipefail
 
 refuse() {
@@ -13,10 +13,16 @@ get() {
     timeout 10 bash -c 'exec 3<>"/dev/tcp/$1/$2" && printf "GET %s HTTP/1.0\r\n\r\n" "$3" >&3 && cat <&3' - "$1" "${NODES##*:}" "$2"
 }
 
-addresses=$(getent ahosts "${NODES%:*}" | cut -d ' ' -f 1 | sort -u) || refuse "no pod runs"
+resolve() {
+    getent ahosts "$1" | cut -d ' ' -f 1 | sort -u
+}
+
+# Temporary pods start and stop at any time. If their name has no answer, all pods are checked.
+temporary=$([ -n "${TEMPORARY_NODES:-}" ] && resolve "$TEMPORARY_NODES") || temporary=
+addresses=$(resolve "${NODES%:*}" | grep -vxF "$temporary") || refuse "no permanent pod runs"
 for address in $addresses; do
     [[ $(get "$address" /readyz) == HTTP/1.?\ 200* ]] || refuse "the pod at $address is not ready"
     # A pod that cannot be scheduled has no address, but the other nodes miss it.
     [[ $(get "$address" /metrics) == *$'\nfolkmoot_unreachable_nodes 0\n'* ]] || refuse "the pod at $address does not reach all nodes"
 done
-echo "All nodes are ready."
+echo "All permanent nodes are ready."

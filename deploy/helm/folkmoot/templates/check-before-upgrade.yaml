@@ -40,6 +40,7 @@ spec:
             - | {{- include "folkmoot.script" (.Files.Get "files/check.sh") | nindent 14 }}
           env:
             - { name: NODES, value: "{{ include "folkmoot.domain" . }}:7446" }
+            - { name: TEMPORARY_NODES, value: "{{ .Release.Name }}-temporary.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}" }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -8,3 +8,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "folkmoot.selector" . | nindent 6 }}
+    {{- include "folkmoot.onlyPermanent" . | nindent 4 }}

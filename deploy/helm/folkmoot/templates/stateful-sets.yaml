@@ -1,41 +1,74 @@
 {{- range $region := .Values.regions }}
+{{- include "folkmoot.checkTemporary" (list $ $region) }}
+{{- range $isTemporary := ternary (list false true) (list false) (not (empty ($region.temporary).enabled)) }}
 {{- $defaults := dict "log_format" "json" "admin_login" "on" "listen" "0.0.0.0:7443" "gossip" "0.0.0.0:7444" "metrics" "0.0.0.0:7446" }}
 {{- if $.Values.certificateSecret }}
 {{- $_ := set $defaults "certificate" "/etc/folkmoot/tls/tls.crt" }}
 {{- $_ := set $defaults "certificate_key" "/etc/folkmoot/tls/tls.key" }}
 {{- end }}
 {{- $config := mergeOverwrite $defaults $.Values.config ($region.config | default dict) }}
+{{- $name := printf "%s-%v" $.Release.Name $region.name }}
+{{- $label := printf "folkmoot/region: %s" (quote $region.name) }}
+{{- $pods := dict "nodeSelector" $region.nodeSelector "tolerations" $region.tolerations "resources" $.Values.resources }}
+{{- if $isTemporary }}
+{{- $name = include "folkmoot.temporarySet" (list $ $region) }}
+{{- /* With `folkmoot/region`, these pods would match the selector of the permanent set, which cannot change. */}}
+{{- $label = printf "folkmoot/temporary-region: %s" (quote $region.name) }}
+{{- range $key, $value := pick $region.temporary "nodeSelector" "tolerations" "resources" }}
+{{- $_ := set $pods $key $value }}
+{{- end }}
+{{- /* Permanent nodes without clients leave them to these. */}}
+{{- if eq (toString $config.sessions) "0" }}
+{{- $_ := unset $config "sessions" }}
+{{- end }}
+{{- $config = mergeOverwrite $config ($region.temporary.config | default dict) (dict "votes" "off" "temporary" "on") }}
+{{- if and $config.url (not $config.certificate) (not (hasKey $config "acme")) }}
+{{- fail "temporary nodes need `certificateSecret`: each would order a certificate, and Let's Encrypt issues 5 a week. If a proxy ends TLS, set `config.acme` to off" }}
+{{- end }}
+{{- else if hasKey $config "temporary" }}
+{{- fail "`temporary` is not for `config`: set `temporary.enabled` in a region" }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $.Release.Name }}-{{ $region.name }}
+  name: {{ $name }}
   labels: {{- include "folkmoot.labels" $ | nindent 4 }}
 spec:
   serviceName: {{ $.Release.Name }}-nodes
+  {{- /* An upgrade leaves alone only those fields that the chart never sets. */}}
+  {{- if not $isTemporary }}
   replicas: {{ $region.replicas }}
+  {{- end }}
   # After a stop of all pods, none becomes ready without a majority.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   updateStrategy:
     type: {{ $.Values.updateStrategy | default "RollingUpdate" }}
     {{- if ne (toString $.Values.updateStrategy) "OnDelete" }}
-    rollingUpdate: { partition: {{ $region.partition | default 0 }} }
+    rollingUpdate: { partition: {{ ternary 0 $region.partition $isTemporary | default 0 }} }
     {{- end }}
   selector:
     matchLabels: {{- include "folkmoot.selector" $ | nindent 6 }}
-      folkmoot/region: {{ $region.name | quote }}
+      {{ $label }}
   template:
     metadata:
       labels: {{- include "folkmoot.labels" $ | nindent 8 }}
-        folkmoot/region: {{ $region.name | quote }}
+        {{ $label }}
+      {{- if $isTemporary }}
+        folkmoot/temporary: "true"
+      annotations:
+        # Otherwise an emptyDir keeps its machine from being removed.
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
+      {{- end }}
     spec:
       enableServiceLinks: false
       {{- with $.Values.serviceAccountName }}
       serviceAccountName: {{ . | quote }}
       {{- end }}
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30
+      # A node moves its clients for up to 45 seconds, and then hands over its work.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 7443
@@ -46,10 +79,10 @@ spec:
       {{- with $.Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with $region.nodeSelector }}
+      {{- with $pods.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with $region.tolerations }}
+      {{- with $pods.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity:
@@ -60,15 +93,16 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {{- include "folkmoot.selector" $ | nindent 20 }}
+                  {{- include "folkmoot.onlyPermanent" $ | nindent 18 }}
       topologySpreadConstraints:
         {{- range $key := list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
         - topologyKey: {{ $key }}
           maxSkew: 1
-          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (has $key ($.Values.mustSpreadOver | default list)) }}
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (and (not $isTemporary) (has $key ($.Values.mustSpreadOver | default list))) }}
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: {{- include "folkmoot.selector" $ | nindent 14 }}
-              folkmoot/region: {{ $region.name | quote }}
+              {{ $label }}
         {{- end }}
       containers:
         - name: folkmoot
@@ -77,7 +111,7 @@ spec:
           command:
             - bash
             - -c
-            - | {{- include "folkmoot.script" ($.Files.Get "files/start.sh") | nindent 14 }}
+            - | {{- include "folkmoot.script" ($.Files.Get (ternary "files/start-temporary.sh" "files/start.sh" $isTemporary)) | nindent 14 }}
           envFrom:
             - secretRef: { name: {{ $.Values.secret | quote }} }
           env:
@@ -124,7 +158,7 @@ spec:
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             periodSeconds: 5
-          resources: {{- toYaml $.Values.resources | nindent 12 }}
+          resources: {{- toYaml $pods.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -136,12 +170,16 @@ spec:
             - { name: tls, mountPath: /etc/folkmoot/tls, readOnly: true }
             {{- end }}
       volumes:
+        {{- if $isTemporary }}
+        - { name: data, emptyDir: {} }
+        {{- end }}
         # For imports and `backup check --deep`.
         - { name: tmp, emptyDir: {} }
         {{- if $.Values.certificateSecret }}
         - name: tls
           secret: { secretName: {{ $.Values.certificateSecret | quote }} }
         {{- end }}
+  {{- if not $isTemporary }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -152,4 +190,6 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ $.Values.storage.size }} }
+  {{- end }}
+{{- end }}
 {{- end }}
