@@ -138,3 +138,17 @@ tests:
             exp_annotations:
               summary: "Devices cannot read encrypted messages: no_key"
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#unreadable-messages
+  - name: dropped notifications alert until no more are dropped
+    interval: 1m
+    input_series:
+      - series: folkmoot_push_dropped_total{instance="a",reason="too_many_users"}
+        values: 0x10 500x50
+    alert_rule_test:
+      - alertname: FolkmootPushDropped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { instance: a, reason: too_many_users, severity: warning }
+            exp_annotations:
+              summary: "a drops push notifications: too_many_users"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#lost-notifications
+      - { alertname: FolkmootPushDropped, eval_time: 40m, exp_alerts: [] }

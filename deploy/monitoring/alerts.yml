@@ -160,6 +160,13 @@ groups:
         annotations:
           summary: "Devices cannot read encrypted messages: {{ $labels.reason }}"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#unreadable-messages'
+      - alert: FolkmootPushDropped
+        expr: increase(folkmoot_push_dropped_total[15m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} drops push notifications: {{ $labels.reason }}"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#lost-notifications'
       # The findings of the nodes. The last rule takes each kind that no other rule covers, also new ones.
       - alert: FolkmootCertificateNotIssued
         expr: folkmoot_findings{kind=~"certificate_(missing|lacks_name|not_renewed)"} > 0

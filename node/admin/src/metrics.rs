@@ -4,6 +4,7 @@ mod calls;
 mod cases;
 mod health;
 mod histograms;
+mod push;
 
 use folkmoot_consensus::SnapshotStats;
 use folkmoot_gossip::Refused;
@@ -84,6 +85,7 @@ pub async fn render(running: &Running) -> String {
         }
         counter!(ACCOUNTS_CREATED).absolute(running.sign_in.tally.accounts());
         calls::observe(running);
+        push::observe(&running.node);
         cases::observe(open_cases);
         health::observe(running);
         health::observe_findings(&findings);

@@ -9,8 +9,6 @@ use tokio::time::{Duration, Instant};
 
 /// How long the first message of a group waits.
 pub(crate) const GATHER: Duration = Duration::from_secs(4);
-/// Groups that can wait. Messages of further ones cause no notification.
-const GROUPS: usize = 50_000;
 /// Messages of a group that can wait. A further one replaces the oldest without a mention.
 const MESSAGES: usize = 100;
 /// Users whom a waiting message and its edits can mention. Further ones get no notification.
@@ -60,14 +58,27 @@ impl Message {
 }
 
 /// The messages that wait, by group.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Gathered {
+    /// Groups that can wait. Messages of further ones cause no notification.
+    most: usize,
+    /// Number of such messages.
+    pub dropped: u64,
     groups: BTreeMap<GroupId, Vec<Message>>,
     /// When the wait of each group ends, the first one first.
     ends: VecDeque<(Instant, GroupId)>,
 }
 
 impl Gathered {
+    pub fn new(most: usize) -> Self {
+        Self {
+            most,
+            dropped: 0,
+            groups: BTreeMap::new(),
+            ends: VecDeque::new(),
+        }
+    }
+
     pub fn add(&mut self, group: GroupId, message: Message, now: Instant) {
         if let Some(waiting) = self.groups.get_mut(&group) {
             if let Some(edited) = waiting.iter_mut().find(|one| one.seq == message.seq) {
@@ -82,9 +93,11 @@ impl Gathered {
             }
             let at = waiting.partition_point(|one| one.seq < message.seq);
             waiting.insert(at, message);
-        } else if self.groups.len() < GROUPS {
+        } else if self.groups.len() < self.most {
             self.groups.insert(group, vec![message]);
             self.ends.push_back((now + GATHER, group));
+        } else {
+            self.dropped += 1;
         }
     }
 

@@ -7,6 +7,7 @@
 
 mod audience;
 mod badge;
+mod bounds;
 mod devices;
 mod encrypted;
 mod gathered;
@@ -25,8 +26,10 @@ mod token;
 mod unseen;
 mod web_push;
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -41,9 +44,10 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
+use bounds::Bounds;
 use gathered::{Gathered, Message};
 use recalls::Texts;
 use rings::Rings;
@@ -53,18 +57,17 @@ use unseen::Inbox;
 use web_push::ClusterKey;
 
 pub use audience::notifies_about;
-pub use outcomes::{SERVICES, service_of};
-pub use services::{ApnsOptions, FcmOptions, OtherOptions, PushOptions, SettingsError};
+pub use outcomes::{Attempts, PushStats, SERVICES};
+pub use services::{
+    ApnsOptions, FcmOptions, MAKERS, OtherOptions, PushOptions, SettingsError, service_of,
+};
 
 /// The setting of the cluster with the key for browsers.
 const KEY: &str = "push_key";
 /// How often to look for groups and users whose wait has ended.
 const LOOK: Duration = Duration::from_millis(250);
-/// Groups, and users, that are handled at the same time.
-const GROUPS_AT_ONCE: usize = 32;
-const USERS_AT_ONCE: usize = 128;
-/// News that can be on the way to the homes of users. Beyond it, news are dropped.
-const TELLING: usize = 2_000;
+/// Users whose silent pushes are prepared at the same time; the same for recalls.
+const CHECKS_AT_ONCE: usize = 128;
 /// Older messages cause no notification. A shard that had no leader for a while still has them.
 const NEW_MS: u64 = 600_000;
 /// How long a new key may take to reach this node, and how often to look for it.
@@ -75,6 +78,7 @@ pub struct Push {
     cluster_port: Arc<dyn ClusterPort>,
     cluster: Arc<dyn PushPort>,
     services: Services,
+    bounds: Bounds,
     /// The key of the cluster, with its text.
     key: Mutex<Option<(String, Arc<ClusterKey>)>>,
     gathered: Mutex<Gathered>,
@@ -88,6 +92,9 @@ pub struct Push {
     telling: Arc<Semaphore>,
     service_calls: CallLog<&'static str>,
     device_calls: CallLog<(UserId, u64)>,
+    attempts: Mutex<BTreeMap<&'static str, Attempts>>,
+    /// Number of users whose news did not reach their home.
+    untold: AtomicU64,
 }
 
 impl fmt::Debug for Push {
@@ -114,20 +121,24 @@ impl Push {
         cluster: Arc<dyn PushPort>,
         options: PushOptions,
     ) -> Result<Arc<Self>, SettingsError> {
+        let bounds = Bounds::for_sessions(options.sessions);
         Ok(Arc::new(Self {
             cluster_port,
             cluster,
             services: Services::new(options)?,
+            bounds,
             key: Mutex::default(),
-            gathered: Mutex::default(),
-            recalled: Mutex::default(),
+            gathered: Mutex::new(Gathered::new(bounds.groups)),
+            recalled: Mutex::new(Gathered::new(bounds.groups)),
             texts: Mutex::default(),
-            inbox: Mutex::default(),
+            inbox: Mutex::new(Inbox::new(bounds.users)),
             shown: Mutex::default(),
             rings: Rings::new(),
-            telling: Arc::new(Semaphore::new(TELLING)),
+            telling: Arc::new(Semaphore::new(bounds.telling)),
             service_calls: CallLog::default(),
             device_calls: CallLog::default(),
+            attempts: Mutex::default(),
+            untold: AtomicU64::new(0),
         }))
     }
 
@@ -160,7 +171,7 @@ impl Push {
         loop {
             sleep_until(self.cluster_port.next_beat(LOOK)).await;
             while let Some((group, messages)) = self.next_group() {
-                make_room(&mut running, GROUPS_AT_ONCE).await;
+                make_room(&mut running, self.bounds.groups_at_once).await;
                 let push = Arc::clone(self);
                 running.spawn(async move {
                     if let Err(fault) = push.tell_members(group, messages).await {
@@ -176,7 +187,8 @@ impl Push {
         loop {
             sleep_until(self.cluster_port.next_beat(LOOK)).await;
             while let Some((user, unseen)) = self.next_user() {
-                make_room(&mut running, USERS_AT_ONCE).await;
+                self.make_room_to_send(&mut running, self.bounds.users_at_once)
+                    .await;
                 let push = Arc::clone(self);
                 running.spawn(async move { push.look_after(user, unseen).await });
             }
@@ -190,7 +202,7 @@ impl Push {
             let connected = |user: &UserId| self.cluster.connected(user);
             let due = self.shown.lock().due(connected, Instant::now());
             for user in due {
-                make_room(&mut running, USERS_AT_ONCE).await;
+                self.make_room_to_send(&mut running, CHECKS_AT_ONCE).await;
                 let push = Arc::clone(self);
                 running.spawn(async move { push.clear_phones(user).await });
             }
@@ -203,7 +215,7 @@ impl Push {
         loop {
             sleep_until(self.cluster_port.next_beat(shown::SCAN)).await;
             while let Some((group, recalled)) = next_group() {
-                make_room(&mut groups, GROUPS_AT_ONCE).await;
+                make_room(&mut groups, self.bounds.groups_at_once).await;
                 let push = Arc::clone(self);
                 groups.spawn(async move {
                     if let Err(fault) = push.tell_of_recalls(group, recalled).await {
@@ -213,10 +225,19 @@ impl Push {
             }
             let due = self.texts.lock().due(Instant::now());
             for (place, text) in due {
-                make_room(&mut users, USERS_AT_ONCE).await;
+                self.make_room_to_send(&mut users, CHECKS_AT_ONCE).await;
                 let push = Arc::clone(self);
                 users.spawn(async move { push.remove_text(place, text).await });
             }
+        }
+    }
+
+    /// As [`make_room`], with one more task for each call under way: those have their own bounds,
+    /// and services that hang must not take the room of the others.
+    async fn make_room_to_send(&self, running: &mut JoinSet<()>, at_once: usize) {
+        while running.try_join_next().is_some() {}
+        while running.len() >= at_once + self.services.under_way() {
+            _ = timeout(LOOK, running.join_next()).await;
         }
     }
 

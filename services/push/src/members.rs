@@ -292,6 +292,7 @@ impl Push {
                 (earlier.header, earlier.body) = Default::default();
             }
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
+                self.note_untold(told.users.len());
                 tracing::info!(
                     shard = home.0,
                     "users get no push notification: too much news waits for unreachable homes"
@@ -311,6 +312,7 @@ impl Push {
         while let Err(fault) = self.cluster.tell_absent(news.clone()).await {
             let Some(pause) = pauses.next() else {
                 let users = news.users.len();
+                self.note_untold(users);
                 tracing::info!(shard = news.shard, users, %fault, "users get no push notification: their home is unreachable");
                 return;
             };

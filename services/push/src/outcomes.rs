@@ -1,7 +1,9 @@
 //! Tells operators how the last notifications have ended, and sends tests.
 
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+
 use folkmoot_ports::call_log::LastCalls;
-use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{PushDevice, PushTarget};
 use folkmoot_wire::{Fault, UserId};
 use futures_util::future::join_all;
@@ -12,18 +14,25 @@ use crate::phones::has_key;
 use crate::sealed::Payload;
 use crate::services::Sent;
 
-/// The names of all push services.
+/// The names of the push services, without those of makers.
 pub const SERVICES: [&str; 4] = ["web", "apns", "fcm", "other"];
 
-/// The name of the push service of a device.
-#[must_use]
-pub fn service_of(target: &PushTarget) -> &'static str {
-    match target.service {
-        Some(Service::Web(_)) => "web",
-        Some(Service::Apns(_)) => "apns",
-        Some(Service::Fcm(_)) => "fcm",
-        Some(Service::Other(_)) | None => "other",
-    }
+/// The attempts to push through one service. The report of a removed app counts as neither.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Attempts {
+    pub sent: u64,
+    pub failed: u64,
+}
+
+/// What this node has counted since its start.
+#[derive(Debug)]
+pub struct PushStats {
+    /// By service.
+    pub attempts: BTreeMap<&'static str, Attempts>,
+    /// By reason: messages for `too_many_groups`, otherwise users.
+    pub dropped: [(&'static str, u64); 3],
+    /// Calls that wait for an answer now.
+    pub under_way: usize,
 }
 
 impl Push {
@@ -34,18 +43,50 @@ impl Push {
         if let Some(target) = &device.target {
             // A service that reports a removed app works.
             let error = error.filter(|_| *sent != Sent::Ended);
-            self.service_calls.note(service_of(target), now_ms, error);
+            let service = self.service_of(target);
+            self.service_calls.note(service, now_ms, error);
+            let mut all = self.attempts.lock();
+            let attempts = all.entry(service).or_default();
+            attempts.sent += u64::from(*sent == Sent::Done);
+            attempts.failed += u64::from(error.is_some());
         }
+    }
+
+    pub(crate) fn note_untold(&self, users: usize) {
+        self.untold.fetch_add(users as u64, Ordering::Relaxed);
+    }
+
+    /// The numbers for metrics.
+    #[must_use]
+    pub fn stats(&self) -> PushStats {
+        let mut attempts = self.attempts.lock().clone();
+        for service in self.services() {
+            attempts.entry(service).or_default();
+        }
+        let messages = self.gathered.lock().dropped;
+        let recalls = self.recalled.lock().dropped;
+        let users = self.inbox.lock().dropped;
+        PushStats {
+            attempts,
+            dropped: [
+                ("too_many_groups", messages + recalls),
+                ("too_many_users", users),
+                ("home_unreachable", self.untold.load(Ordering::Relaxed)),
+            ],
+            under_way: self.services.under_way(),
+        }
+    }
+
+    /// The name of the push service through which this node notifies a device.
+    #[must_use]
+    pub fn service_of(&self, target: &PushTarget) -> &'static str {
+        self.services.name_of(target)
     }
 
     /// The push services that this node is set up for.
     #[must_use]
     pub fn services(&self) -> Vec<&'static str> {
-        let offer = self.services.offer();
-        let is_set_up = [true, offer.apns, offer.fcm, offer.other];
-        let all = SERVICES.into_iter().zip(is_set_up);
-        all.filter_map(|(name, is_set_up)| is_set_up.then_some(name))
-            .collect()
+        self.services.names()
     }
 
     /// How the last calls of this node to each push service have ended.

@@ -92,7 +92,7 @@ impl Push {
 
     async fn try_to_clear(&self, user: UserId, started: Instant) -> Result<Checked, Fault> {
         let mut phones = self.devices(user).await?;
-        phones.retain(has_key);
+        phones.retain(|phone| has_key(phone) && self.services.pushes_silently(phone));
         if phones.is_empty() {
             return Ok(Checked::NoPhones);
         }

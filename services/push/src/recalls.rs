@@ -130,6 +130,10 @@ impl Push {
             return Ok(Sent::Done);
         };
         let payload = if has_key(device) {
+            if !self.services.pushes_silently(device) {
+                // Such a device has shown only the placeholder.
+                return Ok(Sent::Done);
+            }
             let (unread, readers) = self.badges(user).await?;
             sealer.recall(text.group, readers.badge(device, &unread))
         } else {

@@ -2,6 +2,8 @@
 
 mod apns;
 mod fcm;
+mod lanes;
+mod makers;
 mod other;
 
 use std::sync::Arc;
@@ -11,20 +13,24 @@ use folkmoot_outgoing::reqwest::header::{AUTHORIZATION, CONTENT_ENCODING};
 use folkmoot_outgoing::reqwest::{self, Method, StatusCode};
 use folkmoot_outgoing::{Answer, CallError, Caller, Networks, Reach};
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{PushOffer, PushTarget, WebPush};
+use folkmoot_wire::proto::{PushDevice, PushOffer, PushTarget, WebPush};
 use folkmoot_wire::{Code, Fault, limits};
 use serde_json::Value;
 
 use apns::{Apns, Token};
 use fcm::Fcm;
+use lanes::Lanes;
+use makers::Maker;
 use other::Other;
 
+use crate::bounds::Bounds;
 use crate::notification::Notification;
 use crate::sealed::Payload;
 use crate::web_push::{ClusterKey, PUBLIC_KEY, SECRET, seal_for};
 
 pub use apns::ApnsOptions;
 pub use fcm::FcmOptions;
+pub use makers::MAKERS;
 pub use other::OtherOptions;
 
 /// How long a push service may take to answer.
@@ -43,6 +49,8 @@ pub enum SettingsError {
     FcmUrl,
     #[error("`fcm_account` must be the content of a service account's key file (JSON)")]
     FcmAccount,
+    #[error("`push_makers` is invalid: {0}")]
+    Makers(String),
     #[error("`push_url` must begin with https:// or http://")]
     OtherUrl,
     #[error("`push_secret` must be `whsec_` and the base64 form of 24 to 64 bytes")]
@@ -62,8 +70,12 @@ pub struct PushOptions {
     pub apns: Option<ApnsOptions>,
     /// Notifies Android devices.
     pub fcm: Option<FcmOptions>,
+    /// Notifies through the channels of phone makers: their keys, as JSON.
+    pub makers: Option<String>,
     /// Notifies all other devices.
     pub other: Option<OtherOptions>,
+    /// The most sessions of this node, or 0. Above 100,000, more notifications can wait.
+    pub sessions: usize,
 }
 
 /// How an attempt to notify a device has ended.
@@ -91,6 +103,17 @@ impl Sent {
     }
 }
 
+/// The name of the push service of a device, on a node without keys of makers.
+#[must_use]
+pub fn service_of(target: &PushTarget) -> &'static str {
+    match target.service {
+        Some(Service::Web(_)) => "web",
+        Some(Service::Apns(_)) => "apns",
+        Some(Service::Fcm(_)) => "fcm",
+        Some(Service::Other(_)) | None => "other",
+    }
+}
+
 /// The push services that this node can use.
 pub(crate) struct Services {
     contact: String,
@@ -98,17 +121,22 @@ pub(crate) struct Services {
     web: Caller,
     apns: Option<Apns>,
     fcm: Option<Fcm>,
+    makers: Vec<Maker>,
     other: Option<Other>,
+    lanes: Lanes,
 }
 
 impl Services {
     pub fn new(options: PushOptions) -> Result<Self, SettingsError> {
+        let makers = options.makers.as_deref().map(Maker::all).transpose()?;
         Ok(Self {
             contact: options.contact,
             web: Caller::new(Reach::Public(options.networks), DEADLINE)?,
             apns: options.apns.map(Apns::new).transpose()?,
             fcm: options.fcm.as_ref().map(Fcm::new).transpose()?,
             other: options.other.as_ref().map(Other::new).transpose()?,
+            makers: makers.unwrap_or_default(),
+            lanes: Lanes::new(Bounds::for_sessions(options.sessions).calls),
         })
     }
 
@@ -117,10 +145,52 @@ impl Services {
         PushOffer {
             apns: self.apns.is_some(),
             fcm: self.fcm.is_some(),
-            other: self.other.is_some(),
+            other: self.other.is_some() || !self.makers.is_empty(),
             accepts_keys: true,
             ..PushOffer::default()
         }
+    }
+
+    /// The names of the services that are set up.
+    pub fn names(&self) -> Vec<&'static str> {
+        let mut names = vec!["web"];
+        names.extend(self.apns.is_some().then_some("apns"));
+        names.extend(self.fcm.is_some().then_some("fcm"));
+        names.extend(self.other.is_some().then_some("other"));
+        names.extend(self.makers.iter().map(Maker::name));
+        names
+    }
+
+    pub fn name_of(&self, target: &PushTarget) -> &'static str {
+        self.maker(target).map_or(service_of(target), Maker::name)
+    }
+
+    /// Whether the service of a device delivers pushes that show nothing.
+    pub fn pushes_silently(&self, device: &PushDevice) -> bool {
+        let target = device.target.as_ref();
+        target.is_some_and(|target| self.maker(target).is_none())
+    }
+
+    /// Number of calls that wait for an answer.
+    pub fn under_way(&self) -> usize {
+        self.lanes.under_way()
+    }
+
+    fn maker(&self, target: &PushTarget) -> Option<&Maker> {
+        let Some(Service::Other(device)) = &target.service else {
+            return None;
+        };
+        self.makers.iter().find(|one| one.name() == device.service)
+    }
+
+    /// Each maker of browsers has its own service.
+    fn lane_of(&self, target: &PushTarget) -> String {
+        if let Some(Service::Web(web)) = &target.service
+            && let Ok(url) = self.web.check(&web.endpoint)
+        {
+            return url.origin().ascii_serialization();
+        }
+        self.name_of(target).to_owned()
     }
 
     pub fn check(&self, target: &PushTarget) -> Result<(), Fault> {
@@ -159,6 +229,12 @@ impl Services {
                 false => invalid("a token of APNs has only hexadecimal digits".into()),
             },
             Some(Service::Fcm(_)) if self.fcm.is_some() => Ok(()),
+            Some(Service::Other(device)) if self.maker(target).is_some() => {
+                match makers::is_token(&device.token) {
+                    true => Ok(()),
+                    false => invalid("a token of a maker is visible ASCII without , and ;".into()),
+                }
+            }
             Some(Service::Other(_)) if self.other.is_some() => Ok(()),
             Some(_) => invalid("this cluster is not set up for this push service".into()),
             None => invalid("missing".into()),
@@ -173,6 +249,12 @@ impl Services {
         key: Option<Arc<ClusterKey>>,
         (id, now_ms): (&str, u64),
     ) -> Sent {
+        let Some(_place) = self.lanes.enter(&self.lane_of(target)).await else {
+            return Sent::Later(None);
+        };
+        if let (Some(maker), Some(Service::Other(device))) = (self.maker(target), &target.service) {
+            return maker.send(&device.token, payload, id, now_ms).await;
+        }
         // All nodes should have the same settings. Another one may send the next notification.
         match (&target.service, key, &self.apns, &self.fcm, &self.other) {
             (Some(Service::Web(web)), Some(key), ..) => match payload {

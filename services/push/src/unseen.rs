@@ -16,8 +16,7 @@ const GATHER: Duration = Duration::from_secs(1);
 const UNATTENDED: Duration = Duration::from_mins(3);
 /// How long the messages count for later notifications.
 pub(crate) const KEEP: Duration = Duration::from_hours(24);
-/// Users whose messages are in memory. A further one replaces the one whose next step is the
-/// latest: usually a user who has been notified already.
+/// Users for whom every node has room.
 pub(crate) const PEOPLE: usize = 200_000;
 /// Messages that count in a conversation, and conversations of a user. Further ones replace the
 /// oldest.
@@ -167,13 +166,27 @@ impl Unseen {
 }
 
 /// What all users have not seen, and when to look after each of them.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Inbox {
+    /// Users whose messages are in memory. A further one replaces the one whose next step is the
+    /// latest: usually a user who has been notified already.
+    most: usize,
+    /// Number of replaced users who still lacked a notification.
+    pub dropped: u64,
     people: BTreeMap<UserId, (Instant, Unseen)>,
     due: BTreeSet<(Instant, UserId)>,
 }
 
 impl Inbox {
+    pub fn new(most: usize) -> Self {
+        Self {
+            most,
+            dropped: 0,
+            people: BTreeMap::new(),
+            due: BTreeSet::new(),
+        }
+    }
+
     /// Number of users with a device that waits for another attempt.
     pub fn retrying(&self) -> usize {
         let people = self.people.values();
@@ -237,10 +250,12 @@ impl Inbox {
     }
 
     fn make_room(&mut self) {
-        if self.people.len() >= PEOPLE
+        if self.people.len() >= self.most
             && let Some((_, user)) = self.due.pop_last()
+            && let Some((_, unseen)) = self.people.remove(&user)
         {
-            self.people.remove(&user);
+            let has_news = unseen.conversations.values().any(Conversation::has_news);
+            self.dropped += u64::from(has_news || !unseen.failures.is_empty());
         }
     }
 }

@@ -67,7 +67,7 @@ export interface Person extends Named {
   /** Null in a cluster without kinds of users. */
   kind: string | null; until_ms: number | null;
 }
-export type PushService = "web" | "apns" | "fcm" | "other";
+export type PushService = "web" | "apns" | "fcm" | "other" | "huawei" | "honor" | "xiaomi" | "oppo" | "vivo";
 export interface Calls { last_success_ms: number | null; last_error: string | null; last_error_ms: number | null; failing?: boolean }
 export interface Reason extends Finding { blocks: "all" | "some"; advice: string; group: string | null }
 export interface PersonDetails extends Person, Gathered {

@@ -56,7 +56,8 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
             add("hook_off", &id, &text, meaning, Some(hook.off.as_str()));
         }
     }
-    for service in folkmoot_push::SERVICES {
+    let services = folkmoot_push::SERVICES.into_iter();
+    for service in services.chain(folkmoot_push::MAKERS) {
         let calls = survey.calls(|report| &report.push_calls, service);
         let text = format!("The last notification through `{service}` has failed");
         let meaning = "People may miss notifications. Check the settings of this push service, and send a test.";

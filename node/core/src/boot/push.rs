@@ -35,6 +35,8 @@ fn options_at(config: &Config, host: &str) -> Result<PushOptions, ConfigError> {
             url: text("fcm_url"),
             account: text("fcm_account"),
         }),
+        makers: config.optional("push_makers").map(str::to_owned),
+        sessions: config.sessions()?,
         other: has("push_url").then(|| OtherOptions {
             url: text("push_url"),
             secret: text("push_secret"),

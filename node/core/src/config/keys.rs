@@ -513,6 +513,10 @@ pub const KEYS: &[Key] = &[
         "https://fcm.googleapis.com",
         "URL of Firebase Cloud Messaging",
     ),
+    secret(
+        "push_makers",
+        "keys for the push channels of Huawei, Honor, Xiaomi, OPPO and vivo, as JSON",
+    ),
     key(
         "push_url",
         "",

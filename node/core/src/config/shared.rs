@@ -38,6 +38,7 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::AtStart, &["apns_key", "apns_key_id", "apns_team", "apns_app", "apns_url", "apns_sandbox_url"]),
     (Effect::AtStart, &["fcm_account", "fcm_url"]),
     (Effect::AtStart, &["push_url", "push_secret"]),
+    (Effect::AtStart, &["push_makers"]),
 ];
 
 fn effect(name: &str) -> Option<Effect> {

@@ -23,7 +23,7 @@ fn seqs(taken: Option<(GroupId, Vec<Message>)>) -> Vec<u64> {
 
 #[test]
 fn the_first_message_of_a_group_starts_its_wait() {
-    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    let (mut gathered, start) = (Gathered::new(10), Instant::now());
     gathered.add(group(1), message(1, false), start);
     gathered.add(group(2), message(1, false), start + GATHER / 2);
     gathered.add(group(1), message(2, false), start + GATHER / 2);
@@ -36,7 +36,7 @@ fn the_first_message_of_a_group_starts_its_wait() {
 
 #[test]
 fn mentions_stay_when_there_are_too_many_messages() {
-    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    let (mut gathered, start) = (Gathered::new(10), Instant::now());
     gathered.add(group(1), message(1, true), start);
     for seq in 2..MESSAGES as u64 + 3 {
         gathered.add(group(1), message(seq, false), start);
@@ -70,7 +70,7 @@ fn an_edit_that_adds_a_mention_stands_for_its_message() {
             ..EntryHeader::default()
         })
     };
-    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    let (mut gathered, start) = (Gathered::new(10), Instant::now());
     gathered.add(group(1), message(5, false), start);
     for target in [5, 3] {
         gathered.add(group(1), edit(target).expect("news"), start);
@@ -86,7 +86,7 @@ fn an_edit_that_adds_a_mention_stands_for_its_message() {
 #[test]
 fn a_mention_that_an_edit_removes_in_time_notifies_nobody() {
     let bob = UserId::new(RegionId(1), Slot(1), [2; 11]);
-    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    let (mut gathered, start) = (Gathered::new(10), Instant::now());
     let loud = Message {
         mentions: vec![bob],
         ..message(5, true)
@@ -101,4 +101,14 @@ fn a_mention_that_an_edit_removes_in_time_notifies_nobody() {
     gathered.remove_mentions(&group(1), &edit);
     let (_, messages) = gathered.take(start + GATHER).expect("a group");
     assert_eq!(messages, [message(5, false)]);
+}
+
+#[test]
+fn messages_of_too_many_groups_count_as_dropped() {
+    let (mut gathered, start) = (Gathered::new(1), Instant::now());
+    for (unique, seq) in [(1, 1), (2, 1), (1, 2)] {
+        gathered.add(group(unique), message(seq, false), start);
+    }
+    assert_eq!(gathered.dropped, 1);
+    assert_eq!(seqs(gathered.take(start + GATHER)), [1, 2]);
 }

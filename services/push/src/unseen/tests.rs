@@ -30,7 +30,7 @@ fn texts(unseen: &Unseen, in_group: u8) -> Vec<&str> {
 
 #[test]
 fn news_of_several_groups_become_one_notification() {
-    let (mut inbox, start) = (Inbox::default(), Instant::now());
+    let (mut inbox, start) = (Inbox::new(10), Instant::now());
     inbox.tell(user(1), group(1), &news([1, 2]), start);
     inbox.tell(user(1), group(2), &news([7]), start + GATHER / 2);
     inbox.tell(user(2), group(2), &news([7]), start + GATHER / 2);
@@ -43,7 +43,7 @@ fn news_of_several_groups_become_one_notification() {
 
 #[test]
 fn earlier_messages_count_later() {
-    let (mut inbox, start) = (Inbox::default(), Instant::now());
+    let (mut inbox, start) = (Inbox::new(10), Instant::now());
     inbox.tell(user(1), group(1), &news([1]), start);
     let (_, mut unseen) = inbox.take(start + GATHER).expect("news");
     unseen.notified(BTreeMap::new());
@@ -59,7 +59,7 @@ fn earlier_messages_count_later() {
 
 #[test]
 fn everything_has_a_limit() {
-    let (mut inbox, start) = (Inbox::default(), Instant::now());
+    let (mut inbox, start) = (Inbox::new(10), Instant::now());
     inbox.tell(user(1), group(1), &news(1..=MESSAGES as u64 + 1), start);
     for other in 2..CONVERSATIONS as u8 + 2 {
         let later = start + Duration::from_millis(other.into());
@@ -75,7 +75,7 @@ fn everything_has_a_limit() {
 
 #[test]
 fn further_messages_do_not_prolong_the_wait_for_a_session() {
-    let (mut inbox, start) = (Inbox::default(), Instant::now());
+    let (mut inbox, start) = (Inbox::new(10), Instant::now());
     let mut unseen = Unseen::default();
     assert!(unseen.waits_for_session(start));
     inbox.put(user(1), unseen, start);
@@ -89,7 +89,7 @@ fn further_messages_do_not_prolong_the_wait_for_a_session() {
 
 #[test]
 fn an_edit_that_mentions_the_user_notifies_after_a_later_message() {
-    let (mut inbox, mut now) = (Inbox::default(), Instant::now());
+    let (mut inbox, mut now) = (Inbox::new(10), Instant::now());
     let mut notifies = |news: &AbsentNews| {
         inbox.tell(user(1), group(1), news, now);
         now += GATHER;
@@ -107,4 +107,17 @@ fn an_edit_that_mentions_the_user_notifies_after_a_later_message() {
         assert!(notifies(&edited), "{seq}");
         assert!(!notifies(&edited), "{seq} again");
     }
+}
+
+#[test]
+fn a_replaced_user_counts_as_dropped_unless_notified() {
+    let (mut inbox, start) = (Inbox::new(1), Instant::now());
+    inbox.tell(user(1), group(1), &news([1]), start);
+    let (_, mut unseen) = inbox.take(start + GATHER).expect("news");
+    unseen.notified(BTreeMap::new());
+    inbox.put(user(1), unseen, start + KEEP);
+    inbox.tell(user(2), group(1), &news([1]), start);
+    assert_eq!(inbox.dropped, 0);
+    inbox.tell(user(3), group(1), &news([1]), start);
+    assert_eq!(inbox.dropped, 1);
 }

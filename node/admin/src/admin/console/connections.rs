@@ -42,12 +42,17 @@ pub(in crate::admin) async fn show(
     let providers = state.providers.iter();
     let providers = providers.map(|provider| provider_json(&survey, provider));
     let reports = survey.reports.values();
+    let makers = folkmoot_push::MAKERS.into_iter().filter(|maker| {
+        let mut reports = survey.reports.values();
+        reports.any(|report| report.push_services.iter().any(|name| name == *maker))
+    });
+    let push = folkmoot_push::SERVICES.into_iter().chain(makers);
     let check = Settings::of(state).ok().and_then(|settings| settings.check);
     lookup.answer(json!({
         "check": check.map(|check| check_json(&caller, &survey, &check)),
         "providers": providers.collect::<Vec<_>>(),
         "hooks": hooks.collect::<Vec<_>>(),
-        "push": folkmoot_push::SERVICES.map(|service| push_json(&survey, service)),
+        "push": push.map(|service| push_json(&survey, service)).collect::<Vec<_>>(),
         "push_waiting": reports.map(|report| report.push_retrying).sum::<u64>(),
         "bots": bots.collect::<Vec<_>>(),
         "keys": keys.collect::<Vec<_>>(),

@@ -177,8 +177,10 @@ pub(in crate::admin) async fn show(
     let mut push_devices = Vec::new();
     for device in &devices {
         let calls = calls.remove(&device.device.to_string()).unwrap_or_default();
-        push_devices.push(with_calls(push_device_json(device), &calls));
-        let service = device.target.as_ref().map_or("other", service_of);
+        let service = device.target.as_ref().map_or("other", |target| {
+            push.map_or(service_of(target), |push| push.service_of(target))
+        });
+        push_devices.push(with_calls(push_device_json(device, service), &calls));
         facts.devices.push(Device {
             service,
             is_set_up: services.contains(&service),
@@ -210,7 +212,7 @@ fn session_json(session: &AccountSession) -> Value {
 }
 
 /// Leaves out the token and the keys, with which others could notify the device.
-fn push_device_json(device: &PushDevice) -> Value {
+fn push_device_json(device: &PushDevice, service: &str) -> Value {
     let target = device.target.clone().unwrap_or_default();
     let url: Option<Url> = match &target.service {
         Some(Service::Web(web)) => web.endpoint.parse().ok(),
@@ -218,7 +220,7 @@ fn push_device_json(device: &PushDevice) -> Value {
     };
     json!({
         "device": device.device.to_string(),
-        "service": service_of(&target),
+        "service": service,
         "host": url.as_ref().and_then(Url::host_str),
         "language": target.language,
         "hide_text": target.hide_text,

@@ -1,0 +1,54 @@
+//! How many notifications can wait or be under way. A node for more sessions is also the home of
+//! more groups and users.
+
+use crate::unseen::PEOPLE;
+
+/// The bounds grow in proportion between these numbers of sessions.
+const SESSIONS: (usize, usize) = (100_000, 100_000_000);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Bounds {
+    /// Groups whose messages wait.
+    pub groups: usize,
+    pub groups_at_once: usize,
+    /// News on the way to the homes of users. Beyond it, news are dropped.
+    pub telling: usize,
+    /// Users whose messages wait.
+    pub users: usize,
+    /// Users whose notifications are prepared, or wait for a place at their service.
+    pub users_at_once: usize,
+    /// Calls under way to one push service.
+    pub calls: usize,
+}
+
+impl Bounds {
+    pub fn for_sessions(sessions: usize) -> Self {
+        let percent = sessions.clamp(SESSIONS.0, SESSIONS.1) / (SESSIONS.0 / 100);
+        let scaled = |least: usize| least.saturating_mul(percent) / 100;
+        Self {
+            groups: scaled(50_000),
+            groups_at_once: scaled(32),
+            telling: scaled(2_000),
+            users: scaled(PEOPLE),
+            users_at_once: scaled(1_024),
+            calls: scaled(512),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bounds_grow_with_the_sessions_and_never_shrink() {
+        let of = |sessions| {
+            let bounds = Bounds::for_sessions(sessions);
+            (bounds.groups, bounds.users, bounds.calls)
+        };
+        assert_eq!(of(0), (50_000, 200_000, 512));
+        assert_eq!(of(100_000), of(0));
+        assert_eq!(of(400_000), (200_000, 800_000, 2_048));
+        assert_eq!(of(usize::MAX), of(SESSIONS.1));
+    }
+}

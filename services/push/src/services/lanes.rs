@@ -1,0 +1,96 @@
+//! Bounds the calls to each push service, so that a slow one holds up no other.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::{Instant, timeout};
+
+/// Longest wait for a place. Waiting paces a burst to a service that works.
+const WAIT: Duration = Duration::from_secs(1);
+/// Nothing waits for a service whose last call took longer.
+const SLOW: Duration = Duration::from_millis(500);
+/// Services that can be full at once. Browsers can name any number of services.
+const FULL_LANES: usize = 16;
+
+struct Lane {
+    places: Arc<Semaphore>,
+    is_slow: AtomicBool,
+}
+
+/// The right to make one call.
+pub(crate) struct Place {
+    lane: Arc<Lane>,
+    since: Instant,
+    _permits: [OwnedSemaphorePermit; 2],
+}
+
+impl Drop for Place {
+    fn drop(&mut self) {
+        let is_slow = self.since.elapsed() > SLOW;
+        self.lane.is_slow.store(is_slow, Ordering::Relaxed);
+    }
+}
+
+pub(crate) struct Lanes {
+    /// Places of each service.
+    places: usize,
+    all: Arc<Semaphore>,
+    /// A lane ends with its last call.
+    lanes: Mutex<BTreeMap<String, Weak<Lane>>>,
+}
+
+impl Lanes {
+    pub fn new(places: usize) -> Self {
+        Self {
+            places,
+            all: Arc::new(Semaphore::new(places * FULL_LANES)),
+            lanes: Mutex::default(),
+        }
+    }
+
+    /// Number of calls to all services.
+    pub fn under_way(&self) -> usize {
+        self.places * FULL_LANES - self.all.available_permits()
+    }
+
+    /// `None`: too many calls are under way.
+    pub async fn enter(&self, service: &str) -> Option<Place> {
+        let lane = self.lane(service);
+        let places = Arc::clone(&lane.places);
+        let own = if lane.is_slow.load(Ordering::Relaxed) {
+            places.try_acquire_owned().ok()?
+        } else if let Ok(own) = timeout(WAIT, places.acquire_owned()).await {
+            own.ok()?
+        } else {
+            lane.is_slow.store(true, Ordering::Relaxed);
+            return None;
+        };
+        let common = Arc::clone(&self.all).try_acquire_owned().ok()?;
+        Some(Place {
+            lane,
+            since: Instant::now(),
+            _permits: [common, own],
+        })
+    }
+
+    fn lane(&self, service: &str) -> Arc<Lane> {
+        let mut lanes = self.lanes.lock();
+        if let Some(lane) = lanes.get(service).and_then(Weak::upgrade) {
+            return lane;
+        }
+        lanes.retain(|_, lane| lane.strong_count() > 0);
+        let lane = Arc::new(Lane {
+            places: Arc::new(Semaphore::new(self.places)),
+            is_slow: AtomicBool::new(false),
+        });
+        lanes.insert(service.to_owned(), Arc::downgrade(&lane));
+        lane
+    }
+}
+
+#[cfg(test)]
+mod tests;

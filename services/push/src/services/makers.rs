@@ -1,0 +1,165 @@
+//! Notifications through the push channels of phone makers, for Android without Google's services.
+
+mod answers;
+mod keys;
+mod notice;
+mod requests;
+
+use std::time::Duration;
+
+use folkmoot_outgoing::reqwest::RequestBuilder;
+use folkmoot_outgoing::{Caller, Reach};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use super::{DEADLINE, Explained, Sent, SettingsError, unanswered};
+use crate::sealed::Payload;
+use keys::Keys;
+use notice::Notice;
+
+/// The shortest time between two logins. Makers limit them, and a login that hangs must not be
+/// repeated for each notification that has waited for it.
+const LOGIN_PAUSE: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Brand {
+    Huawei,
+    Honor,
+    Xiaomi,
+    Oppo,
+    Vivo,
+}
+
+const BRANDS: [Brand; 5] = [
+    Brand::Huawei,
+    Brand::Honor,
+    Brand::Xiaomi,
+    Brand::Oppo,
+    Brand::Vivo,
+];
+/// The names of the makers, in `push_makers` and in the targets of devices.
+pub const MAKERS: [&str; 5] = ["huawei", "honor", "xiaomi", "oppo", "vivo"];
+
+impl Brand {
+    fn name(self) -> &'static str {
+        MAKERS[self as usize]
+    }
+}
+
+/// Xiaomi and OPPO would read a separator as a list of devices.
+pub(super) fn is_token(text: &str) -> bool {
+    let is_fine = |byte: u8| byte.is_ascii_graphic() && !b",;".contains(&byte);
+    !text.is_empty() && text.bytes().all(is_fine)
+}
+
+/// The last attempt to log in.
+struct Login {
+    /// The access token, and when to replace it. `None`: the attempt has failed.
+    access: Option<(String, Instant)>,
+    next_attempt: Instant,
+}
+
+pub(super) struct Maker {
+    brand: Brand,
+    keys: Keys,
+    caller: Caller,
+    /// The lock lets one task at a time log in.
+    login: Mutex<Login>,
+}
+
+impl Maker {
+    /// The makers in the text of `push_makers`.
+    pub fn all(text: &str) -> Result<Vec<Self>, SettingsError> {
+        let caller = Caller::new(Reach::Anywhere, DEADLINE)?;
+        let all = keys::read(text, &caller).map_err(SettingsError::Makers)?;
+        let makers = all.into_iter().map(|(brand, keys)| Self {
+            brand,
+            keys,
+            caller: caller.clone(),
+            login: Mutex::new(Login {
+                access: None,
+                next_attempt: Instant::now(),
+            }),
+        });
+        Ok(makers.collect())
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.brand.name()
+    }
+
+    /// `id`: identifies the notification.
+    pub async fn send(&self, device: &str, payload: &Payload, id: &str, now_ms: u64) -> Sent {
+        // The device may have registered while `push_url` served this maker.
+        if !is_token(device) {
+            return Sent::Refused("the token of the device is not one of its maker".to_owned());
+        }
+        let Some(notice) = Notice::of(self.brand, payload) else {
+            return Sent::Done;
+        };
+        let mut refused: Option<String> = None;
+        for _ in 0..2 {
+            let Some(access) = self.access(refused.as_deref(), now_ms).await else {
+                return Sent::Later(None);
+            };
+            let request = self.send_request(&access, device, &notice, (id, now_ms));
+            let answer = match self.call(request).await {
+                Ok(answer) => answer,
+                Err(sent) => return sent,
+            };
+            if !answers::refuses_login(self.brand, &answer) {
+                return answers::outcome(self.brand, &answer);
+            }
+            refused = Some(access);
+        }
+        tracing::warn!(
+            service = self.name(),
+            "a maker refuses its new access token: check `push_makers`. Trying again later"
+        );
+        Sent::Later(None)
+    }
+
+    /// An access token. `refused`: one that no longer works. `None`: there is none now.
+    async fn access(&self, refused: Option<&str>, now_ms: u64) -> Option<String> {
+        let mut login = self.login.lock().await;
+        if let Some((access, until)) = &login.access
+            && Instant::now() < *until
+            && refused != Some(access.as_str())
+        {
+            return Some(access.clone());
+        }
+        let Some(request) = self.login_request(now_ms) else {
+            return Some(self.keys.text("app_secret").to_owned());
+        };
+        if Instant::now() < login.next_attempt {
+            return None;
+        }
+        login.access = self.log_in(request).await;
+        login.next_attempt = Instant::now() + LOGIN_PAUSE;
+        login.access.as_ref().map(|(access, _)| access.clone())
+    }
+
+    async fn log_in(&self, request: RequestBuilder) -> Option<(String, Instant)> {
+        let answer = self.call(request).await.ok()?;
+        let Some((access, life)) = answers::access(self.brand, &answer) else {
+            tracing::warn!(
+                service = self.name(),
+                status = %answer.status,
+                code = answers::code(&answer),
+                "a maker refuses the login: check `push_makers` and the clock. Trying again later"
+            );
+            return None;
+        };
+        Some((access, Instant::now() + life.max(LOGIN_PAUSE)))
+    }
+
+    async fn call(&self, request: RequestBuilder) -> Result<Explained, Sent> {
+        match self.caller.send(request).await {
+            Ok(answer) => Ok(Explained::read(answer).await),
+            Err(error) => Err(unanswered(self.name(), &error)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

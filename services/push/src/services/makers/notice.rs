@@ -1,0 +1,99 @@
+//! Fits a notification into the limits of a maker, which refuses what is empty or too long.
+
+use ring::digest::{SHA256, digest};
+use serde_json::{Value, json};
+
+use super::Brand;
+use crate::sealed::Payload;
+
+/// What the system of a phone shows, and what the app gets when the user taps it.
+pub(super) struct Notice {
+    pub title: String,
+    pub body: String,
+    /// An object of texts.
+    pub data: Value,
+    /// A notification replaces the one with the same number: 1 to `i32::MAX`.
+    pub number: u32,
+    pub keep_seconds: u32,
+}
+
+impl Notice {
+    /// `None`: the payload shows nothing, and these channels start no code of the app.
+    pub fn of(brand: Brand, payload: &Payload) -> Option<Self> {
+        // The data in bytes. Huawei and Honor allow 4,096 for the whole message.
+        let (title_max, body_max, data_max) = match brand {
+            Brand::Huawei | Brand::Honor => (40, 256, 3_000),
+            Brand::Xiaomi => (49, 127, 3_000),
+            Brand::Oppo => (50, 50, 3_000),
+            Brand::Vivo => (40, 100, 1_024),
+        };
+        let (title, body, tag, data) = match payload {
+            Payload::Plain(plain) => {
+                let mut data = json!({
+                    "messages": plain.messages.to_string(),
+                    "conversations": plain.conversations.to_string(),
+                });
+                if let Some(group) = plain.group {
+                    data["group"] = group.to_string().into();
+                }
+                (plain.title.trim(), plain.body.trim(), plain.tag(), data)
+            }
+            Payload::Sealed {
+                sealed,
+                tag,
+                placeholder,
+                ..
+            } => {
+                let mut data = json!({ "tag": tag, "sealed": sealed });
+                if data.to_string().len() > data_max {
+                    data = json!({ "tag": tag });
+                }
+                (*placeholder, *placeholder, tag.as_str(), data)
+            }
+            Payload::Clear { .. } | Payload::Recall { .. } => return None,
+        };
+        let title = if title.is_empty() { body } else { title };
+        let body = if body.is_empty() { title } else { body };
+        let hash = digest(&SHA256, tag.as_bytes());
+        let number = u32::from_be_bytes(*hash.as_ref().first_chunk::<4>()?);
+        Some(Self {
+            title: shortened(brand, title, title_max),
+            body: shortened(brand, body, body_max),
+            data,
+            number: (number >> 1).max(1),
+            keep_seconds: payload.keep_seconds().max(1),
+        })
+    }
+
+    /// A value of the operator's `fields`, with the texts in place of `$title` and `$body`.
+    pub fn fill(&self, value: &Value) -> Value {
+        match value {
+            Value::String(text) if text == "$title" => self.title.as_str().into(),
+            Value::String(text) if text == "$body" => self.body.as_str().into(),
+            Value::Object(fields) => {
+                let filled = fields
+                    .iter()
+                    .map(|(name, value)| (name.clone(), self.fill(value)));
+                Value::Object(filled.collect())
+            }
+            other => other.clone(),
+        }
+    }
+}
+
+/// Counts units of UTF-16, the stricter reading of "characters". vivo counts Chinese ones twice.
+fn shortened(brand: Brand, text: &str, max: usize) -> String {
+    let width = |letter: char| match brand {
+        Brand::Vivo if !letter.is_ascii() => 2 * letter.len_utf16(),
+        _ => letter.len_utf16(),
+    };
+    if text.chars().map(width).sum::<usize>() <= max {
+        return text.to_owned();
+    }
+    let mut used = width('…');
+    let kept = text.chars().take_while(|letter| {
+        used += width(*letter);
+        used <= max
+    });
+    kept.chain(['…']).collect()
+}
