@@ -1,7 +1,7 @@
 //! A push service that only counts.
 
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -21,9 +21,13 @@ pub(super) struct BrowserService {
 }
 
 impl BrowserService {
-    /// Runs until this process ends.
-    pub(super) fn start() -> std::io::Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0")?;
+    /// Runs until this process ends. Each answer comes after `delay`.
+    pub(super) fn start(delay: Duration) -> std::io::Result<Self> {
+        // The node opens hundreds of connections at once, which the default backlog would drop.
+        let socket = tokio::net::TcpSocket::new_v4()?;
+        socket.bind(SocketAddr::from(([127, 0, 0, 1], 0)))?;
+        let listener = socket.listen(4_096)?.into_std()?;
+        listener.set_nonblocking(false)?;
         let service = Self {
             addr: listener.local_addr()?,
             counts: Arc::default(),
@@ -32,7 +36,7 @@ impl BrowserService {
         std::thread::spawn(move || {
             for stream in listener.incoming().flatten() {
                 let counts = Arc::clone(&counts);
-                std::thread::spawn(move || serve(stream, &counts));
+                std::thread::spawn(move || serve(stream, &counts, delay));
             }
         });
         Ok(service)
@@ -57,7 +61,7 @@ fn of_this_thread() -> u64 {
 }
 
 /// Reads requests until the node closes the connection.
-fn serve(mut stream: TcpStream, counts: &Counts) -> std::io::Result<()> {
+fn serve(mut stream: TcpStream, counts: &Counts, delay: Duration) -> std::io::Result<()> {
     let mut reader = BufReader::new(stream.try_clone()?);
     let mut used = 0;
     loop {
@@ -77,6 +81,7 @@ fn serve(mut stream: TcpStream, counts: &Counts) -> std::io::Result<()> {
         }
         let mut body = vec![0; length];
         reader.read_exact(&mut body)?;
+        std::thread::sleep(delay);
         stream.write_all(b"HTTP/1.1 201 Created\r\ncontent-length: 0\r\n\r\n")?;
         counts.notifications.fetch_add(1, Ordering::Relaxed);
         let now = of_this_thread();
