@@ -721,6 +721,12 @@ pub const MEDIA_PART: usize = 1024 * 1024;
 /// Parts of a file that a node fetches at once, so that a distant owner does not slow down a
 /// download.
 pub const MEDIA_PARTS_AHEAD: usize = 8;
+/// Size of the smallest file that comes from a CDN. Nodes send smaller ones themselves.
+pub const CDN_FILE_MIN: u64 = 64 * 1024;
+/// Hashes of parts that a node keeps for the readers of a CDN. It computes others again.
+pub const CDN_HASHES_KEPT: u64 = 50_000;
+/// How long a node may take for the hashes of one offer. Then it sends the file itself.
+pub const CDN_OFFER_TIME: Duration = Duration::from_secs(5);
 /// How long the owner of a file may take to answer.
 pub const MEDIA_DEADLINE: Duration = Duration::from_secs(20);
 /// The same for a request that moves data, or waits until an upload has reached S3: the line may

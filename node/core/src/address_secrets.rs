@@ -7,6 +7,7 @@
 #[cfg(test)]
 mod tests;
 
+use folkmoot_media::CdnSecrets;
 use folkmoot_ops::{Folder, Identity};
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +25,7 @@ struct Secret {
 }
 
 /// The secrets with which a node makes and checks the keys in addresses.
+#[derive(Clone)]
 pub struct AddressSecrets {
     signing: Key,
     accepted: Vec<Secret>,
@@ -31,6 +33,20 @@ pub struct AddressSecrets {
 
 fn derive(gossip_key: &Key) -> Key {
     blake3::derive_key("folkmoot v1 addresses of files", gossip_key)
+}
+
+fn for_cdn(secret: &Key) -> Key {
+    blake3::derive_key("folkmoot v1 addresses at a CDN", secret)
+}
+
+impl CdnSecrets for AddressSecrets {
+    fn current(&self) -> Key {
+        for_cdn(self.signing())
+    }
+
+    fn valid_at(&self, now_ms: u64) -> Vec<Key> {
+        self.accepted(now_ms).map(for_cdn).collect()
+    }
 }
 
 impl AddressSecrets {

@@ -281,9 +281,27 @@ impl Config {
         for name in ["media_file_mb", "media_daily_mb", "media_cache_mb"] {
             self.above_zero(name)?;
         }
+        self.check_media_url()?;
         self.push()?;
         self.user_limits()?;
         self.window()?;
+        Ok(())
+    }
+
+    /// Files travel without TLS only on this machine.
+    fn check_media_url(&self) -> Result<(), ConfigError> {
+        let is_cdn = |text: &str| {
+            let Ok(url) = text.parse::<reqwest::Url>() else {
+                return false;
+            };
+            let is_local = matches!(url.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
+            (text.starts_with("https://") || (is_local && text.starts_with("http://")))
+                && !text.contains(['@', '?', '#', ' '])
+        };
+        if !self.optional("media_url").is_none_or(is_cdn) {
+            let wanted = "an address that begins with https://, without a user or a query";
+            return Err(self.invalid("media_url", wanted));
+        }
         Ok(())
     }
 

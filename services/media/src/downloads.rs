@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_ports::media::{FileBytes, MediaService};
 use folkmoot_wire::proto::{Attachment, row};
@@ -15,6 +15,7 @@ use serde::Deserialize;
 
 use crate::Media;
 use crate::answer::{Refusal, refuse};
+use crate::cdn::OFFER_TYPE;
 use crate::content::kind;
 use crate::objects::missing;
 
@@ -75,25 +76,26 @@ fn disposition(is_shown: bool, name: &str) -> String {
     format!("{how}; filename=\"{old}\"; filename*=UTF-8''{new}")
 }
 
-fn headers_of(file: ObjectId, about: &Attachment) -> HeaderMap {
+/// The content type of a file that browsers may show.
+fn shown_type(about: &Attachment) -> Option<&str> {
     // A picture without a size is damaged or too large to show.
     let is_picture = about.r#type.starts_with("image/");
     let is_shown = kind::is_shown(&about.r#type) && (!is_picture || about.width > 0);
-    let kind = if is_shown {
-        &about.r#type
-    } else {
-        kind::UNKNOWN
-    };
+    is_shown.then_some(about.r#type.as_str())
+}
+
+fn headers_of(file: ObjectId, about: &Attachment) -> HeaderMap {
+    let shown = shown_type(about);
     let mut headers = HeaderMap::new();
     let mut set = |name, value: &str| {
         if let Ok(value) = HeaderValue::from_str(value) {
             headers.insert(name, value);
         }
     };
-    set(header::CONTENT_TYPE, kind);
+    set(header::CONTENT_TYPE, shown.unwrap_or(kind::UNKNOWN));
     set(
         header::CONTENT_DISPOSITION,
-        &disposition(is_shown, &about.name),
+        &disposition(shown.is_some(), &about.name),
     );
     set(header::CONTENT_SECURITY_POLICY, POLICY);
     set(header::X_CONTENT_TYPE_OPTIONS, "nosniff");
@@ -128,7 +130,61 @@ pub(crate) async fn download(
     }
     let record = media.record_in(group, &file).await?;
     let about = record.attachment.clone().unwrap_or_default();
-    let mut headers = headers_of(file, &about);
+    if method == Method::GET
+        && let Some(from) = start_of_offer(&request, about.size)
+    {
+        let kind = shown_type(&about).unwrap_or(kind::UNKNOWN);
+        if let Some(offer) = media.offer(group, file, kind, about.size, from).await {
+            let headers = [
+                (header::CONTENT_TYPE, OFFER_TYPE),
+                (header::CACHE_CONTROL, "no-store"),
+            ];
+            return Ok((headers, offer.to_string()).into_response());
+        }
+    }
+    send(&media, file, &about, method, &request).await
+}
+
+/// The first wanted byte, if the reader takes an offer in place of the bytes.
+fn start_of_offer(request: &HeaderMap, size: u64) -> Option<u64> {
+    let accepted = request.get(header::ACCEPT)?.to_str().ok()?;
+    let range = request.get(header::RANGE);
+    let from = match part(range.and_then(|range| range.to_str().ok()), size) {
+        Part::All => 0,
+        Part::Some(from, _) => from,
+        Part::None => return None,
+    };
+    accepted.contains(OFFER_TYPE).then_some(from)
+}
+
+/// Sends a file to the CDN. The address stands for the check of the reader.
+pub(crate) async fn download_for_cdn(
+    State(media): State<Arc<Media>>,
+    uri: Uri,
+    method: Method,
+    request: HeaderMap,
+) -> Result<Response, Refusal> {
+    let cdn = media.cdn.as_ref().ok_or_else(missing)?;
+    let (group, file, seconds) = cdn.check(uri.path(), media.cluster_port.wall_ms())?;
+    let record = media.record_in(group, &file).await?;
+    let about = record.attachment.clone().unwrap_or_default();
+    let mut response = send(&media, file, &about, method, &request).await?;
+    let caching = format!("public, max-age={seconds}, must-revalidate, no-transform, immutable");
+    if let Ok(value) = HeaderValue::from_str(&caching) {
+        response.headers_mut().insert(header::CACHE_CONTROL, value);
+    }
+    Ok(response)
+}
+
+/// Answers a request that may read the file, by its conditions and its range.
+async fn send(
+    media: &Arc<Media>,
+    file: ObjectId,
+    about: &Attachment,
+    method: Method,
+    request: &HeaderMap,
+) -> Result<Response, Refusal> {
+    let mut headers = headers_of(file, about);
     let text = |name| {
         request
             .get(name)

@@ -5,6 +5,7 @@
 //! cache. With S3, they act in place of an owner that is down or has left the cluster.
 
 mod answer;
+mod cdn;
 mod content;
 mod daily_quota;
 mod downloads;
@@ -24,6 +25,7 @@ mod uploads;
 mod withdrawal;
 
 pub use answer::Refusal;
+pub use cdn::{Cdn, CdnSecrets};
 pub use folkmoot_object_store::Objects;
 
 use std::collections::BTreeSet;
@@ -66,6 +68,8 @@ pub struct MediaOptions {
     pub daily: u64,
     /// Size of the cache, in bytes.
     pub cache: u64,
+    /// The CDN from which readers can get files.
+    pub cdn: Option<Cdn>,
 }
 
 /// The media service of a node.
@@ -76,6 +80,7 @@ pub struct Media {
     records: Records,
     uploads: Uploads,
     parts: Parts,
+    cdn: Option<Cdn>,
     quota: DailyQuota,
     largest: u64,
     /// Lets one picture at a time take the memory that it needs.
@@ -112,6 +117,7 @@ impl Media {
             me: Weak::clone(me),
             uploads,
             parts,
+            cdn: options.cdn,
             records: Records::new(options.objects, options.withdrawals),
             cluster_port,
             quota: DailyQuota::new(options.daily),

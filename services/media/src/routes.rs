@@ -1,11 +1,12 @@
-//! The routes under `/v1/media`. Uploads follow the protocol tus 1.0 (<https://tus.io>).
+//! The routes under `/v1/media` and `/v1/cached`. Uploads follow the protocol tus 1.0
+//! (<https://tus.io>).
 
 use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::{Extension, Path, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
-use axum::middleware::Next;
+use axum::middleware::{Next, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
@@ -24,7 +25,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::Media;
 use crate::answer::{Refusal, refuse, with_json_error};
-use crate::downloads::download;
+use crate::downloads::{download, download_for_cdn};
 use crate::finish::{clean_name, is_encrypted};
 use crate::objects::missing;
 use crate::uploads::{self, SILENCE};
@@ -42,6 +43,8 @@ const REQUEST_HEADERS: &str = "authorization, content-type, range, tus-resumable
 const ANSWER_HEADERS: &str = "location, upload-offset, upload-length, upload-expires, tus-version, \
                               tus-resumable, tus-max-size, tus-extension, content-range, content-length, \
                               content-disposition, accept-ranges, retry-after";
+/// Tells clients that it pays to ask for the address of a video at the CDN.
+const HAS_CDN: &str = "folkmoot-cdn";
 
 fn named(name: &'static str) -> HeaderName {
     HeaderName::from_static(name)
@@ -49,7 +52,41 @@ fn named(name: &'static str) -> HeaderName {
 
 type Answer = Result<Response, Refusal>;
 
+/// Keeps errors out of caches. The headers for CORS do not depend on the request, because all
+/// readers get the cached answer to the first one.
+async fn for_shared_cache(mut response: Response) -> Response {
+    let has_file = matches!(
+        response.status(),
+        StatusCode::OK | StatusCode::PARTIAL_CONTENT | StatusCode::NOT_MODIFIED
+    );
+    let headers = response.headers_mut();
+    if !has_file {
+        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    }
+    for (name, value) in [
+        (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+        (header::ACCESS_CONTROL_ALLOW_HEADERS, "range"),
+        (header::ACCESS_CONTROL_EXPOSE_HEADERS, "*"),
+        (header::ACCESS_CONTROL_MAX_AGE, "86400"),
+    ] {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    response
+}
+
 impl Media {
+    /// The route for the CDN, with its prefix; none without a CDN. It needs no user.
+    pub fn cdn_routes(self: &Arc<Self>) -> Router {
+        if self.cdn.is_none() {
+            return Router::new();
+        }
+        let methods = get(download_for_cdn).options(|| async { StatusCode::NO_CONTENT });
+        Router::new()
+            .route("/v1/cached/{*address}", methods)
+            .route_layer(map_response(for_shared_cache))
+            .with_state(Arc::clone(self))
+    }
+
     /// The routes, without their prefix. Each request needs the user as an extension.
     pub fn routes(self: &Arc<Self>) -> Router {
         Router::new()
@@ -97,6 +134,11 @@ impl Media {
             headers.insert(name, HeaderValue::from_static(value));
         }
         headers.insert(named("tus-max-size"), HeaderValue::from(media.largest));
+        if media.cdn.is_some() {
+            headers.insert(named(HAS_CDN), HeaderValue::from_static("1"));
+            let name = HeaderValue::from_static(HAS_CDN);
+            headers.append(header::ACCESS_CONTROL_EXPOSE_HEADERS, name);
+        }
         response
     }
 }

@@ -8,6 +8,7 @@ mod backups;
 mod bad_input;
 mod bots;
 mod calls;
+mod cdn;
 mod certificates;
 mod chatting;
 mod client_tokens;

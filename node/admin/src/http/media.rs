@@ -40,7 +40,7 @@ pub(super) fn routes(running: &Running) -> Router {
         .merge(own_export::routes(running))
         .layer(from_fn_with_state(Arc::clone(node), identify))
         .layer(from_fn_with_state(Arc::clone(media), Media::any_origin));
-    Router::new().nest("/v1/media", routes)
+    media.cdn_routes().nest("/v1/media", routes)
 }
 
 async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -> Response {

@@ -1,9 +1,10 @@
 //! Opens the store for uploaded files: a folder, or a bucket in S3.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use anyhow::Context;
-use folkmoot_media::{MediaOptions, Objects};
+use folkmoot_media::{Cdn, MediaOptions, Objects};
 use folkmoot_object_store::Bucket;
 use folkmoot_ops::{Folder, Identity};
 
@@ -23,6 +24,7 @@ pub(super) fn parts(
         .with_context(|| format!("cannot use {}", withdrawals.display()))?;
     let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
+    let url = config.optional("media_url");
     let options = MediaOptions {
         objects,
         folder,
@@ -30,6 +32,7 @@ pub(super) fn parts(
         largest: megabytes("media_file_mb")?,
         daily: megabytes("media_daily_mb")?,
         cache: megabytes("media_cache_mb")?,
+        cdn: url.map(|url| Cdn::new(url, Arc::new(secrets.clone()))),
     };
     Ok((options, secrets))
 }

@@ -421,6 +421,11 @@ pub const KEYS: &[Key] = &[
         "MB that a user may upload through this node in a day; a restart forgets it",
     ),
     key(
+        "media_url",
+        "",
+        "address of a CDN for files, whose origin is the nodes",
+    ),
+    key(
         "media_cache_mb",
         "1000",
         "space for copies of files from S3 or other nodes, in MB",

@@ -33,6 +33,7 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::AtOnce, &["link_previews"]),
     (Effect::AtStart, &["preview_networks"]),
     (Effect::AtStart, &["encryption"]),
+    (Effect::AtStart, &["media_url"]),
     (Effect::AtStart, &["media_file_mb", "media_daily_mb"]),
     (Effect::AtStart, &["push_contact", "push_networks"]),
     (Effect::AtStart, &["apns_key", "apns_key_id", "apns_team", "apns_app", "apns_url", "apns_sandbox_url"]),

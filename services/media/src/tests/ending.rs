@@ -79,6 +79,7 @@ impl Node {
             largest: 1_000,
             daily: 1_000,
             cache: 1_000,
+            cdn: None,
         };
         let media = Media::open(Arc::<Cluster>::clone(&cluster), options).unwrap();
         Self {
