@@ -25,7 +25,7 @@ SHELL := /bin/bash
 .PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench phones calls monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
-.PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-build
+.PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-nginx deps-brokers deps-build
 MAKEFLAGS += --no-print-directory
 .NOTPARALLEL:
 
@@ -111,7 +111,7 @@ check: deps deps-node
 # tests wait for their nodes; it comes last in its phase, because it locks the build folder.
 # The web checks take the core that is idle while all crates wait for one.
 test: deps-build deps-node
-	@$(PHASES) 'make deps-web deps-chaos deps-acme' 'make deps-nextest deps-prometheus deps-brokers deps-npm &' 'make deps' \
+	@$(PHASES) 'make deps-web deps-chaos deps-acme' 'make deps-nextest deps-prometheus deps-nginx deps-brokers deps-npm &' 'make deps' \
 		'make lint-scripts &' 'make fmt tidy deny' 'nice -n 19 make audit web-checks &' 'scripts/rust-tests.sh --no-run' \
 		'nice -n 19 make script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
 
@@ -144,6 +144,9 @@ deps-chaos:
 
 deps-prometheus:
 	@scripts/ensure-prometheus.sh >/dev/null
+
+deps-nginx:
+	@scripts/ensure-nginx.sh >/dev/null
 
 deps-acme:
 	@scripts/ensure-deps.sh acme
@@ -179,7 +182,7 @@ deny:
 audit:
 	@scripts/audit.sh $(DENY)
 
-rust-tests: deps deps-node deps-chaos deps-brokers deps-acme deps-prometheus
+rust-tests: deps deps-node deps-chaos deps-brokers deps-acme deps-prometheus deps-nginx
 	@$(PHASES) scripts/rust-tests.sh
 
 # These scripts decide whether a run passes, so they have tests too.

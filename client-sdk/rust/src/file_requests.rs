@@ -10,6 +10,7 @@ use reqwest::{Method, RequestBuilder, Response, StatusCode};
 use serde::Deserialize;
 use tokio::sync::watch;
 
+use crate::cdn::Cdn;
 use crate::error::{ClientError, Result};
 use crate::token::TokenProvider;
 
@@ -19,6 +20,7 @@ const CONNECT_WAIT: Duration = Duration::from_secs(10);
 const SILENCE: Duration = Duration::from_secs(60);
 
 /// Where files are, and how to get there.
+#[derive(Clone)]
 pub(crate) struct FileRequests {
     /// The edge of the current session. Ends with the client.
     edge: watch::Receiver<Option<String>>,
@@ -27,6 +29,7 @@ pub(crate) struct FileRequests {
     /// Without TLS.
     plain: bool,
     http: OnceLock<reqwest::Client>,
+    pub(crate) cdn: Arc<Cdn>,
 }
 
 /// An error as the edge sends it.
@@ -45,6 +48,7 @@ impl FileRequests {
         plain: bool,
     ) -> Self {
         Self {
+            cdn: Arc::new(Cdn::new(trust.as_ref().ok())),
             edge,
             token,
             trust,

@@ -1,5 +1,6 @@
 //! Uploads and downloads of files.
 
+mod body;
 mod encrypted;
 mod place;
 mod source;
@@ -27,6 +28,7 @@ use crate::core::backoff::Backoff;
 use crate::error::{ClientError, Result};
 use crate::file_requests::{FileRequests, broken};
 use crate::group::Group;
+use body::Body;
 use encrypted::{Decryption, EncryptedFile};
 use source::{Source, unreadable};
 
@@ -155,7 +157,7 @@ impl Upload {
 
 /// A file that arrives.
 #[derive(Debug)]
-pub struct Download(Response, Option<Box<Decryption>>);
+pub struct Download(Body, Option<Box<Decryption>>);
 
 impl Download {
     /// The next part of the file; `None` at its end.
@@ -166,7 +168,7 @@ impl Download {
     pub async fn next(&mut self) -> Result<Option<Bytes>> {
         match &mut self.1 {
             Some(decryption) => decryption.next(&mut self.0).await,
-            None => self.0.chunk().await.map_err(|error| broken(&error)),
+            None => self.0.chunk().await,
         }
     }
 
@@ -359,10 +361,7 @@ impl Group {
     /// When there is no such file in this group, or no edge is reachable.
     pub async fn download(&self, file: &[u8]) -> Result<Download> {
         let download = self.download_with(file, "").await?;
-        let kind = download.0.headers().get("content-type");
-        if self.id.is_encrypted()
-            && !kind.is_some_and(|kind| kind.as_bytes().starts_with(b"image/"))
-        {
+        if self.id.is_encrypted() && !download.0.kind().starts_with("image/") {
             let detail = "the file is encrypted: read it with `download_file`";
             return Err(Fault::new(Code::Invalid, detail).into());
         }
@@ -392,8 +391,8 @@ impl Group {
             .keys()?
             .map(|keys| Decryption::new(keys, key, hash))
             .transpose()?;
-        let Download(response, _) = self.download_with(file, "").await?;
-        Ok(Download(response, decryption.map(Box::new)))
+        let Download(body, _) = self.download_with(file, "").await?;
+        Ok(Download(body, decryption.map(Box::new)))
     }
 
     /// Brings a file out of an encrypted conversation or into one, so that no node sees the same file twice.
@@ -422,8 +421,7 @@ impl Group {
             ClientError::from(fault)
         })?;
         let path = format!("/{}/{file}{query}", self.id);
-        let request = self.files().request(Method::GET, &path).await?;
-        Ok(Download(self.files().send(request).await?, None))
+        Ok(Download(Body::open(self.files(), path).await?, None))
     }
 
     /// Copies files for a message in another group. Returns the new ids.

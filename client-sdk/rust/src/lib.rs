@@ -42,6 +42,7 @@ mod badge;
 mod bots;
 mod builder;
 mod calls;
+mod cdn;
 mod client;
 mod commands;
 mod contacts;

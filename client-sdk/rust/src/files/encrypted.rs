@@ -8,13 +8,12 @@ use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
 use folkmoot_wire::proto::Attachment;
-use reqwest::Response;
 use ring::digest::{Context, SHA256, digest};
 use ring::rand::{SecureRandom, SystemRandom};
 
+use super::body::Body;
 use super::source::Source;
 use crate::error::{ClientError, Result};
-use crate::file_requests::broken;
 use crate::keys::Keys;
 
 /// Bytes of a full piece, before and after encryption.
@@ -152,14 +151,14 @@ impl Decryption {
         })
     }
 
-    pub(super) async fn next(&mut self, response: &mut Response) -> Result<Option<Bytes>> {
+    pub(super) async fn next(&mut self, body: &mut Body) -> Result<Option<Bytes>> {
         if let Some(end) = &self.end {
             return end.clone().map(|()| None);
         }
         // Only a further byte shows that a full piece is not the last one.
         let full = ENCRYPTED as usize;
         while self.arrived.len() <= full {
-            match response.chunk().await.map_err(|error| broken(&error))? {
+            match body.chunk().await? {
                 Some(chunk) => self.arrived.extend_from_slice(&chunk),
                 None => break,
             }
