@@ -4295,7 +4295,7 @@ var init_ids = __esm({
 });
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -4364,6 +4364,7 @@ var init_limits = __esm({
     UPLOAD_TRIES = 10;
     UPLOAD_WAIT_MS = 6e4;
     MEDIA_KEY_MS = 18e5;
+    CDN_PAUSE_MS = 3e5;
     FORWARDS = 5;
     FORWARDED_OFTEN = 5;
     ATTACHMENTS_MAX = 10;
@@ -10151,6 +10152,55 @@ var init_engine = __esm({
   }
 });
 
+// src/cdn_part.ts
+var cdn_part_exports = {};
+__export(cdn_part_exports, {
+  CDN_PART_MS: () => CDN_PART_MS,
+  fetchPart: () => fetchPart
+});
+async function fetchPart(offer, from, hash, signal) {
+  const request = new AbortController();
+  const abort = () => request.abort();
+  const timer = setTimeout(abort, CDN_PART_MS);
+  signal?.addEventListener("abort", abort);
+  if (signal?.aborted === true) abort();
+  try {
+    return await checkedPart(offer, from, hash, request.signal);
+  } finally {
+    abort();
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
+  }
+}
+async function checkedPart(offer, from, hash, signal) {
+  const bytes2 = new Uint8Array(Math.min(offer.part, offer.size - from));
+  const response = await fetch(offer.url, {
+    headers: { range: `bytes=${from}-${from + bytes2.length - 1}` },
+    credentials: "omit",
+    referrerPolicy: "no-referrer",
+    redirect: "error",
+    cache: "no-store",
+    signal
+  });
+  if (!response.ok || response.body === null) throw new Error(`the CDN answered with status ${response.status}`);
+  const reader = response.body.getReader();
+  let length = 0;
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    bytes2.set(chunk.value, length);
+    length += chunk.value.length;
+  }
+  const found = btoa(String.fromCharCode(...new Uint8Array(await crypto.subtle.digest("SHA-256", bytes2))));
+  if (found !== `${hash.replace(/-/g, "+").replace(/_/g, "/")}=`) throw new Error("the CDN sent other bytes");
+  return new Blob([bytes2]);
+}
+var CDN_PART_MS;
+var init_cdn_part = __esm({
+  "src/cdn_part.ts"() {
+    "use strict";
+    CDN_PART_MS = 1e4;
+  }
+});
+
 // src/encryption/places.ts
 async function read(file) {
   if (file.size > READ_MAX)
@@ -13095,8 +13145,8 @@ init_client_pb();
 init_ids();
 init_limits();
 
-// src/media.ts
-init_ids();
+// src/cdn.ts
+init_errors();
 init_limits();
 
 // src/media_http.ts
@@ -13202,6 +13252,73 @@ async function transferRequest(access, path, request) {
     turns.end();
   }
 }
+
+// src/cdn.ts
+var OFFER_TYPE = "application/vnd.folkmoot.cdn+json";
+var ACCEPT = `${OFFER_TYPE}, */*`;
+async function offerIn(answer) {
+  if (answer.header("content-type") !== OFFER_TYPE) return void 0;
+  return JSON.parse(await answer.file.text());
+}
+var Downloads = class {
+  #access;
+  #pausedUntil = 0;
+  constructor(access) {
+    this.#access = access;
+  }
+  /** Pages without TLS cannot hash, and React Native cannot make a `Blob` of bytes. */
+  #takesOffers() {
+    const canCheck = globalThis.crypto?.subtle !== void 0 && globalThis.navigator?.product !== "ReactNative";
+    return canCheck && Date.now() >= this.#pausedUntil;
+  }
+  /** Reads a whole file. The node sends what the CDN does not. */
+  async read(path, signal) {
+    const parts = [];
+    let done2 = 0;
+    for (; ; ) {
+      const takesOffer = this.#takesOffers();
+      const headers = takesOffer ? { accept: ACCEPT } : {};
+      if (done2 > 0) headers.range = `bytes=${done2}-`;
+      const answer = await transferRequest(this.#access, path, { method: "GET", headers, signal });
+      const offer = await offerIn(answer);
+      if (offer === void 0) {
+        const file = answer.file;
+        return answer.status === 206 ? new Blob([...parts, file], { type: file.type }) : file;
+      }
+      if (!takesOffer || offer.hashes.length === 0) {
+        throw new FolkmootError(LocalCode.Protocol, "http", "the node sent an unusable offer for a file", false);
+      }
+      for (const hash of offer.hashes) {
+        const part = await this.#part(offer, done2, hash, signal);
+        if (part === void 0) break;
+        parts.push(part);
+        done2 += part.size;
+      }
+      if (done2 >= offer.size) return new Blob(parts, { type: offer.type });
+    }
+  }
+  /** Returns the address of a file at the CDN, if the first part there is right. */
+  async address(path) {
+    if (!this.#takesOffers()) return void 0;
+    const headers = { accept: ACCEPT, range: "bytes=0-0" };
+    const offer = await offerIn(await mediaRequest(this.#access, path, { method: "GET", headers }));
+    if (offer === void 0) return void 0;
+    return await this.#part(offer, 0, offer.hashes[0] ?? "") === void 0 ? void 0 : offer.url;
+  }
+  async #part(offer, from, hash, signal) {
+    try {
+      const { fetchPart: fetchPart2 } = await Promise.resolve().then(() => (init_cdn_part(), cdn_part_exports));
+      return await fetchPart2(offer, from, hash, signal);
+    } catch {
+      if (signal?.aborted !== true) this.#pausedUntil = Date.now() + CDN_PAUSE_MS;
+      return void 0;
+    }
+  }
+};
+
+// src/media.ts
+init_ids();
+init_limits();
 
 // src/upload.ts
 init_backoff();
@@ -13424,19 +13541,22 @@ function pause2(ms, signal) {
 // src/media.ts
 var MediaKeys = class {
   access;
+  downloads;
   #key;
   constructor(access) {
     this.access = access;
+    this.downloads = new Downloads(access);
   }
-  /** Returns a key for the current node, and the address of its media service. */
+  /** Returns a key for the current node, the address of its media service, and whether it has a CDN. */
   async get() {
     const base = this.access.base() ?? "";
     if (this.#key === void 0 || this.#key.base !== base || this.#key.until < Date.now()) {
-      const text = mediaRequest(this.access, "/key", { method: "POST" }).then((answer) => answer.text);
-      text.catch(() => this.#key = void 0);
-      this.#key = { base, text, until: Date.now() + MEDIA_KEY_MS };
+      const answer2 = mediaRequest(this.access, "/key", { method: "POST" });
+      answer2.catch(() => this.#key = void 0);
+      this.#key = { base, answer: answer2, until: Date.now() + MEDIA_KEY_MS };
     }
-    return { base, key: await this.#key.text };
+    const answer = await this.#key.answer;
+    return { base, key: answer.text, hasCdn: answer.header("folkmoot-cdn") !== null };
   }
 };
 var Media = class {
@@ -13460,10 +13580,18 @@ var Media = class {
     const { base, key } = await this.#keys.get();
     return `${base}/${this.#group}/${object}?key=${key}`;
   }
+  /**
+   * Returns the address of a file at the CDN, for a `video` with `crossOrigin="anonymous"`. It is valid for at least an
+   * hour. Only the first MiB is checked. Use `url` if there is no such address, or if the player fails or hangs.
+   */
+  async cdnUrl(object) {
+    if (object.includes("#") || !(await this.#keys.get()).hasCdn) return void 0;
+    return this.#keys.downloads.address(`/${this.#group}/${object}`);
+  }
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object, signal) {
     const [id] = object.split("#");
-    const file = (await transferRequest(this.#keys.access, `/${this.#group}/${id}`, { method: "GET", signal })).file;
+    const file = await this.#keys.downloads.read(`/${this.#group}/${id}`, signal);
     return id === object ? file : (await Promise.resolve().then(() => (init_files(), files_exports))).openFile(file, object);
   }
   /** @internal Copies files for a message in another group. */

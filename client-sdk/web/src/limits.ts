@@ -136,6 +136,8 @@ export const UPLOAD_TRIES = 10;
 export const UPLOAD_WAIT_MS = 60_000;
 /** The client uses a key for the addresses of files for this time. It is valid for twice as long. */
 export const MEDIA_KEY_MS = 1_800_000;
+/** How long files come from the node after the CDN has failed. */
+export const CDN_PAUSE_MS = 300_000;
 /** Conversations to which a message can be forwarded at once. */
 export const FORWARDS = 5;
 /** A message that was forwarded as many times can go to only one conversation at once. */

@@ -1,30 +1,33 @@
 /** The files of a group: uploads, and what others have sent. */
 import type { Attachment } from "./attachments.ts";
+import { Downloads } from "./cdn.ts";
 import { isEncrypted } from "./ids.ts";
 import { MEDIA_KEY_MS } from "./limits.ts";
-import { mediaRequest, type MediaAccess } from "./media_http.ts";
-import { transferRequest } from "./transfers.ts";
+import { mediaRequest, type MediaAccess, type MediaResponse } from "./media_http.ts";
 import { Upload, type UploadOptions } from "./upload.ts";
 import type { FileData, Signal } from "./platform/platform.ts";
 
 /** Makes addresses that browsers can load without the user's token. All groups of a client share it. */
 export class MediaKeys {
   readonly access: MediaAccess;
-  #key: { base: string; text: Promise<string>; until: number } | undefined;
+  readonly downloads: Downloads;
+  #key: { base: string; answer: Promise<MediaResponse>; until: number } | undefined;
 
   constructor(access: MediaAccess) {
     this.access = access;
+    this.downloads = new Downloads(access);
   }
 
-  /** Returns a key for the current node, and the address of its media service. */
-  async get(): Promise<{ base: string; key: string }> {
+  /** Returns a key for the current node, the address of its media service, and whether it has a CDN. */
+  async get(): Promise<{ base: string; key: string; hasCdn: boolean }> {
     const base = this.access.base() ?? "";
     if (this.#key === undefined || this.#key.base !== base || this.#key.until < Date.now()) {
-      const text = mediaRequest(this.access, "/key", { method: "POST" }).then((answer) => answer.text);
-      text.catch(() => (this.#key = undefined));
-      this.#key = { base, text, until: Date.now() + MEDIA_KEY_MS };
+      const answer = mediaRequest(this.access, "/key", { method: "POST" });
+      answer.catch(() => (this.#key = undefined));
+      this.#key = { base, answer, until: Date.now() + MEDIA_KEY_MS };
     }
-    return { base, key: await this.#key.text };
+    const answer = await this.#key.answer;
+    return { base, key: answer.text, hasCdn: answer.header("folkmoot-cdn") !== null };
   }
 }
 
@@ -53,10 +56,19 @@ export class Media {
     return `${base}/${this.#group}/${object}?key=${key}`;
   }
 
+  /**
+   * Returns the address of a file at the CDN, for a `video` with `crossOrigin="anonymous"`. It is valid for at least an
+   * hour. Only the first MiB is checked. Use `url` if there is no such address, or if the player fails or hangs.
+   */
+  async cdnUrl(object: string): Promise<string | undefined> {
+    if (object.includes("#") || !(await this.#keys.get()).hasCdn) return undefined;
+    return this.#keys.downloads.address(`/${this.#group}/${object}`);
+  }
+
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object: string, signal?: Signal): Promise<FileData> {
     const [id] = object.split("#");
-    const file = (await transferRequest(this.#keys.access, `/${this.#group}/${id}`, { method: "GET", signal })).file as FileData;
+    const file = await this.#keys.downloads.read(`/${this.#group}/${id}`, signal);
     return id === object ? file : (await import("./encryption/files.ts")).openFile(file, object);
   }
 

@@ -1,3 +1,4 @@
+import { Downloads } from "./cdn.js";
 import { type MediaAccess } from "./media_http.js";
 import { Upload, type UploadOptions } from "./upload.js";
 import type { FileData, Signal } from "./platform/platform.js";
@@ -5,11 +6,13 @@ import type { FileData, Signal } from "./platform/platform.js";
 export declare class MediaKeys {
     #private;
     readonly access: MediaAccess;
+    readonly downloads: Downloads;
     constructor(access: MediaAccess);
-    /** Returns a key for the current node, and the address of its media service. */
+    /** Returns a key for the current node, the address of its media service, and whether it has a CDN. */
     get(): Promise<{
         base: string;
         key: string;
+        hasCdn: boolean;
     }>;
 }
 export declare class Media {
@@ -23,6 +26,11 @@ export declare class Media {
      * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
      */
     url(object: string): Promise<string>;
+    /**
+     * Returns the address of a file at the CDN, for a `video` with `crossOrigin="anonymous"`. It is valid for at least an
+     * hour. Only the first MiB is checked. Use `url` if there is no such address, or if the player fails or hangs.
+     */
+    cdnUrl(object: string): Promise<string | undefined>;
     /** Reads a file: `object` or `thumbnail` of an attachment. */
     read(object: string, signal?: Signal): Promise<FileData>;
 }

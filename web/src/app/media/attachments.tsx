@@ -1,5 +1,5 @@
 /** The files of a message in the timeline. All have their place before they are loaded, so nothing jumps. */
-import { Suspense, useMemo, useState } from "react";
+import { Suspense, useMemo, useState, type ReactElement } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -100,10 +100,17 @@ export function Preview({ group, file, mayCut = false }: { group: Group; file: A
 function Player({ group, file, isVideo }: { group: Group; file: Attachment; isVideo: boolean }) {
   const [address, setAddress] = useState<string>();
   const [isLoading, setLoading] = useState(false);
-  const play = async (): Promise<void> => {
+  const [cdnVideo, setCdnVideo] = useState<ReactElement>();
+  /** With a position, the node continues a video that the CDN has begun. */
+  const play = async (position?: number): Promise<void> => {
+    setCdnVideo(undefined);
     setLoading(true);
     try {
-      setAddress(await group.media.url(file.object));
+      const cached = isVideo && position === undefined ? await group.media.cdnUrl(file.object) : undefined;
+      if (cached !== undefined) {
+        const { CdnVideo } = await import("./cdn_video.tsx");
+        setCdnVideo(<CdnVideo address={cached} name={file.name} onFailure={play} />);
+      } else setAddress(await group.media.url(file.object) + (position ? `#t=${position}` : ""));
     } catch (error) {
       tell(t.somethingFailed(reason(error)));
     }
@@ -119,7 +126,7 @@ function Player({ group, file, isVideo }: { group: Group; file: Attachment; isVi
     const { width, height } = sizeInTimeline(file);
     return (
       <div className="video" style={{ width, aspectRatio: `${width} / ${height}` }}>
-        {address !== undefined ? <video src={address} controls autoPlay playsInline aria-label={file.name} onError={failed} /> : (
+        {cdnVideo !== undefined ? cdnVideo : address !== undefined ? <video src={address} controls autoPlay playsInline aria-label={file.name} onError={failed} /> : (
           <button type="button" className="picture" disabled={isLoading} aria-label={label} onClick={() => void play()}>
             <Preview group={group} file={file} />
             <span className="play"><Icon name="play" size={28} /></span>

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-BU7PDU7T.js";import"./part-RYOIWQYI.js";import"./part-WLJRQYQX.js";import"./part-EQ5HG5CS.js";import"./part-DMALRSD7.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

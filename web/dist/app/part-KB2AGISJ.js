@@ -1,1 +1,0 @@
-import{a as o}from"./part-QIIVA24J.js";import"./part-ZK4XBMOH.js";import"./part-NVSPEIYZ.js";import"./part-S7ZXZSJO.js";import"./part-QNQRRNWR.js";import"./part-P6SUH2GR.js";import"./part-5HJLD754.js";import"./part-PJ2UCSFJ.js";import"./part-DMALRSD7.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7PGFASMJ.js";import"./part-MXP4O2SD.js";import"./part-3MSYEVN2.js";import"./part-H6XBAXV4.js";import"./part-7VE3SSI3.js";import"./part-DMALRSD7.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-OVGJKEUN.js";import"./part-LUVTADYA.js";import"./part-ZK4XBMOH.js";import"./part-NVSPEIYZ.js";import"./part-S7ZXZSJO.js";import"./part-QNQRRNWR.js";import"./part-P6SUH2GR.js";import"./part-5HJLD754.js";import"./part-PJ2UCSFJ.js";import"./part-DMALRSD7.js";export{m as Departure,o as banInWords,r as useBan};
