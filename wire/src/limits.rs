@@ -658,6 +658,16 @@ pub const CURSOR_BATCH: usize = 100;
 pub const CURSORS_WAITING: usize = 200_000;
 /// ...after a random part of this time.
 pub const CURSORS_RETRY: Duration = Duration::from_secs(5);
+/// Maximum number of readers of large groups whose marks an edge paces. Further marks do not wait.
+pub const PACED_READERS: usize = 100_000;
+/// The longest [`read_mark_pause`].
+pub const READ_MARK_PAUSE_MAX: Duration = Duration::from_secs(30);
+/// Time between two reports of one reader's cursor in a group with more than [`LARGE_GROUP`] members.
+#[must_use]
+pub fn read_mark_pause(members: u32) -> Option<Duration> {
+    let pause = CURSOR_FLUSH * (members / LARGE_GROUP);
+    (members > LARGE_GROUP).then_some(pause.min(READ_MARK_PAUSE_MAX))
+}
 /// Maximum number of members of a group that notes which messages have reached each member. Larger
 /// groups would write a row for each member and message.
 pub const DELIVERY_GROUP: u32 = 20;

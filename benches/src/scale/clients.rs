@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use folkmoot_wire::limits;
 use serde::Serialize;
 
 use super::{edge, follow};
@@ -49,7 +50,7 @@ pub(super) struct Room {
     /// Simulated: traffic between nodes, inside regions and between them.
     pub(super) between_nodes_bytes: f64,
     /// Computed: traffic between nodes for the read marks of all members with the group
-    /// open. Each marks every message, but at most once per second.
+    /// open. Each marks every message, but at most once in [`mark_pause_s`].
     pub(super) cursor_bytes: f64,
     /// Computed: traffic to clients.
     pub(super) client_frames: f64,
@@ -59,6 +60,12 @@ pub(super) struct Room {
     pub(super) edge_bytes: f64,
     /// Estimated for all nodes together, in CPU milliseconds.
     pub(super) cpu_ms: Carrier,
+}
+
+/// Seconds between two read marks of a reader with one connected device.
+pub(super) fn mark_pause_s(members: u64) -> f64 {
+    let pause = limits::read_mark_pause(u32::try_from(members).unwrap_or(u32::MAX));
+    pause.unwrap_or(limits::CURSOR_FLUSH).as_secs_f64()
 }
 
 pub(super) fn room(
@@ -79,7 +86,8 @@ pub(super) fn room(
         wanting: followed.wanting,
         between_nodes_bytes: followed.inside.bytes + followed.between.bytes,
         cursor_bytes: active * (cursors.inside.bytes + cursors.between.bytes)
-            / f64::from(followed.per_s.max(1)),
+            / f64::from(followed.per_s.max(1))
+            / mark_pause_s(members),
         client_frames: frames,
         client_bytes: bytes,
         edge_frames: frames / edges,

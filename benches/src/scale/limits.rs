@@ -7,7 +7,7 @@ use folkmoot_gossip::state::{MESSAGE_MAX, NODES_MAX};
 use folkmoot_wire::limits;
 use serde::Serialize;
 
-use super::clients::{FRAME_US, Shares};
+use super::clients::{FRAME_US, Shares, mark_pause_s};
 use super::{Computed, ROOM_PACE, Simulated};
 
 /// The uplink of a node, in bytes per second: 1 Gbit/s.
@@ -149,9 +149,9 @@ fn of_members(simulated: &Simulated, shares: Shares) -> Vec<Limit> {
     if let Some(last) = simulated.cursors.last() {
         let busiest = last.leader.bytes.max(last.relay.bytes);
         found.push(Limit {
-            what: "read marks, one per reader and second",
+            what: "read marks, one in 30 s for a reader with one device",
             bound: "1 Gbit/s of the busiest node",
-            at: (UPLINK / busiest).floor(),
+            at: (UPLINK / busiest * mark_pause_s(limits::MEMBER_CAP_MAX.into())).floor(),
             unit: "readers",
             hard: false,
         });

@@ -108,6 +108,7 @@ impl Edge {
                     drop(subscription);
                 }
                 notifier.end_disabled();
+                notifier.send_due_marks(Instant::now());
                 notifier.notify_unread(Instant::now());
             }
         });
@@ -177,6 +178,7 @@ impl Edge {
     /// answered, but at most for [`EdgeOptions::drain`].
     pub async fn drain(&self) {
         self.core.draining.cancel();
+        self.core.send_all_marks();
         self.sessions.close();
         let _ = tokio::time::timeout(self.core.options.drain, self.sessions.wait()).await;
         self.core.stopped.cancel();
@@ -262,7 +264,7 @@ impl Edge {
         seq: u64,
         is_hidden: bool,
     ) -> Result<(), Fault> {
-        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden).await
+        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden, None).await
     }
 
     /// Changes [`EdgeOptions::user_limits`], also for users who are connected.

@@ -79,6 +79,11 @@ impl Presence {
         self.change(|table| table.report_again(user));
     }
 
+    /// Whether this session is in use, and the user has no other one at any edge.
+    pub(crate) fn uses_only(&self, user: &UserId, session: SessionId) -> bool {
+        self.table.lock().uses_only(user, session)
+    }
+
     /// Whether the user may have sessions at other edges too.
     pub(crate) fn has_other_edges(&self, user: &UserId) -> bool {
         self.table.lock().has_other_edges(user)

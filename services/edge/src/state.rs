@@ -1,5 +1,7 @@
 //! The data that all sessions of an edge share.
 
+pub(crate) mod read_marks;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -75,6 +77,7 @@ pub(crate) struct Core {
     /// Data that is missing for bumps.
     lookups: Mutex<Lookups>,
     lookup_requested: Notify,
+    read_marks: Mutex<read_marks::ReadMarks>,
     recipients: Mutex<BTreeMap<SessionId, Arc<Recipient>>>,
     next_session: AtomicU64,
     sessions: Arc<AtomicUsize>,
@@ -142,6 +145,7 @@ impl Core {
             stopped: CancellationToken::new(),
             lookups: Mutex::default(),
             lookup_requested: Notify::new(),
+            read_marks: Mutex::default(),
             recipients: Mutex::default(),
             next_session: AtomicU64::new(1),
             sessions: Arc::default(),

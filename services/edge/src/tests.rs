@@ -31,6 +31,7 @@ mod pipe;
 mod polls;
 mod presence;
 mod previews;
+mod read_marks;
 mod receipts;
 mod reports;
 mod request_cost;

@@ -178,6 +178,15 @@ impl Table {
         self.unreported.entry(user).or_default().here = true;
     }
 
+    /// Whether this session is in use, and the user has no other one at any edge.
+    #[must_use]
+    pub fn uses_only(&self, user: &UserId, session: Session) -> bool {
+        let is_one = |counts: &SessionCounts| counts.all == 1 && counts.in_use == 1;
+        self.sessions.contains_key(&session)
+            && self.here.get(user).is_some_and(is_one)
+            && !self.several.contains(user)
+    }
+
     /// Whether a user may have sessions at other edges. The home says this only
     /// about the users in the table, and not about one who merely visits.
     #[must_use]

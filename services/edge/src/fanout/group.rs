@@ -126,7 +126,7 @@ pub(super) struct GroupState {
     pub(super) head: Option<Head>,
     /// Keeps `head` up to date, from the first passive session on that gets bumps.
     pub(super) head_subscription: Option<HeadSubscription>,
-    members: u32,
+    pub(super) members: u32,
     /// Rows that the active sessions get once a second: the row of the group after members
     /// joined without an entry, and in large groups the reactions to messages and the notes.
     delayed: BTreeMap<Bytes, Row>,

@@ -3,15 +3,18 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    Cursors, GetCursors, LastMessage, MarkRead, Ok as Done, Row, UserCursor, row, server_frame,
+    CursorValue, Cursors, GetCursors, Head, LastMessage, MarkRead, Ok as Done, Row, UserCursor,
+    row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
+use crate::outbound::recipient::Recipient;
 use crate::session::Session;
 use crate::state::Core;
+use crate::state::read_marks::Mark;
 use folkmoot_ports::{LogRange, Progress};
 
 /// Number of cursors that are read at the same time.
@@ -23,17 +26,20 @@ pub(super) async fn mark_read(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let is_hidden = !session.recipient.has_receipts();
-    move_cursor(&session.core, group, session.user, request.seq, is_hidden).await?;
+    let (core, reader) = (&session.core, Some(&*session.recipient));
+    move_cursor(core, group, session.user, request.seq, is_hidden, reader).await?;
     Ok(server_frame::Body::Ok(Done {}))
 }
 
 /// Moves the cursor of a member, and tells their devices. `is_hidden`: others get no receipt.
+/// `reader`: the session that asks.
 pub(crate) async fn move_cursor(
     core: &Core,
     group: GroupId,
     user: UserId,
     seq: u64,
     is_hidden: bool,
+    reader: Option<&Recipient>,
 ) -> Result<(), Fault> {
     core.member(group, user).await?;
     if seq == 0 {
@@ -54,6 +60,13 @@ pub(crate) async fn move_cursor(
         let detail = format!("seq {seq}: the last entry is {}", head.seq);
         return Err(Fault::new(Code::CursorAhead, detail));
     }
+    if let Some(reader) = reader
+        && core.mark_pause(reader.id, user, group).is_some()
+        && let Some(cursor) = cursor_at(core, group, &head, seq).await
+        && core.pace_mark(reader, group, Mark { cursor, is_hidden })
+    {
+        return Ok(());
+    }
     let progress = Progress {
         read: seq,
         is_hidden,
@@ -63,14 +76,10 @@ pub(crate) async fn move_cursor(
         return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
     }
     if core.fanout.is_passive(&user, &group) || core.presence.has_other_edges(&user) {
-        let count = if seq == head.seq {
-            Some(head.count)
-        } else {
-            count_at(core, group, seq).await
-        };
+        let cursor = cursor_at(core, group, &head, seq).await;
         // Without the count, the next bump shows too many unread entries, not too few.
-        if let Some(count) = count {
-            core.own_state_changed(user, group, Some(count));
+        if let Some(cursor) = cursor {
+            core.own_state_changed(user, group, Some(cursor.count));
         }
     }
     Ok(())
@@ -98,8 +107,17 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
     }
 }
 
-/// The running count of unread entries at a seq.
-async fn count_at(core: &Core, group: GroupId, seq: u64) -> Option<u64> {
+/// A cursor with the running counts at a seq.
+async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option<CursorValue> {
+    let cursor = |count, at_all| CursorValue {
+        seq,
+        count,
+        at_all,
+        hidden: 0,
+    };
+    if seq == head.seq {
+        return Some(cursor(head.count, head.at_all));
+    }
     let range = LogRange {
         after: seq - 1,
         before: seq + 1,
@@ -109,7 +127,8 @@ async fn count_at(core: &Core, group: GroupId, seq: u64) -> Option<u64> {
         reader: None,
     };
     let page = core.cluster_port.stored_log(group, range).await.ok()?;
-    Some(page.entries().next()?.decode_header().ok()?.count)
+    let header = page.entries().next()?.decode_header().ok()?;
+    Some(cursor(header.count, header.at_all))
 }
 
 pub(super) async fn get_cursors(

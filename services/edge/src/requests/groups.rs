@@ -182,7 +182,12 @@ pub(super) fn newest<H: HeadCounters>(
     group: &GroupId,
     mut state: ReadState<H>,
 ) -> ReadState<H> {
-    let fanout = &session.core.fanout;
+    let (core, fanout) = (&session.core, &session.core.fanout);
+    if let Some(cursor) = core.paced_cursor(session.user, *group, state.cursor) {
+        // This also clears the mentions, if the user has read everything.
+        state.raise_cursor(cursor.count);
+        state.cursor = Some(cursor);
+    }
     if let Some(count) = fanout.cursor_count(&session.recipient, group) {
         state.raise_cursor(count);
     }

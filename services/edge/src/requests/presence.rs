@@ -122,6 +122,6 @@ pub(crate) async fn check_may_type(
 }
 
 pub(super) async fn set_away(session: &Session, pending: PendingRequest, is_away: bool) {
-    session.core.presence.set_away(&session.recipient, is_away);
+    session.core.set_away(&session.recipient, is_away);
     pending.reply(Ok(server_frame::Body::Ok(Done {}))).await;
 }

@@ -36,10 +36,11 @@ impl Session {
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
         let row = self.core.cluster_port.row(group, key).await?;
-        Ok(match row.and_then(|r| r.value) {
+        let stored = match row.and_then(|r| r.value) {
             Some(row::Value::Cursor(cursor)) => Some(cursor),
             _ => None,
-        })
+        };
+        Ok(self.core.paced_cursor(self.user, group, stored).or(stored))
     }
 
     /// The row of the group itself.
