@@ -138,6 +138,8 @@ pub struct Placement {
     /// By region and last slot.
     slots: BTreeMap<(RegionId, Slot), ShardId>,
     nodes: BTreeMap<NodeId, NodeRecord>,
+    /// The nodes that have not left, by the name of their region.
+    regions: BTreeMap<String, BTreeSet<NodeId>>,
 }
 
 impl Placement {
@@ -166,11 +168,17 @@ impl Placement {
             .iter()
             .map(|node| (NodeId(node.id), node.clone()))
             .collect();
+        let mut regions: BTreeMap<String, BTreeSet<NodeId>> = BTreeMap::new();
+        for node in state.nodes.iter().filter(|node| !node.left) {
+            let region = regions.entry(node.region.clone()).or_default();
+            region.insert(NodeId(node.id));
+        }
         Self {
             state,
             shards,
             slots,
             nodes,
+            regions,
         }
     }
 
@@ -279,6 +287,12 @@ impl Placement {
             .iter()
             .filter(|(_, node)| !node.left)
             .map(|(id, node)| (*id, node))
+    }
+
+    /// The nodes of one region that have not left the cluster, by rising number.
+    pub fn nodes_in(&self, region: &str) -> impl Iterator<Item = (NodeId, &NodeRecord)> {
+        let ids = self.regions.get(region).into_iter().flatten();
+        ids.filter_map(|id| self.nodes.get(id).map(|node| (*id, node)))
     }
 
     /// The nodes that have the private key of the cluster's CA, by rising number. Until one has

@@ -61,10 +61,10 @@ pub fn upstream(
     }
     let candidates = || {
         placement
-            .nodes()
+            .nodes_in(region)
             // A node that is still becoming a voter does not have all data yet.
             .filter(|(id, _)| !shard.replicas.contains(id))
-            .filter(|(id, node)| node.region == region && (*id == me || alive(*id)))
+            .filter(|(id, _)| *id == me || alive(*id))
     };
     // Nodes without votes come last, because they may come and go.
     let rank = |node: &NodeRecord| (node.follows_all, !node.no_votes);

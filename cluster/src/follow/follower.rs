@@ -144,6 +144,16 @@ enum End {
     Moved,
 }
 
+/// What the choice of an upstream depends on, and no change of the view announces.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Unannounced {
+    /// Another node follows this one. Unnoticed, two nodes could follow each other forever.
+    relaying: bool,
+    leader: Option<NodeId>,
+    /// The number of avoided nodes, which only falls while a stream is open.
+    avoided: usize,
+}
+
 impl FollowTask {
     async fn run(
         mut self,
@@ -151,7 +161,7 @@ impl FollowTask {
         mut answers: mpsc::Receiver<Event>,
     ) -> Result<(), ApplyError> {
         loop {
-            if let Some(node) = self.choose()
+            if let Some(node) = self.choose(self.unannounced())
                 && let Some(subscription) = self.connect(node).await
             {
                 self.upstream = Some(node);
@@ -190,10 +200,18 @@ impl FollowTask {
         }
     }
 
-    fn choose(&self) -> Option<NodeId> {
+    fn unannounced(&self) -> Unannounced {
+        let relaying = self.parts.feed.status().borrow().followers > 0;
+        Unannounced {
+            relaying,
+            leader: self.parts.view.leader(self.parts.shard.id),
+            avoided: self.avoided.count(),
+        }
+    }
+
+    fn choose(&self, now: Unannounced) -> Option<NodeId> {
         let me = self.parts.peers.me();
         let view = &self.parts.view;
-        let relaying = self.parts.feed.status().borrow().followers > 0;
         let placement = view.placement();
         // The voters may have changed since this follower started.
         let shard = placement.shard(self.parts.shard.id)?;
@@ -203,8 +221,8 @@ impl FollowTask {
                 shard,
                 &placement,
                 &|node| view.alive(node) && may(node),
-                view.leader(self.parts.shard.id),
-                relaying,
+                now.leader,
+                now.relaying,
             );
             match chosen {
                 Upstream::Voter(node) | Upstream::Relay(node) => Some(node),
@@ -234,6 +252,8 @@ impl FollowTask {
     ) -> Result<End, ApplyError> {
         let mut retry = interval(FETCH_RETRY);
         let mut changed = self.parts.view.watch();
+        // The first tick chooses, because the view may have changed while the stream opened.
+        let mut chosen_with = None;
         let mut wanted = self.parts.feed.wanted();
         // First tell the upstream which groups other nodes already want.
         wanted.mark_changed();
@@ -268,16 +288,18 @@ impl FollowTask {
                     }
                 }
                 _ = retry.tick() => {
-                    // This node becomes a relay when another node starts to follow it, and the
-                    // view does not show that. Without this check, two nodes could follow each
-                    // other forever.
-                    if self.choose() != self.upstream || self.may_name() != self.is_naming {
+                    let now = self.unannounced();
+                    let has_changed = chosen_with.replace(now) != Some(now);
+                    let has_better = has_changed && self.choose(now) != self.upstream;
+                    if has_better || self.may_name() != self.is_naming {
                         return Ok(End::Moved);
                     }
                     self.handle(Event::Tick).await?;
                 }
                 Ok(()) = changed.changed() => {
-                    if self.choose() != self.upstream {
+                    let now = self.unannounced();
+                    chosen_with = Some(now);
+                    if self.choose(now) != self.upstream {
                         return Ok(End::Moved);
                     }
                 }
@@ -381,6 +403,11 @@ impl Avoided {
     /// Forgets the failure, because the node answers again.
     pub(crate) fn forget(&mut self, node: NodeId) {
         self.0.remove(&node);
+    }
+
+    fn count(&self) -> usize {
+        let times = self.0.values();
+        times.filter(|since| since.elapsed() < AVOID_TIME).count()
     }
 
     /// Lets `best` choose among the nodes that are not avoided, or among all nodes when this

@@ -44,6 +44,16 @@ fn all(_: NodeId) -> bool {
 }
 
 #[test]
+fn a_region_lists_its_nodes_without_those_that_left() {
+    let mut state = MetaState::clone(nodes(&[1, 0, 1, 1]).state());
+    state.nodes[2].left = true;
+    let placement = Placement::new(Arc::new(state));
+    let ids: Vec<u32> = placement.nodes_in("us").map(|(id, _)| id.0).collect();
+    assert_eq!(ids, [1, 4]);
+    assert_eq!(placement.nodes_in("ap").count(), 0);
+}
+
+#[test]
 fn voters_have_the_shard_and_their_region_follows_them() {
     let placement = nodes(&[0, 0, 1, 1]);
     let shard = shard(1, &[1, 3]);

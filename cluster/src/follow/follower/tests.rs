@@ -21,3 +21,15 @@ async fn who_does_not_answer_is_the_last_choice_for_a_while() {
     avoided.add(voters[0]);
     assert_eq!(first(&avoided), Some(voters[1]), "no longer avoided");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_count_shows_when_a_node_may_be_chosen_again() {
+    let mut avoided = Avoided::default();
+    avoided.add(NodeId(1));
+    advance(AVOID_TIME / 2).await;
+    avoided.add(NodeId(2));
+    for left in [2, 1, 0] {
+        assert_eq!(avoided.count(), left);
+        advance(AVOID_TIME / 2).await;
+    }
+}
