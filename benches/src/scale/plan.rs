@@ -39,8 +39,9 @@ const ENTRY_BYTES: f64 = 407.0;
 const HEAD_BYTES: f64 = 115.0;
 /// Messages per second for which a node's push notifications can wait.
 const PUSH_QUEUE_MESSAGES: f64 = 12_500.0;
-/// One shard in the status of a node.
-const STATUS_BYTES: f64 = 14.0;
+/// The status of a node without shards, and each of its votes there, estimated from their fields.
+const STATUS_BYTES: f64 = 50.0;
+const VOTE_BYTES: f64 = 36.0;
 
 // The machines.
 const VOTERS: f64 = 3.0;
@@ -111,8 +112,8 @@ fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
     let sent_bytes = 6.0 * ENTRY_BYTES + NOTICES * 3.0 * HEAD_BYTES;
     let session_bytes = SESSION_BYTES + GROUPS_PER_USER * NAME_BYTES;
     let stored_bytes = users * MESSAGES_PER_USER_DAY * DAYS_KEPT * STORED_BYTES * VOTERS;
-    // Nodes and shards both grow with the load, so their product grows with its square.
-    let status_bytes_s = nodes * shards * STATUS_BYTES / limits::PLACEMENT_EVERY.as_secs_f64();
+    let status_bytes = nodes * STATUS_BYTES + shards * VOTERS * VOTE_BYTES;
+    let status_bytes_s = status_bytes / limits::PLACEMENT_EVERY.as_secs_f64();
     let mut limits = [
         (
             "sessions: 100,000 for each node",
@@ -124,7 +125,7 @@ fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
         ("links of 1 Gbit/s", nodes * LINK_BYTES_S / sent_bytes),
         (
             "reports of all nodes to the meta leader",
-            messages_per_s * (LINK_BYTES_S / status_bytes_s).sqrt(),
+            messages_per_s * LINK_BYTES_S / status_bytes_s,
         ),
     ]
     .map(|(what, messages_per_s)| Limit {

@@ -43,9 +43,20 @@ pub(super) fn working_leader(view: &ClusterView, me: NodeId, raft: &RaftShard) -
 
 impl StatusSource for StatusReporter {
     fn status(&self) -> NodeStatus {
+        self.report(|_| true)
+    }
+
+    fn votes(&self) -> NodeStatus {
+        self.report(|shard| self.shared.local_replicas.get(shard.id).is_some())
+    }
+}
+
+impl StatusReporter {
+    fn report(&self, is_listed: impl Fn(&Shard) -> bool) -> NodeStatus {
         let placement = self.shared.view.placement();
         let shards = placement
             .shards()
+            .filter(|shard| is_listed(shard))
             .map(|shard| self.shard_status(shard))
             .collect();
         let edge_port = self.edge_port.get().and_then(Weak::upgrade);
@@ -67,9 +78,7 @@ impl StatusSource for StatusReporter {
             version: env!("CARGO_PKG_VERSION").to_owned(),
         }
     }
-}
 
-impl StatusReporter {
     fn shard_status(&self, shard: &Shard) -> ShardStatus {
         let feed = self
             .shared

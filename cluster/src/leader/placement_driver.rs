@@ -217,13 +217,13 @@ impl PlacementDriver {
         preview(&view, op)
     }
 
-    /// The status of each live node.
+    /// The status of each live node, with the shards on which it votes.
     async fn statuses(&self, placement: &Placement) -> Vec<NodeStatus> {
         let ask = |node: NodeId| async move {
             if node == self.shared.me {
-                return Some(self.status.status());
+                return Some(self.status.votes());
             }
-            self.shared.peers.status_of(node, Class::Live).await.ok()
+            self.shared.peers.votes_of(node, Class::Live).await.ok()
         };
         let alive = placement.nodes().map(|(id, _)| id);
         let alive = alive.filter(|id| self.shared.view.alive(*id));

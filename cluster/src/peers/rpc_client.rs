@@ -267,7 +267,24 @@ impl RpcClient {
     /// # Errors
     /// As for [`RpcClient::call_living`].
     pub async fn status_of(&self, node: NodeId, class: Class) -> Result<NodeStatus, Fault> {
-        let request = node_request::Request::Status(NodeStatusRequest {});
+        self.ask_status(node, class, false).await
+    }
+
+    /// The same, but the node may leave out the shards of which it has no replica.
+    ///
+    /// # Errors
+    /// As for [`RpcClient::call_living`].
+    pub async fn votes_of(&self, node: NodeId, class: Class) -> Result<NodeStatus, Fault> {
+        self.ask_status(node, class, true).await
+    }
+
+    async fn ask_status(
+        &self,
+        node: NodeId,
+        class: Class,
+        only_votes: bool,
+    ) -> Result<NodeStatus, Fault> {
+        let request = node_request::Request::Status(NodeStatusRequest { only_votes });
         let call = self.call_living(node, class, request, limits::RPC_DEADLINE);
         match call.await? {
             node_reply::Reply::Status(status) if status.node == node.0 => Ok(status),

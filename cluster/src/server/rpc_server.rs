@@ -376,6 +376,9 @@ impl RpcServer {
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {
                 wall_ms: self.shared.stamps.wall_ms(),
             })),
+            node_request::Request::Status(asked) if asked.only_votes => {
+                Ok(node_reply::Reply::Status(self.status.votes()))
+            }
             node_request::Request::Status(_) => Ok(node_reply::Reply::Status(self.status.status())),
             node_request::Request::ListGroups(list) => {
                 let placement = self.shared.view.placement();

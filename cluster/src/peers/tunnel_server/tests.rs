@@ -253,7 +253,7 @@ async fn calls_under_way_are_answered_when_the_direct_way_returns() {
     net.cut(W, X);
     let w = Arc::clone(net.node(W));
     let slow = tokio::spawn(async move {
-        let request = node_request::Request::Status(NodeStatusRequest {});
+        let request = node_request::Request::Status(NodeStatusRequest::default());
         let to = NodeId(X);
         w.peers.call(to, Class::Bulk, request, DEADLINE).await
     });

@@ -11,6 +11,7 @@ use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SeededRandom, Threads};
 use folkmoot_cluster::join::{Authority, JoinToken, Joining, Numeric, ask};
+use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::{Auth, DailyLimits, EdgeOptions, Grant, SigningKey, UserLimits, issue};
 use folkmoot_gossip::{Datagrams, Keyring, StateKind, SwimConfig};
@@ -196,6 +197,21 @@ impl Nodes {
             node.halt().await;
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_report_for_the_placement_lists_only_the_votes_of_a_node() {
+    let mut nodes = Nodes::start().await;
+    nodes.join(COUNT).await;
+    // The fourth node gets its share of the voters.
+    sleep(Duration::from_secs(30)).await;
+    let peers = &nodes.running[0].0.cluster.peers;
+    let all = peers.status_of(NodeId(4), Class::Live).await.unwrap();
+    let votes = peers.votes_of(NodeId(4), Class::Live).await.unwrap();
+    let voted = all.shards.iter().filter(|it| it.voter).map(|it| it.shard);
+    assert!(voted.eq(votes.shards.iter().map(|it| it.shard)));
+    assert!((1..all.shards.len()).contains(&votes.shards.len()));
+    nodes.halt().await;
 }
 
 pub fn token(nick: &str) -> String {
