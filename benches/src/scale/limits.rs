@@ -8,6 +8,7 @@ use folkmoot_wire::limits;
 use serde::Serialize;
 
 use super::clients::{FRAME_US, Shares, mark_pause_s};
+use super::plan::NODES_PER_REGION;
 use super::{Computed, ROOM_PACE, Simulated};
 
 /// The uplink of a node, in bytes per second: 1 Gbit/s.
@@ -98,12 +99,12 @@ fn of_nodes(simulated: &Simulated, computed: &Computed) -> Vec<Limit> {
             unit: "nodes",
             hard: true,
         });
-        // All nodes fetch the state from one voter, and its size grows with the nodes,
-        // so this grows with the square.
+        // The relays of all regions fetch the state from one voter, and its size grows with the
+        // nodes, so this grows with the square.
         found.push(Limit {
-            what: "one voter sends the cluster's state to all",
+            what: "one voter sends the cluster's state to all regions",
             bound: "10 s at 1 Gbit/s",
-            at: (UPLINK * META_S / slope).sqrt().floor(),
+            at: (UPLINK * META_S * NODES_PER_REGION / slope).sqrt().floor(),
             unit: "nodes",
             hard: false,
         });

@@ -45,7 +45,7 @@ const VOTE_BYTES: f64 = 36.0;
 
 // The machines.
 const VOTERS: f64 = 3.0;
-const NODES_PER_REGION: f64 = 20.0;
+pub(super) const NODES_PER_REGION: f64 = 20.0;
 const CORES_MAX: f64 = 32.0;
 const LINK_BYTES_S: f64 = 125e6;
 /// The planned load of cores and shards, and of the places for sessions.

@@ -1,11 +1,18 @@
 //! The meta shard on this node: a replica if this node votes, otherwise a copy that long polls
 //! keep up to date.
+//!
+//! In a large cluster, a voter answers a poll only with its version, and a relay in the node's
+//! region sends the state. A relay never says what is current, so a stale one hides no change.
+
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_consensus::{ProposeError, RaftShard, Sequencer};
+use folkmoot_replication::relay::rendezvous;
 use folkmoot_storage::{Batch, Store, StoreError, Table, value};
 use folkmoot_wire::proto::{
     FetchMeta, MetaCommand, MetaOutcome, MetaState, node_reply, node_request,
@@ -27,6 +34,10 @@ const POLL: Duration = Duration::from_secs(4);
 const PAUSE: Duration = Duration::from_millis(500);
 /// Time between two checks whether this node still leads, and therefore need not poll.
 const CHECK_LEADERSHIP: Duration = Duration::from_secs(1);
+/// In a cluster of up to this many nodes, all get the state from the voters.
+const DIRECT_NODES: usize = 32;
+/// Time for a relay to deliver a version that a voter has. Then the voter sends it.
+const RELAY_WAIT: Duration = Duration::from_secs(1);
 
 /// The replica of the meta shard on this node.
 #[derive(Clone)]
@@ -149,9 +160,9 @@ impl MetaShard {
             .map_err(|error| Fault::new(Code::Internal, error.to_string()))
     }
 
-    /// Answers a poll as soon as there is a newer version. Returns an empty state when there is
-    /// none in time.
-    pub async fn answer(&self, fetch: FetchMeta) -> MetaState {
+    /// Answers a poll as soon as there is a newer version. Returns an empty state, or version 0,
+    /// when there is none in time.
+    pub async fn answer(&self, fetch: FetchMeta) -> node_reply::Reply {
         let mut changed = self.view.watch();
         let wait = Duration::from_millis(u64::from(fetch.wait_ms)).min(POLL);
         let news = async {
@@ -162,9 +173,10 @@ impl MetaShard {
                 }
             }
         };
-        match timeout(wait, news).await {
-            Ok(state) => (*state).clone(),
-            Err(_) => MetaState::default(),
+        let state = timeout(wait, news).await.unwrap_or_default();
+        match fetch.only_version {
+            true => node_reply::Reply::MetaVersion(state.version),
+            false => node_reply::Reply::Meta((*state).clone()),
         }
     }
 
@@ -194,7 +206,7 @@ impl MetaShard {
         let mut voters = self.may_vote();
         voters.retain(|node| *node != self.me);
         let answer = match voters.get(*turn % voters.len().max(1)) {
-            Some(node) => self.ask(peers, *node, POLL).await,
+            Some(node) => self.poll(peers, *node).await,
             None => None,
         };
         if answer == Some(true) {
@@ -209,6 +221,45 @@ impl MetaShard {
         answer.is_some()
     }
 
+    /// As [`MetaShard::ask`] with a long wait, but takes the state from the relay if possible.
+    async fn poll(&self, peers: &RpcClient, voter: NodeId) -> Option<bool> {
+        let only_version = self.relay().is_some();
+        let reply = request(peers, voter, self.version(), POLL, only_version).await?;
+        let node_reply::Reply::MetaVersion(newest) = reply else {
+            return self.adopt(reply);
+        };
+        if newest <= self.version() {
+            return Some(false);
+        }
+        if let Some(relay) = self.relay() {
+            let relayed = request(peers, relay, newest - 1, RELAY_WAIT, false);
+            if let Ok(Some(reply)) = timeout(RELAY_WAIT, relayed).await {
+                self.adopt(reply);
+            }
+        }
+        if self.version() >= newest {
+            return Some(true);
+        }
+        // The voter answers at once. The long wait leaves time for a large state on a slow link.
+        self.ask(peers, voter, POLL).await
+    }
+
+    /// The node of this region from which this one takes the state. `None`: from a voter.
+    fn relay(&self) -> Option<NodeId> {
+        let placement = self.view.placement();
+        if placement.nodes().count() <= DIRECT_NODES || self.may_vote().contains(&self.me) {
+            return None;
+        }
+        let region = placement.region_of_node(self.me)?;
+        let nodes = placement.nodes_in(region).map(|(id, _)| id);
+        let living = nodes.filter(|node| *node == self.me || self.view.alive(*node));
+        rendezvous(region, ShardId::META, living).filter(|relay| *relay != self.me)
+    }
+
+    fn version(&self) -> u64 {
+        self.view.placement().state().version
+    }
+
     /// Living nodes that are not in `voters`.
     fn rest(&self, voters: &[NodeId]) -> Vec<NodeId> {
         let placement = self.view.placement();
@@ -221,13 +272,12 @@ impl MetaShard {
     /// Polls one node. Returns whether it had a newer version, or `None` when it did not
     /// answer.
     pub async fn ask(&self, peers: &RpcClient, node: NodeId, wait: Duration) -> Option<bool> {
-        let request = node_request::Request::FetchMeta(FetchMeta {
-            newer_than: self.view.placement().state().version,
-            wait_ms: wait.as_millis() as u32,
-        });
-        let deadline = wait + limits::ASK_DEADLINE;
-        let call = peers.call_living(node, Class::Live, request, deadline);
-        let Ok(node_reply::Reply::Meta(state)) = call.await else {
+        self.adopt(request(peers, node, self.version(), wait, false).await?)
+    }
+
+    /// Takes the state in a reply. Returns whether it was newer, or `None` for another reply.
+    fn adopt(&self, reply: node_reply::Reply) -> Option<bool> {
+        let node_reply::Reply::Meta(state) = reply else {
             return None;
         };
         if !self.view.set_meta(state.clone()) {
@@ -238,4 +288,21 @@ impl MetaShard {
         }
         Some(true)
     }
+}
+
+async fn request(
+    peers: &RpcClient,
+    node: NodeId,
+    newer_than: u64,
+    wait: Duration,
+    only_version: bool,
+) -> Option<node_reply::Reply> {
+    let fetch = node_request::Request::FetchMeta(FetchMeta {
+        newer_than,
+        wait_ms: wait.as_millis() as u32,
+        only_version,
+    });
+    let deadline = wait + limits::ASK_DEADLINE;
+    let call = peers.call_living(node, Class::Live, fetch, deadline);
+    call.await.ok()
 }

@@ -359,9 +359,7 @@ impl RpcServer {
             node_request::Request::FetchCaKey(_) => {
                 self.joins.ca_key_for(from).map(node_reply::Reply::CaKey)
             }
-            node_request::Request::FetchMeta(fetch) => Ok(node_reply::Reply::Meta(
-                self.shared.meta.answer(fetch).await,
-            )),
+            node_request::Request::FetchMeta(fetch) => Ok(self.shared.meta.answer(fetch).await),
             node_request::Request::MetaCommand(command) => Ok(node_reply::Reply::MetaOutcome(
                 self.shared.meta.propose(command).await?,
             )),

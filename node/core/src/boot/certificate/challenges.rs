@@ -119,6 +119,7 @@ async fn wait_for_version(cluster: &Cluster, node: NodeId, version: u64) -> Resu
         let request = node_request::Request::FetchMeta(FetchMeta {
             newer_than: version.saturating_sub(1),
             wait_ms: SPREAD_WAIT.as_millis() as u32,
+            only_version: false,
         });
         let deadline = SPREAD_WAIT + limits::ASK_DEADLINE;
         let reply = cluster.peers.call(node, Class::Live, request, deadline);
