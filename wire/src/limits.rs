@@ -680,8 +680,8 @@ pub const SHARDS_PER_REGION: u32 = 16;
 pub const SHARDS_PER_REGION_MAX: u32 = 1_024;
 /// Maximum number of voters of a shard. Beyond it the change is rejected.
 pub const VOTERS_MAX: usize = 7;
-/// Maximum number of concurrent changes of voters in the whole cluster, because each
-/// copies a shard. Further ones wait.
+/// Maximum number of concurrent changes of voters in each region, because each copies a shard. A
+/// change counts in the shard's home and where it adds a voter. Further ones wait.
 pub const MOVES_AT_ONCE: usize = 4;
 /// Maximum duration of one step of a change of voters. Then the step is repeated.
 pub const MOVE_STEP: Duration = Duration::from_secs(60);

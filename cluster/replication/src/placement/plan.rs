@@ -9,6 +9,7 @@
 
 mod choose_voters;
 mod goals;
+mod moves;
 mod survival;
 mod temporary_nodes;
 #[cfg(test)]
@@ -17,11 +18,12 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_wire::proto::{NodeRecord, RegionRecord};
-use folkmoot_wire::{NodeId, ShardId, limits};
+use folkmoot_wire::{NodeId, ShardId};
 
 use super::{Placement, Shard};
 use choose_voters::Loads;
 use goals::VoterRegions;
+use moves::Moves;
 
 pub use goals::initial_voters;
 pub use survival::{Survives, fatal_site, lost_without, survives, survives_with_goal};
@@ -146,11 +148,7 @@ type Shape<'a> = Vec<(&'a str, usize)>;
 pub fn plan(view: &View<'_>) -> Vec<Action> {
     let candidates = view.candidates();
     let mut loads = Loads::of(view.placement);
-    let mut under_way = view
-        .placement
-        .shards()
-        .filter(|shard| !shard.next.is_empty())
-        .count();
+    let mut under_way = Moves::of(view.placement);
     let mut actions = Vec::new();
     let mut moved = BTreeSet::new();
     for shard in view.placement.all_shards() {
@@ -160,8 +158,9 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
             true if shard.splitting => None,
             // An older build would send the start of its log, whose rules the new voter lacks.
             true if !is_meta && view.is_led_by_older_build(shard) => None,
-            true if under_way < limits::MOVES_AT_ONCE => {
-                next_of(view, &candidates, &loads, shard, !is_meta)
+            true if under_way.has_room(shard, &BTreeSet::new()) => {
+                let next = next_of(view, &candidates, &loads, shard, !is_meta);
+                next.filter(|next| under_way.has_room(shard, next))
             }
             true => None,
             // After a second change, its first voters would no longer create it.
@@ -175,7 +174,7 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
         if !is_meta {
             loads.replace(shard, &next);
         }
-        under_way += usize::from(shard.next.is_empty());
+        under_way.add(shard, &next);
         moved.insert(shard.id);
         actions.push(Action::Move {
             shard: shard.id,
