@@ -49,6 +49,9 @@ pub(crate) struct Options {
     /// Do not simulate: compute the machines for this many messages per second, and their limits
     #[arg(long, value_name = "MESSAGES", value_parser = clap::value_parser!(u64).range(1..=10_000_000_000))]
     plan: Option<u64>,
+    /// The sessions that each node of the plan takes [default: 100000]
+    #[arg(long, requires = "plan", value_parser = clap::value_parser!(u32).range(1..))]
+    sessions: Option<u32>,
     /// The output of `costs --json` on your own machines [default: benches/costs.json]
     #[arg(long, value_name = "FILE", requires = "plan")]
     costs: Option<PathBuf>,
@@ -293,7 +296,13 @@ fn rooms(simulated: &Simulated, shares: Shares) -> Vec<clients::Room> {
 /// Simulates, prints, and draws the plots.
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     if let Some(messages) = options.plan {
-        return plan::run(messages as f64, options.costs.as_deref(), options.json);
+        let sessions = options.sessions.unwrap_or(plan::SESSIONS);
+        return plan::run(
+            messages as f64,
+            sessions,
+            options.costs.as_deref(),
+            options.json,
+        );
     }
     if options.small_chat {
         let simulate = |nodes| follow::small_chat(&Topology::new(nodes, options.seed));

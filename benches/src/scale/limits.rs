@@ -8,7 +8,7 @@ use folkmoot_wire::limits;
 use serde::Serialize;
 
 use super::clients::{FRAME_US, Shares, mark_pause_s};
-use super::plan::NODES_PER_REGION;
+use super::plan::{NODES_PER_REGION, SESSIONS};
 use super::{Computed, ROOM_PACE, Simulated};
 
 /// The uplink of a node, in bytes per second: 1 Gbit/s.
@@ -177,7 +177,7 @@ fn of_members(simulated: &Simulated, shares: Shares) -> Vec<Limit> {
         found.push(Limit {
             what: "sessions",
             bound: "100,000 of each node",
-            at: (nodes * limits::SESSIONS_MAX as f64 / shares.online).floor(),
+            at: (nodes * f64::from(SESSIONS) / shares.online).floor(),
             unit: "members",
             hard: true,
         });

@@ -37,13 +37,19 @@ const BASE_BYTES: f64 = 4e9;
 const STORED_BYTES: f64 = 174.0;
 const ENTRY_BYTES: f64 = 407.0;
 const HEAD_BYTES: f64 = 115.0;
-/// Messages per second for which a node's push notifications can wait.
-const PUSH_QUEUE_MESSAGES: f64 = 12_500.0;
+/// Messages per second for which a node's push notifications can wait, for each session that it
+/// takes: one group for two sessions, for four seconds.
+const PUSH_QUEUE_MESSAGES: f64 = 0.125;
+/// Notifications that a node has under way, and the assumed seconds until a push service answers.
+const PUSHES_AT_ONCE: f64 = 2_048.0;
+const PUSH_ANSWER_S: f64 = 0.05;
 /// The status of a node without shards, and each of its votes there, estimated from their fields.
 const STATUS_BYTES: f64 = 50.0;
 const VOTE_BYTES: f64 = 36.0;
 
 // The machines.
+/// The sessions that a node takes, without `--sessions`.
+pub(super) const SESSIONS: u32 = 100_000;
 const VOTERS: f64 = 3.0;
 pub(super) const NODES_PER_REGION: f64 = 20.0;
 const CORES_MAX: f64 = 32.0;
@@ -62,6 +68,7 @@ struct Plan {
     nodes_per_region: f64,
     shards_per_region: f64,
     /// Of each node.
+    sessions_max: f64,
     cores: f64,
     memory_gb: f64,
     disk_gb: f64,
@@ -81,7 +88,7 @@ fn power_of_two(at_least: f64) -> f64 {
     at_least.max(1.0).log2().ceil().exp2()
 }
 
-fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
+fn plan(messages_per_s: f64, sessions: u32, costs: &Costs) -> Plan {
     let users = messages_per_s / MESSAGES_PER_USER_S;
     let online = users * ONLINE_SHARE;
     let sign_ins = online / SESSION_S / messages_per_s;
@@ -93,7 +100,7 @@ fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
         + PUSHES * PUSH_MICROS
         + sign_ins * costs.sign_in;
     let all_cores = messages_per_s * micros_per_message / 1e6 / CORE_LOAD;
-    let sessions_max = limits::SESSIONS_MAX as f64;
+    let sessions_max = f64::from(sessions);
 
     let wanted = (online / sessions_max / SESSION_LOAD).max(all_cores / CORES_MAX);
     let wanted = wanted.clamp(VOTERS, NODES_MAX as f64).ceil();
@@ -115,12 +122,16 @@ fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
     let status_bytes = nodes * STATUS_BYTES + shards * VOTERS * VOTE_BYTES;
     let status_bytes_s = status_bytes / limits::PLACEMENT_EVERY.as_secs_f64();
     let mut limits = [
-        (
-            "sessions: 100,000 for each node",
-            nodes * sessions_max / online * messages_per_s,
-        ),
+        ("sessions", nodes * sessions_max / online * messages_per_s),
         ("processors", nodes * cores * 1e6 / micros_per_message),
-        ("queues of push notifications", nodes * PUSH_QUEUE_MESSAGES),
+        (
+            "queues of push notifications",
+            nodes * sessions_max * PUSH_QUEUE_MESSAGES,
+        ),
+        (
+            "notifications under way: 2,048 for each node, at 50 ms",
+            nodes * PUSHES_AT_ONCE / PUSH_ANSWER_S / PUSHES,
+        ),
         ("shards: one core each", shards * shard_messages),
         ("links of 1 Gbit/s", nodes * LINK_BYTES_S / sent_bytes),
         (
@@ -141,6 +152,7 @@ fn plan(messages_per_s: f64, costs: &Costs) -> Plan {
         regions,
         nodes_per_region,
         shards_per_region,
+        sessions_max,
         cores,
         memory_gb: power_of_two((BASE_BYTES + online / nodes * session_bytes) / 1e9),
         disk_gb: (stored_bytes / nodes / 1e9).ceil(),
@@ -160,8 +172,13 @@ fn read_costs(file: Option<&Path>) -> anyhow::Result<Costs> {
 }
 
 /// Computes and prints.
-pub(super) fn run(messages_per_s: f64, costs: Option<&Path>, json: bool) -> anyhow::Result<()> {
-    let plan = plan(messages_per_s, &read_costs(costs)?);
+pub(super) fn run(
+    messages_per_s: f64,
+    sessions: u32,
+    costs: Option<&Path>,
+    json: bool,
+) -> anyhow::Result<()> {
+    let plan = plan(messages_per_s, sessions, &read_costs(costs)?);
     if json {
         println!("{}", serde_json::to_string_pretty(&plan)?);
         return Ok(());
@@ -178,6 +195,7 @@ pub(super) fn run(messages_per_s: f64, costs: Option<&Path>, json: bool) -> anyh
         ("regions", plan.regions),
         ("nodes in a region", plan.nodes_per_region),
         ("shards in a region", plan.shards_per_region),
+        ("sessions that a node takes", plan.sessions_max),
         ("cores of a node", plan.cores),
         ("memory of a node, GB", plan.memory_gb),
         ("disk of a node for 30 days of text, GB", plan.disk_gb),

@@ -1,13 +1,13 @@
-use super::{Costs, NODES_MAX, plan, read_costs};
+use super::{Costs, NODES_MAX, SESSIONS, plan, read_costs};
 
 #[test]
 fn the_machines_carry_the_plan_until_a_cluster_has_too_few_nodes() {
     let costs = read_costs(None).expect("the costs of the repository");
     for messages in [1.0, 12_000.0, 240_000.0, 3_200_000.0] {
-        let plan = plan(messages, &costs);
+        let plan = plan(messages, SESSIONS, &costs);
         assert!(plan.limits[0].messages_per_s > messages, "{plan:?}");
     }
-    let largest = plan(100e6, &costs);
+    let largest = plan(100e6, SESSIONS, &costs);
     assert_eq!(
         (largest.regions * largest.nodes_per_region) as usize,
         NODES_MAX
@@ -19,6 +19,15 @@ fn the_machines_carry_the_plan_until_a_cluster_has_too_few_nodes() {
 fn a_dearer_commit_needs_more_cores() {
     let costs = read_costs(None).expect("the costs of the repository");
     let commit = costs.commit + 5_000.0;
-    let [cheap, dear] = [costs, Costs { commit, ..costs }].map(|costs| plan(240_000.0, &costs));
+    let [cheap, dear] =
+        [costs, Costs { commit, ..costs }].map(|costs| plan(240_000.0, SESSIONS, &costs));
     assert!(dear.cores > cheap.cores, "{cheap:?} {dear:?}");
+}
+
+#[test]
+fn a_billion_users_need_nodes_with_more_sessions() {
+    let costs = read_costs(None).expect("the costs of the repository");
+    let [small, large] = [SESSIONS, 400_000].map(|sessions| plan(18e6, sessions, &costs));
+    assert!(small.limits[0].messages_per_s < 18e6, "{small:?}");
+    assert!(large.limits[0].messages_per_s > 18e6, "{large:?}");
 }
