@@ -37,11 +37,11 @@ const BASE_BYTES: f64 = 4e9;
 const STORED_BYTES: f64 = 174.0;
 const ENTRY_BYTES: f64 = 407.0;
 const HEAD_BYTES: f64 = 115.0;
-/// Messages per second for which a node's push notifications can wait, for each session that it
-/// takes: one group for two sessions, for four seconds.
-const PUSH_QUEUE_MESSAGES: f64 = 0.125;
-/// Notifications that a node has under way, and the assumed seconds until a push service answers.
-const PUSHES_AT_ONCE: f64 = 2_048.0;
+/// Messages per second for which a node's push notifications can wait, and its calls under way to
+/// one push service. Both grow in proportion to its sessions beyond [`SESSIONS`].
+const PUSH_QUEUE_MESSAGES: f64 = 12_500.0;
+const PUSHES_AT_ONCE: f64 = 512.0;
+/// The assumed seconds until a push service answers.
 const PUSH_ANSWER_S: f64 = 0.05;
 /// The status of a node without shards, and each of its votes there, estimated from their fields.
 const STATUS_BYTES: f64 = 50.0;
@@ -121,16 +121,17 @@ fn plan(messages_per_s: f64, sessions: u32, costs: &Costs) -> Plan {
     let stored_bytes = users * MESSAGES_PER_USER_DAY * DAYS_KEPT * STORED_BYTES * VOTERS;
     let status_bytes = nodes * STATUS_BYTES + shards * VOTERS * VOTE_BYTES;
     let status_bytes_s = status_bytes / limits::PLACEMENT_EVERY.as_secs_f64();
+    let push_scale = (sessions_max / f64::from(SESSIONS)).max(1.0);
     let mut limits = [
         ("sessions", nodes * sessions_max / online * messages_per_s),
         ("processors", nodes * cores * 1e6 / micros_per_message),
         (
             "queues of push notifications",
-            nodes * sessions_max * PUSH_QUEUE_MESSAGES,
+            nodes * push_scale * PUSH_QUEUE_MESSAGES,
         ),
         (
-            "notifications under way: 2,048 for each node, at 50 ms",
-            nodes * PUSHES_AT_ONCE / PUSH_ANSWER_S / PUSHES,
+            "notifications under way to one service, at 50 ms",
+            nodes * push_scale * PUSHES_AT_ONCE / PUSH_ANSWER_S / PUSHES,
         ),
         ("shards: one core each", shards * shard_messages),
         ("links of 1 Gbit/s", nodes * LINK_BYTES_S / sent_bytes),
