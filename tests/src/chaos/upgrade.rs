@@ -48,7 +48,7 @@ async fn restart(machine: &Machine, next: &Path) -> anyhow::Result<()> {
     machine.start(next, &[])?;
     machine.becomes_ready(PATIENCE).await?;
     let runs = machine.runs()?;
-    if runs != next {
+    if runs != next.canonicalize()? {
         bail!("{} runs {}", machine.name(), runs.display());
     }
     Ok(())
