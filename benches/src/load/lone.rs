@@ -53,7 +53,13 @@ async fn send_until(
         let seq = sent.context("the lone client was refused")?.seq;
         waits.record(u64::try_from(start.elapsed().as_micros())?)?;
         if Instant::now() >= end {
-            let stored = group.message(seq).await?.and_then(|message| message.text);
+            // The copy at a full edge can be behind the answer.
+            let stored = loop {
+                match group.message(seq).await? {
+                    Some(message) => break message.text,
+                    None => sleep(std::time::Duration::from_millis(50)).await,
+                }
+            };
             ensure!(stored == Some(text), "message {seq} has another text now");
             break;
         }
