@@ -74,7 +74,7 @@ impl Reconciler {
         let seed = self.raft.seed ^ (u64::from(shard.0) << 32) ^ u64::from(self.shared.me.0);
         let placement = self.shared.view.placement();
         let options = match placement.shard(shard) {
-            Some(shard) => timing(&self.raft, &placement, shard),
+            Some(shard) => timing(&self.raft, &self.shared.view, &placement, shard),
             None => self.raft.clone(),
         };
         options.with_seed(seed)

@@ -44,6 +44,8 @@ pub struct ClusterView {
     /// Living nodes with less free disk space than their reserve.
     short_of_disk: RwLock<Vec<NodeId>>,
     pub(crate) homes: Homes,
+    /// The shards whose voters need longer for a vote than the usual timeouts allow.
+    pub(crate) slow_elections: Mutex<BTreeSet<ShardId>>,
     changed: watch::Sender<u64>,
     /// Nodes that refuse connections because this node has left the cluster.
     denied_by: Mutex<BTreeSet<NodeId>>,
@@ -63,6 +65,7 @@ impl ClusterView {
             resolved: RwLock::default(),
             short_of_disk: RwLock::default(),
             homes: Homes::default(),
+            slow_elections: Mutex::default(),
             changed: watch::Sender::new(0),
             denied_by: Mutex::default(),
             denied: CancellationToken::new(),

@@ -84,7 +84,7 @@ impl VoterChange {
     /// Whether the replica's election timeouts suit the regions of the next voters: with
     /// short timeouts, a leader loses its lease before other regions answer.
     fn is_timed(&self, placement: &Placement, shard: &Shard) -> bool {
-        let timing = timing(&self.timing, placement, shard);
+        let timing = timing(&self.timing, &self.view, placement, shard);
         self.raft.lease() == timing.election_max
     }
 
@@ -166,10 +166,22 @@ impl VoterChange {
     }
 }
 
-/// The timing of a shard's replicas, which depends on the regions of its voters.
-pub(crate) fn timing(options: &RaftOptions, placement: &Placement, shard: &Shard) -> RaftOptions {
+/// The timing of a shard's replicas, which depends on the regions and the disks of its voters.
+pub(crate) fn timing(
+    options: &RaftOptions,
+    view: &ClusterView,
+    placement: &Placement,
+    shard: &Shard,
+) -> RaftOptions {
     match placement.is_across_regions(shard) {
         true => options.clone().across_regions(),
+        // The heartbeat stays, because other voters may still have the short timeouts. The lease
+        // differs from that across regions: it tells which timing a replica has.
+        false if view.slow_elections.lock().contains(&shard.id) => RaftOptions {
+            election_min: Duration::from_millis(1_000),
+            election_max: Duration::from_millis(1_700),
+            ..options.clone()
+        },
         false => options.clone(),
     }
 }

@@ -131,7 +131,7 @@ impl Reconciler {
         Ok(())
     }
 
-    /// Whether a replica's election timeouts do not suit the regions of its voters.
+    /// Whether a replica's election timeouts do not suit the regions or the disks of its voters.
     pub(super) fn is_mistimed(&self, raft: &RaftShard, shard: ShardId) -> bool {
         raft.lease() != self.raft_options(shard).election_max
     }

@@ -1,4 +1,5 @@
-//! Logs and counts the leader changes of the shards on which this node votes.
+//! Logs and counts the leader changes of the shards on which this node votes, and notices
+//! elections that keep failing.
 
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,10 @@ const LEADERLESS_AFTER: Duration = Duration::from_secs(2);
 /// Longest pause between two checks.
 const LOOK: Duration = Duration::from_secs(1);
 
+/// So many elections in a row do not end in ties by chance. Each needs a pre-vote, so a majority
+/// is reachable, but its votes come too late: a voter syncs its vote before it answers.
+const FAILED_ELECTIONS: u32 = 8;
+
 /// A change worth logging.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Note {
@@ -36,10 +41,18 @@ struct Known {
     leader: Option<(NodeId, u64)>,
     leaderless_since: Option<Duration>,
     said: bool,
+    term: u64,
+    /// Since the last leader.
+    elections: u32,
 }
 
 impl Known {
     fn see(&mut self, me: NodeId, status: &Status, now: Duration) -> Option<Note> {
+        let is_new_term = std::mem::replace(&mut self.term, status.term) != status.term;
+        self.elections = match status.leader {
+            None => self.elections.saturating_add(is_new_term.into()),
+            Some(_) => 0,
+        };
         let Some(leader) = status.leader else {
             let since = *self.leaderless_since.get_or_insert(now);
             let late = now.saturating_sub(since) >= LEADERLESS_AFTER;
@@ -84,6 +97,13 @@ impl LeaderWatch {
             let shard = status.shard;
             if let Some(note) = known.see(me, &status, began.elapsed()) {
                 self.note(shard, status.term, note);
+            }
+            if known.elections > FAILED_ELECTIONS && view.slow_elections.lock().insert(shard) {
+                tracing::warn!(
+                    shard = shard.0,
+                    "elections keep failing: this node uses its longest timeouts for them until it restarts. Check how long the disks of the voters take for a sync"
+                );
+                view.notify();
             }
             let refused = raft.stale_appends();
             if refused > stale {

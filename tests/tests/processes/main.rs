@@ -73,6 +73,7 @@ mod search;
 mod settings;
 mod shared_config;
 mod sites;
+mod slow_disk;
 mod small_disk;
 mod splitting;
 mod survival;

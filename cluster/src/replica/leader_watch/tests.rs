@@ -44,3 +44,12 @@ fn a_shard_that_stays_without_a_leader_is_noted_once() {
     assert_eq!(see(&mut known, 0, 6, 9_200), None);
     assert_eq!(see(&mut known, 0, 6, 11_200), Some(Note::Leaderless));
 }
+
+#[test]
+fn only_elections_that_this_replica_saw_fail_in_a_row_count() {
+    let mut known = Known::default();
+    for (leader, term, elections) in [(0, 1, 1), (0, 1, 1), (0, 50, 2), (2, 50, 0), (0, 51, 1)] {
+        see(&mut known, leader, term, 0);
+        assert_eq!(known.elections, elections, "term {term}");
+    }
+}
