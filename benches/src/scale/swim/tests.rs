@@ -35,7 +35,8 @@ fn all_nodes_learn_of_a_killed_and_of_a_new_node() {
         (found.newcomer.knows, found.newcomer.all_s.is_some()),
         (23, true)
     );
-    assert!(found.quiet.packets_per_s >= 2.0, "a probe and an answer");
+    // A probe and an answer. The last answers can fall behind the end of the measurement.
+    assert!((found.quiet.packets_per_s - 2.0).abs() < 0.05, "{found:?}");
 }
 
 #[test]

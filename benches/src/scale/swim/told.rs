@@ -53,14 +53,11 @@ fn tell(net: &mut Net, node: NodeId, all: &[Identity]) -> anyhow::Result<()> {
             bail!("node {node} does not pass on news");
         };
         let actions = handle(net, node, Event::Timer(timer))?;
-        let news = actions.iter().any(|a| matches!(a, Action::Send { .. }));
         for action in actions {
             keep(net, node, action, &mut gossip);
         }
-        if !news {
-            let timer = gossip.context("gossip continues")?;
-            let phase = Duration::from_micros(net.rng.random_range(0..200_000));
-            net.push(phase, node, Due::Timer(timer));
+        // A node without news starts no further round.
+        if gossip.is_none() {
             return Ok(());
         }
     }
