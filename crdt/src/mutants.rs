@@ -108,6 +108,10 @@ mod on {
         CutWaitsForHooks = "a cut waits for a consumer that is behind";
         CopiesCut = "a copy deletes the entries below a new floor";
         UnreadFromFloor = "deleted messages are not unread";
+        PartReadBack = "entries leave the store only after their object was read back";
+        PartChecked = "an object with wrong bytes reaches no reader";
+        PartRecalls = "a recall holds in the archive";
+        PartUpToDate = "a new part lacks what was recalled during its upload";
         LinkUses = "a link is used as often as it allows";
         PassNeeded = "a closed group needs a valid invitation";
         SessionEnds = "a session ends when its user is disabled or signed out";

@@ -50,13 +50,16 @@ impl proto::EntryHeader {
 }
 
 impl proto::Head {
-    /// The last entry before this copy of the log: the group's floor, or the beginning of
-    /// a copy that starts later. `None` if the copy begins with the first entry.
+    /// The last entry before this copy of the log: the group's floor, the end of its archive, or the
+    /// beginning of a copy that starts later. `None` if the copy begins with the first entry.
     #[must_use]
     pub fn before_first(&self) -> Option<&proto::Floor> {
-        let floor = self.floor_seq();
-        let start = self.start.as_ref().filter(|start| start.seq > floor);
-        start.or(self.floor.as_ref())
+        let all = [
+            self.start.as_ref(),
+            self.archived.as_deref(),
+            self.floor.as_ref(),
+        ];
+        all.into_iter().flatten().max_by_key(|entry| entry.seq)
     }
 
     /// The seq of that entry; 0 if there is none.

@@ -54,7 +54,7 @@ impl HoldCheck {
                 true => Vec::new(),
                 false => holds().flat_map(|hold| &hold.users).cloned().collect(),
             },
-            copied_to: 0,
+            ..Self::default()
         }
     }
 }

@@ -37,6 +37,10 @@ pub struct Presence {
 
 /// An event of the client.
 #[derive(Debug, Clone, PartialEq)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "released programs match these variants"
+)]
 pub enum Event {
     /// A session began.
     Connected {

@@ -2,6 +2,7 @@
 //! its sessions need, wherever the data is stored.
 
 pub mod access;
+pub mod archive;
 pub mod bots;
 pub mod call_log;
 pub mod calls;

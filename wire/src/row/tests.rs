@@ -67,6 +67,9 @@ fn keys() -> Vec<RowKey> {
         RowKey::Sweep,
         RowKey::Forgotten(user(1)),
         RowKey::Trace(user(1).self_group(), user(2)),
+        RowKey::Part(7),
+        RowKey::Links(0, 7),
+        RowKey::StalePart(7),
         RowKey::Followed(user(1)),
         RowKey::Followers(7),
     ]
@@ -368,6 +371,9 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     ..Default::default()
                 }),
                 RowKey::Timer(..) => Value::Timer(crate::proto::TimerValue {}),
+                RowKey::Part(_) => Value::Part(crate::proto::PartValue::default()),
+                RowKey::Links(..) => Value::Links(crate::proto::LinksValue::default()),
+                RowKey::StalePart(_) => Value::StalePart(crate::proto::StalePartValue::default()),
                 RowKey::LateImport(..) => Value::LateImport(crate::proto::LateImportValue {}),
                 RowKey::Sessions => Value::Sessions(SessionsValue {
                     change: seq,
@@ -541,6 +547,9 @@ fn the_stored_form_of_keys_stays() {
         &[&[76]],
         &[&[77], &user],
         &[&[78], &group, &other],
+        &[&[80], &seq],
+        &[&[81], &[0; 8], &seq],
+        &[&[82], &seq],
         &[&[90], &user],
         &[&[91], &seq],
     ];

@@ -1,0 +1,129 @@
+//! What heads and rows say about archived entries, without the bucket.
+
+use folkmoot_crdt::hlc::Hlc;
+
+use crate::proto::{EntryHeader, Floor, Head, Kind, PartValue, SealedEntry, StalePartValue};
+
+/// The detail with which apply asks for `HoldCheck.archived_headers`.
+pub const NEEDS_HEADERS: &str = "the message is in the archive, which does not answer: try again";
+
+/// The bits of a step, below its time.
+const COUNTABLE: u64 = 1;
+const MENTIONS_ALL: u64 = 2;
+const TIME_SHIFT: u32 = 2;
+
+impl Head {
+    /// The last entry that no store has, because it is deleted or archived; 0 if there is none.
+    #[must_use]
+    pub fn seq_before_stored(&self) -> u64 {
+        let archived = self.archived.as_ref().map_or(0, |last| last.seq);
+        archived.max(self.floor_seq())
+    }
+
+    /// Whether this entry exists, and only in the archive.
+    #[must_use]
+    pub fn is_archived(&self, seq: u64) -> bool {
+        self.floor_seq() < seq && seq <= self.seq_before_stored()
+    }
+
+    /// Whether any entry does.
+    #[must_use]
+    pub fn has_archive(&self) -> bool {
+        self.floor_seq() < self.seq_before_stored()
+    }
+}
+
+/// A part of an archive, as its row describes it.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Part {
+    /// The seq of its last entry.
+    pub last: u64,
+    pub value: PartValue,
+}
+
+impl Part {
+    /// The seq before its first entry.
+    #[must_use]
+    pub fn after(&self) -> u64 {
+        self.last.saturating_sub(self.value.steps.len() as u64)
+    }
+
+    /// The floor of a log that begins after this part.
+    #[must_use]
+    pub fn end(&self) -> Floor {
+        Floor {
+            seq: self.last,
+            count: self.value.count,
+            at_all: self.value.at_all,
+            chain: self.value.chain.clone(),
+        }
+    }
+
+    /// A header with only the seq, the millisecond and the running counts of an entry.
+    #[must_use]
+    pub fn position(&self, seq: u64) -> Option<EntryHeader> {
+        let length = seq.checked_sub(self.after()).filter(|length| *length > 0)?;
+        let (earlier, later) = self.value.steps.split_at_checked(length as usize)?;
+        let later_with = |bit| later.iter().filter(|step| **step & bit != 0).count() as u64;
+        Some(EntryHeader {
+            seq,
+            hlc: Hlc::from_parts(sum_ms(earlier), 0).as_u64(),
+            count: self.value.count.saturating_sub(later_with(COUNTABLE)),
+            at_all: self.value.at_all.saturating_sub(later_with(MENTIONS_ALL)),
+            ..EntryHeader::default()
+        })
+    }
+
+    /// Forgets the positions up to this entry.
+    pub fn begin_after(&mut self, seq: u64) {
+        let length = seq.min(self.last).saturating_sub(self.after()) as usize;
+        let dropped: Vec<u64> = self.value.steps.drain(..length).collect();
+        if let Some(first) = self.value.steps.first_mut() {
+            *first = first.saturating_add(sum_ms(&dropped) << TIME_SHIFT);
+        }
+    }
+}
+
+fn sum_ms(steps: &[u64]) -> u64 {
+    steps
+        .iter()
+        .fold(0, |ms, step| ms.saturating_add(step >> TIME_SHIFT))
+}
+
+/// `PartValue.steps` for consecutive entries.
+#[must_use]
+pub fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
+    let mut before = (0, 0, 0);
+    let step = |header: &EntryHeader| {
+        let now = (header.hlc_ms(), header.count, header.at_all);
+        let (ms, count, at_all) = std::mem::replace(&mut before, now);
+        (now.0.saturating_sub(ms) << TIME_SHIFT)
+            + u64::from(header.count > count) * COUNTABLE
+            + u64::from(header.at_all > at_all) * MENTIONS_ALL
+    };
+    headers.iter().map(step).collect()
+}
+
+impl StalePartValue {
+    /// An entry of the object as readers may get it.
+    #[must_use]
+    pub fn current(&self, seq: u64, entry: &SealedEntry) -> SealedEntry {
+        let message = entry.edited_message().unwrap_or(seq);
+        if self.forgotten.contains(&message) {
+            entry.blanked()
+        } else if self.recalled.contains(&message) {
+            entry.erased()
+        } else {
+            entry.clone()
+        }
+    }
+}
+
+impl EntryHeader {
+    /// The first message of the thread in which this entry is a reply.
+    #[must_use]
+    pub fn thread_root(&self) -> Option<u64> {
+        let is_message = matches!(self.kind(), Kind::Message | Kind::Action);
+        (is_message && (1..self.seq).contains(&self.thread)).then_some(self.thread)
+    }
+}
