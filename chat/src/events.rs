@@ -112,7 +112,7 @@ fn first_of(
     head: &Head,
     is_new: impl Fn(&EntryHeader) -> bool,
 ) -> Result<Option<u64>, StoreError> {
-    let deleted = head.floor_seq();
+    let deleted = head.seq_before_stored();
     let is_new = |seq: u64| {
         let entry = log::read_entry(read, group, seq)?;
         // Rather repeat entries than lose them because one is damaged.

@@ -242,13 +242,31 @@ impl Home {
 
     /// Deletes the log up to `floor`.
     pub fn prune(&mut self, group: GroupId, floor: u64) {
-        let last = log::read_entry(&*self.store, &group, floor).expect("reads");
+        let floor = self.floor_at(group, floor);
+        self.shorten(group, |head| head.floor = Some(floor));
+    }
+
+    /// Marks the log up to `last` as archived, without the rows of a part.
+    pub fn archive(&mut self, group: GroupId, last: u64) {
+        let last = self.floor_at(group, last);
+        self.shorten(group, |head| head.archived = Some(Box::new(last)));
+    }
+
+    /// The floor of a log that begins after this stored entry.
+    #[must_use]
+    pub fn floor_at(&self, group: GroupId, seq: u64) -> Floor {
+        let last = log::read_entry(&*self.store, &group, seq).expect("reads");
         let last = last.expect("is there");
+        Floor::at(&last.decode_header().expect("a header"), &last)
+    }
+
+    /// Changes the head, and deletes the entries that a store with this head lacks.
+    pub fn shorten(&mut self, group: GroupId, change: impl FnOnce(&mut Head)) {
         let mut head = self.head(group);
-        head.floor = Some(Floor::at(&last.decode_header().expect("a header"), &last));
+        change(&mut head);
         head.version += 1;
         let mut batch = Batch::new();
-        let (from, to) = (keys::log::key(&group, 0), keys::log::key(&group, floor + 1));
+        let (from, to) = keys::log::range(&group, 0, head.seq_before_stored() + 1);
         batch.delete_range(Table::Log, from, to);
         batch.put(
             Table::Heads,
@@ -357,7 +375,8 @@ pub fn check_laws(store: &dyn Read) {
     for (Place { group, .. }, head) in log::read_heads(store, None, usize::MAX).expect("heads") {
         let entries = log::read_entries(store, &group, 0, 0, usize::MAX, usize::MAX);
         let entries = entries.expect("entries");
-        let floor = head.floor.clone().unwrap_or_default();
+        let whole = head.clone().for_others();
+        let floor = whole.before_first().cloned().unwrap_or_default();
         let mut chain = chain_from(&floor.chain).unwrap_or(entry::genesis(&CLUSTER, &group));
         let (mut hlc, mut count, mut at_all) = (0, floor.count, floor.at_all);
         for (n, (seq, sealed)) in (floor.seq + 1..).zip(&entries) {
@@ -392,7 +411,7 @@ fn check_rows(store: &dyn Read, group: GroupId, head: &Head) {
     for row in rows_of(store, group) {
         reactions.add(&row).expect("a row");
         match row.value.expect("a value") {
-            row::Value::Cursor(cursor) if cursor.seq > head.floor_seq() => {
+            row::Value::Cursor(cursor) if cursor.seq > head.seq_before_stored() => {
                 assert!(cursor.seq <= head.seq, "{group}: a cursor passed the head");
                 let entry = log::read_entry(store, &group, cursor.seq).expect("reads");
                 let header = entry.expect("is there").decode_header().expect("header");

@@ -125,7 +125,11 @@ impl Group {
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
         view.prepend(&page, &mut pager)?;
-        view.fill(pager, Source::StoreOrEdge).await?;
+        let source = match &page.head {
+            Some(head) if head.has_archive() => Source::StoreOrEdgeAfter(head.seq_before_stored()),
+            _ => Source::StoreOrEdge,
+        };
+        view.fill(pager, source).await?;
         view.drop_expired();
         view.ask_for_responses();
         Ok(view)
@@ -364,7 +368,7 @@ impl View {
                 count(&mut pager, &stored);
                 self.messages.prepend_entries(stored);
                 self.complete = self.messages.first() == 1;
-            } else if source == Source::Store {
+            } else if !source.asks_edge_for(before.saturating_sub(1)) {
                 break;
             } else {
                 let older = Range {
@@ -427,6 +431,18 @@ enum Source {
     /// The caller must not wait for a connection.
     Store,
     StoreOrEdge,
+    /// The caller must not wait for the archive of the cluster, which ends with this entry.
+    StoreOrEdgeAfter(u64),
+}
+
+impl Source {
+    fn asks_edge_for(self, seq: u64) -> bool {
+        match self {
+            Self::Store => false,
+            Self::StoreOrEdge => true,
+            Self::StoreOrEdgeAfter(archived) => seq > archived,
+        }
+    }
 }
 
 fn count(pager: &mut Pager, entries: &[Entry]) {

@@ -48,6 +48,8 @@ export class Sync {
   #target = 0;
   #visibleFrom = 1;
   #floor = 0;
+  /** The last entry in the archive of the cluster. */
+  #archived = 0;
   /** The last entry that the server has deleted. */
   deleted: Floor | undefined;
   /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
@@ -257,6 +259,7 @@ export class Sync {
     if (head === undefined) return;
     if (Number(head.floor?.seq) > Number(this.deleted?.seq ?? 0)) this.deleted = head.floor;
     this.#floor = Math.max(this.#floor, Number(this.deleted?.seq ?? 0));
+    this.#archived = Number(head.archived?.seq ?? 0);
     this.expire([]);
     this.#hooks.head(head);
   }
@@ -308,6 +311,8 @@ export class Sync {
             if (++this.#broken >= CHAIN_TRIES) return;
             await this.#wait(tries++, error);
           } else if (error.temporary) {
+            // New messages do not wait for the archive: begin again with the newest page.
+            if (this.timeline.started && this.timeline.tip < this.#archived) this.#reset();
             // The server is busy, or the group's home is unreachable: try again until it works.
             await this.#wait(refused++, error);
           } else {

@@ -216,6 +216,7 @@ impl Rehoming {
             epoch: self.epoch,
             from_shard: self.leaves_as.0,
             floor: head.floor.clone(),
+            archived: head.archived.as_deref().cloned(),
             entries,
             rows,
         };

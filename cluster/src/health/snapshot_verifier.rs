@@ -99,9 +99,8 @@ impl SnapshotVerifier {
         let first = begin.map_or_else(|| from.clone(), |(place, _)| place.key());
         let last = end.map_or_else(|| to.clone(), |(place, _)| keys::successor(&place.key()));
         each_head(state, first, &last, |place, head| {
-            // A voter's log begins after its floor, whatever the head says.
-            let floor = head.floor_seq();
-            let mut run = (floor + 1, head.seq);
+            // A voter's log begins after its floor and its archive, whatever `start` says.
+            let mut run = (head.seq_before_stored() + 1, head.seq);
             if let Some((_, seq)) = begin.filter(|(of, _)| *of == place) {
                 run.0 = run.0.max(seq);
             }

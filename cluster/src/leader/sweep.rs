@@ -2,6 +2,7 @@
 //!
 //! Each step can be repeated, so a new leader simply begins again, and finds less to do.
 
+mod archive;
 mod group;
 mod places;
 mod requests;

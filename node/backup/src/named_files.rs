@@ -6,14 +6,20 @@ use bytes::Bytes;
 use folkmoot_ports::media::{RECORD, files_of, files_of_row, object_name};
 use folkmoot_storage::value::decode_value;
 use folkmoot_storage::{Direction, Read, Table, keys};
+use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, ObjectId};
 
 /// Entries or rows that are read at once.
 const PAGE: usize = 256;
 
-/// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
+/// The files that a store names.
 #[derive(Debug, Default)]
-pub struct NamedFiles(BTreeMap<ObjectId, (GroupId, Option<u64>)>);
+pub struct NamedFiles {
+    /// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
+    files: BTreeMap<ObjectId, (GroupId, Option<u64>)>,
+    /// Archived entries may name further files.
+    pub(crate) has_archive: bool,
+}
 
 impl NamedFiles {
     /// Reads all entries and rows of a store. A damaged one shows no file to anybody, and must not
@@ -36,24 +42,32 @@ impl NamedFiles {
             }
             Ok(())
         })?;
-        Ok(Self(named))
+        let mut has_archive = false;
+        each(store, Table::Heads, |_, value| {
+            has_archive |= decode_value::<Head>(value).is_ok_and(|head| head.has_archive());
+            Ok(())
+        })?;
+        Ok(Self {
+            files: named,
+            has_archive,
+        })
     }
 
     /// Whether the object with this name is one of the files, or its record.
     pub(crate) fn needs(&self, object: &str) -> bool {
         let id = object.trim_end_matches(RECORD).rsplit('/').next();
         let file = id.and_then(|id| id.parse::<ObjectId>().ok());
-        file.is_some_and(|file| self.0.contains_key(&file))
+        file.is_some_and(|file| self.files.contains_key(&file))
     }
 
     /// Forgets the files that were no longer named at a `later` time.
     pub fn keep_those_in(&mut self, later: &Self) {
-        self.0.retain(|file, _| later.0.contains_key(file));
+        self.files.retain(|file, _| later.files.contains_key(file));
     }
 
     /// The names of the files and of their records.
     pub(crate) fn objects(&self) -> Vec<String> {
-        let names = self.0.keys().map(object_name);
+        let names = self.files.keys().map(object_name);
         names
             .flat_map(|name| [format!("{name}{RECORD}"), name])
             .collect()
@@ -62,7 +76,7 @@ impl NamedFiles {
     /// Describes each file for whose bytes or record `is_meant` holds. It gets the name of an object.
     pub(crate) fn describe(&self, is_meant: impl Fn(&str) -> bool) -> Vec<String> {
         let mut lines = Vec::new();
-        for (file, (group, seq)) in &self.0 {
+        for (file, (group, seq)) in &self.files {
             let name = object_name(file);
             if is_meant(&name) || is_meant(&format!("{name}{RECORD}")) {
                 lines.push(match seq {

@@ -85,7 +85,7 @@ impl DiskUsage {
                 };
                 from = keys::successor(&shard.place(*last).key());
                 for (group, head) in page.iter().filter(|(group, _)| is_conversation(group)) {
-                    let entries = head.seq.saturating_sub(head.floor_seq());
+                    let entries = head.seq.saturating_sub(head.seq_before_stored());
                     longest.push(Reverse((entries, shard.place(*group))));
                     if longest.len() > count {
                         longest.pop();

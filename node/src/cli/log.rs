@@ -70,7 +70,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         let begins = read_offline(&store, &group, after, &mut |line| print(api.json, &line))?;
         if after < begins {
             note!(
-                "this copy begins after entry {begins}; the home of the group has the older entries"
+                "this copy begins after entry {begins}; the home of the group or the archive has the older entries"
             );
         }
         return Ok(());

@@ -277,8 +277,7 @@ impl Feed {
         known: Option<Progress>,
     ) -> Result<Progress, StepError> {
         let group = place.group;
-        let floors = [&head.floor, &head.start].into_iter().flatten();
-        let floor = floors.map(|floor| floor.seq).max().unwrap_or(0);
+        let floor = head.seq_before_first();
         let nothing = Progress {
             floor,
             seq: floor,

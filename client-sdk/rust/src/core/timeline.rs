@@ -120,6 +120,8 @@ pub struct Timeline {
     known: u64,
     visible_from: u64,
     floor: Point,
+    /// The last entry in the archive of the cluster.
+    archived: Option<Point>,
     active: bool,
     fetching: bool,
     resumed_with: u64,
@@ -151,6 +153,7 @@ impl Timeline {
                 seq: 0,
                 chain: None,
             },
+            archived: None,
             active: false,
             fetching: false,
             resumed_with: 0,
@@ -348,9 +351,18 @@ impl Timeline {
         })
     }
 
-    /// Handles a fetch that failed.
+    /// Handles a fetch that failed. A reader of recent entries does not wait
+    /// for the archive, and continues after it.
     pub fn fetch_failed(&mut self) {
         self.fetching = false;
+        if self.recent
+            && let (Some(position), Some(archived)) = (self.position, self.archived)
+            && position.seq < archived.seq
+        {
+            self.position = Some(archived);
+            self.base = self.position;
+            self.follows = false;
+        }
     }
 
     /// Handles a fetched page. Returns whether the reader made progress.
@@ -444,6 +456,10 @@ impl Timeline {
 
     fn note_head(&mut self, head: &Head) {
         self.known = self.known.max(head.seq);
+        self.archived = head.archived.as_ref().map(|last| Point {
+            seq: last.seq,
+            chain: chain_from(&last.chain).ok(),
+        });
         if let Some(floor) = &head.floor
             && floor.seq > self.floor.seq
         {

@@ -62,6 +62,9 @@ pub(super) fn shrink(push: &GroupPush, before: Option<&Head>) -> Option<GroupPus
     if !push.gone.is_empty() || head.tombstones != tombstones {
         return None;
     }
+    if head.archived.as_ref() != before.and_then(|before| before.archived.as_ref()) {
+        return None;
+    }
     let floor = before.and_then(|before| before.floor.as_ref());
     let epoch = before.and_then(|before| before.epoch.as_ref());
     // A head has the epoch of its last entry.

@@ -1,5 +1,6 @@
 //! Feeds and followers, joined by a network in memory.
 
+mod archived;
 mod compact_push;
 mod converge;
 mod feed;

@@ -235,3 +235,18 @@ fn no_state_of_before_a_split_comes_behind_it() {
         assert!(own.is_ok(), "its own may be given: {sent:?} {here}");
     }
 }
+
+#[test]
+fn archived_entries_are_not_missing() {
+    let (state, mut batch) = (state(), Batch::new());
+    let key = at(&keys::heads::key(&groups()[2]));
+    let stored = state.get(Table::Heads, &key).unwrap().unwrap();
+    let mut head: Head = value::decode_value(stored).unwrap();
+    head.archived = head.floor.take().map(Box::new);
+    batch.put(Table::Heads, key, value::encode_value(&head));
+    state.write(batch).unwrap();
+    for part in parts(Table::Log) {
+        let found = chains().inspect(&state, &part, StateOrigin::Received);
+        found.unwrap();
+    }
+}

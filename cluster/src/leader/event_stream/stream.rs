@@ -211,7 +211,7 @@ impl Stream {
         let page = page.map_err(of_store)?;
         let Some(first) = page.first().map(|(seq, _)| *seq) else {
             let head = log::read_head(&keyspace, group).map_err(of_store)?;
-            let is_cut = head.is_some_and(|head| head.floor_seq() >= last);
+            let is_cut = head.is_some_and(|head| head.seq_before_stored() >= last);
             if is_cut && has_slot(self.of.voter.extent.slots(), group) {
                 self.report_lost(group, last).await?;
             }

@@ -18,8 +18,8 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use parking_lot::Mutex;
 
-use super::Sweeper;
 use super::places::Place;
+use super::{Sweeper, archive};
 
 /// Of each role, this many of the oldest members can become the owner. In an old group, many of them
 /// are disabled.
@@ -67,6 +67,7 @@ impl Scope<'_> {
 
     /// Does all that is possible now. After an error, `place` says where to continue.
     pub(super) async fn sweep(&self, group: GroupId, place: &mut Place) -> Result<(), Fault> {
+        place.waits_for_archive = self.erases && group.self_user().is_none();
         let mut open = Vec::new();
         for seqs in place.packets.chunks(RECALLS) {
             open.extend(self.recall(group, seqs.to_vec()).await?);
@@ -81,6 +82,9 @@ impl Scope<'_> {
             });
             // A local read waits for nothing, and must let the messages of the node pass.
             tokio::task::yield_now().await;
+        }
+        if place.waits_for_archive {
+            place.waits_for_archive = archive::must_wait(self.node, group).await?;
         }
         Ok(())
     }

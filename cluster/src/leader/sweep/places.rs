@@ -19,12 +19,14 @@ pub(super) struct Place {
     pub(super) unread: Option<u64>,
     /// The seqs of red packets that have not ended.
     pub(super) packets: Vec<u64>,
+    /// The archive may still have entries of the person.
+    pub(super) waits_for_archive: bool,
     pub(super) failures: u32,
 }
 
 impl Place {
     pub(super) fn is_done(&self) -> bool {
-        self.unread == Some(0) && self.packets.is_empty()
+        self.unread == Some(0) && self.packets.is_empty() && !self.waits_for_archive
     }
 }
 

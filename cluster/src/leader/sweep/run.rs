@@ -271,7 +271,8 @@ impl<'a> Run<'a> {
             .and(role)
             .and(subjects)
             .and(asked)
-            .and(search(scope, left).await)
+            .and(search(scope, left).await)?;
+        check_archives(&left.places)
     }
 
     /// Also revokes the keys and links that the person has made.
@@ -341,6 +342,17 @@ impl<'a> Run<'a> {
             .await?;
         judged(outcomes.pop().ok_or(Code::Internal)?)
     }
+}
+
+/// Names a group that waits for its archive. Unlike a failure, this delays no other group.
+fn check_archives(places: &BTreeMap<GroupId, Place>) -> Result<(), Fault> {
+    let Some((group, _)) = places.iter().find(|(_, place)| place.waits_for_archive) else {
+        return Ok(());
+    };
+    let detail = format!(
+        "group {group}: its home has not yet removed the messages from the archive. If this lasts, check the bucket"
+    );
+    Err(Fault::new(Code::Busy, detail))
 }
 
 /// The time of the last message to recall. While a sweep waits, the person may be enabled again.
@@ -421,7 +433,24 @@ async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
 
 #[cfg(test)]
 mod tests {
-    use super::{SweepValue, last_ms};
+    use folkmoot_wire::{GroupId, RegionId, Slot};
+
+    use super::{Place, SweepValue, check_archives, last_ms};
+
+    #[test]
+    fn a_swept_group_waits_for_its_archive() {
+        let group = GroupId::new(RegionId(1), Slot(2), [3; 11]);
+        for waits_for_archive in [false, true] {
+            let place = Place {
+                unread: Some(0),
+                waits_for_archive,
+                ..Place::default()
+            };
+            assert_eq!(place.is_done(), !waits_for_archive);
+            let checked = check_archives(&[(group, place)].into());
+            assert_eq!(checked.is_err(), waits_for_archive);
+        }
+    }
 
     #[test]
     fn only_an_erasure_reaches_messages_long_after_its_start() {

@@ -2,10 +2,10 @@ use folkmoot_ports::media::object_name;
 use folkmoot_storage::value::encode_value;
 use folkmoot_storage::{Batch, MemStore, Store, Table, keys};
 use folkmoot_wire::proto::{
-    Attachment, Content, EntryHeader, Kind, PersonValue, Row, SealedEntry, row,
+    Attachment, Content, EntryHeader, Head, Kind, PersonValue, Row, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, UserId};
+use folkmoot_wire::{GroupId, NodeId, ObjectId, RegionId, Slot, UserId};
 use prost::Message;
 
 use super::*;
@@ -237,4 +237,21 @@ async fn the_copy_of_a_removed_node_goes_when_nothing_names_it() {
         losses::erase_deleted(repository, 1, ms).await.unwrap();
         assert_eq!(objects().await.len(), left);
     }
+}
+
+#[tokio::test]
+async fn files_that_archived_messages_may_name_are_kept_and_restored() {
+    let mut head = Head::default();
+    head.archived.get_or_insert_default().seq = 1;
+    let (store, mut batch) = (MemStore::new(), Batch::new());
+    let key = keys::heads::key(&GroupId::new(RegionId(1), Slot(2), [3; 11]));
+    batch.put(Table::Heads, key, encode_value(&head));
+    store.write(batch).unwrap();
+    let (saved, named) = (Saved::new().await, NamedFiles::of(&store).unwrap());
+    let pruned = losses::prune(&saved.reader.repository, &named, 0, 0).await;
+    assert!(pruned.is_err());
+    saved.delete_photo().await;
+    saved.save_on(2).await;
+    assert_eq!(saved.restore_to(3, &named).await.count, 0);
+    assert_eq!(saved.restore_to(1, &named).await.count, 2);
 }

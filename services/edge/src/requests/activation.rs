@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, without};
 use futures_util::stream::{self, StreamExt};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::arguments::{group_id, invalid};
 use super::groups::{list_version, remove_unlisted};
@@ -31,6 +31,8 @@ const CATCH_UP: Duration = Duration::from_secs(2);
 const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
 /// How often to check for these entries.
 const CATCH_UP_CHECK: Duration = Duration::from_millis(50);
+/// How long to wait for the last entry of the client, if it is in the archive.
+const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
 /// Room to reserve for the reply to one group, in bytes. The reply itself is smaller.
 const REPLY_BYTES: usize = 1_024;
 /// Most bytes of tentative entries that go with the replies, which do not wait for room. The
@@ -349,6 +351,22 @@ async fn can_resume(
     {
         return Ok(resume.seq == floor.seq && resume.chain == floor.chain);
     }
+    if let Some(last) = head.archived.as_ref().filter(|last| last.seq == resume.seq) {
+        return Ok(resume.chain == last.chain);
+    }
+    let found = has_entry(session, group, resume);
+    if !head.is_archived(resume.seq) {
+        return found.await;
+    }
+    // A group opens without the bucket. A refusal would make the client drop its history, while
+    // it notices another history itself, by the chain of the next entry.
+    match timeout(ARCHIVE_WAIT, found).await {
+        Ok(Err(fault)) if fault.code.temporary() => Ok(true),
+        found => found.unwrap_or(Ok(true)),
+    }
+}
+
+async fn has_entry(session: &Session, group: GroupId, resume: &Resume) -> Result<bool, Fault> {
     let range = LogRange {
         after: resume.seq - 1,
         before: resume.seq + 1,

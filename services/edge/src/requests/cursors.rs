@@ -118,6 +118,10 @@ async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option
     if seq == head.seq {
         return Some(cursor(head.count, head.at_all));
     }
+    // A read mark does not wait for the bucket.
+    if head.is_archived(seq) {
+        return None;
+    }
     let range = LogRange {
         after: seq - 1,
         before: seq + 1,

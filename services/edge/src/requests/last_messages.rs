@@ -191,6 +191,11 @@ async fn newest_entries(session: &Session, group: Bytes) -> Result<LogSlice, Fau
         if newest.gone || wanted.before <= 1 {
             break;
         }
+        // Each list of each member would read the bucket, and wait for it.
+        let head = newest.head.as_ref();
+        if head.is_some_and(|head| head.is_archived(wanted.before - 1)) {
+            break;
+        }
     }
     Ok(newest)
 }

@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_storage::{Batch, Table, keys, log, value};
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
@@ -293,4 +294,26 @@ async fn the_node_follows_a_group_while_a_session_has_it_active() {
     tokio::time::sleep(Duration::from_secs(10)).await;
     assert_eq!(follows(), 0);
     assert_eq!(world.edge().stats().active_groups, 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_client_resumes_in_an_archive_that_does_not_answer() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    for text in ["one", "two"] {
+        ann.say(group, text).await;
+    }
+    let entry = |seq| log::read_entry(&*world.store, &group, seq).unwrap();
+    let chain = |seq| entry(seq).unwrap().chain;
+    let mut head = log::read_head(&*world.store, &group).unwrap().unwrap();
+    let last = head.archived.get_or_insert_default();
+    (last.seq, last.chain) = (2, chain(2));
+    let (mut batch, key) = (Batch::new(), keys::heads::key(&group));
+    batch.put(Table::Heads, key, value::encode_value(&head));
+    world.store.write(batch).unwrap();
+    for (seq, chain_of) in [(1, 1), (2, 2), (2, 1)] {
+        let answer = ann.activate(group, seq, chain(chain_of)).await;
+        assert_eq!((answer.error, answer.resumed), (None, seq == chain_of));
+    }
 }

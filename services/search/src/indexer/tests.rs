@@ -357,3 +357,22 @@ async fn a_requested_purge_says_whether_words_are_left() {
     tokio::time::timeout(PATIENCE, purged).await.unwrap();
     assert!(!has_word());
 }
+
+#[test]
+fn archived_messages_leave_the_index() {
+    let node = Node::new();
+    node.say(group(1), &["oolong tea", "sencha tea"]);
+    let indexer = node.start(NEVER);
+    finds(&indexer, "tea", &[(1, 2), (1, 1)]);
+    let mut head = node.head(group(1));
+    head.archived.get_or_insert_default().seq = 1;
+    let mut batch = Batch::new();
+    batch.delete(Table::Log, keys::log::key(&group(1), 1));
+    let key = keys::heads::key(&group(1));
+    batch.put(Table::Heads, key, encode_value(&head));
+    node.store.write(batch).unwrap();
+    finds(&indexer, "tea", &[(1, 2)]);
+    node.append(group(1), Kind::Edit, 1, "green tea");
+    node.say(group(1), &["mate tea"]);
+    finds(&indexer, "tea", &[(1, 4), (1, 2)]);
+}

@@ -311,3 +311,25 @@ fn a_view_that_begins_after_the_head_asks_the_edge() {
         assert_eq!(seqs(&timeline.fetched(&log.page(fetch, 4)).0), [1, 2, 3, 4]);
     }
 }
+
+#[test]
+fn only_a_view_skips_an_archive_that_does_not_answer() {
+    let log = Log::new(9, 0);
+    let mut head = log.head(9);
+    let last = head.archived.get_or_insert_default();
+    (last.seq, last.chain) = (6, log.chain(6));
+    for (is_view, next) in [(true, 7), (false, 3)] {
+        let mut timeline = at(&log, 2, Start::Recent(0));
+        if is_view {
+            timeline.show_after(timeline.position().expect("is active"));
+            timeline.grant(9);
+        }
+        timeline.gap(&head);
+        assert_eq!(timeline.fetch().expect("tries the archive").after, 2);
+        timeline.fetch_failed();
+        let fetch = timeline.fetch().expect("again");
+        let (output, _) = timeline.fetched(&log.page(fetch, 9));
+        assert_eq!(seqs(&output), Vec::from_iter(next..=9));
+        assert!(!output.entries[0].follows);
+    }
+}

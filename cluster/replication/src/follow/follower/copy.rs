@@ -267,7 +267,7 @@ impl Copies {
         local.version = head.version;
         local.tombstones = head.tombstones;
         local.epoch = head.epoch;
-        raise_floor(&group, &mut local, head, &mut out.batch);
+        delete_old_entries(&group, &mut local, head, &mut out.batch);
         self.write_head(group, local.clone(), out);
         let local = local.for_others();
         match out.pushes.last_mut() {
@@ -321,17 +321,32 @@ impl Copies {
     }
 }
 
-/// Deletes the entries of a copy that the upstream has deleted. A floor never goes back: another
-/// upstream may be behind.
-fn raise_floor(group: &GroupId, local: &mut Head, upstream: &Head, batch: &mut Batch) {
-    let floor = upstream.floor_seq();
-    if floor <= local.floor_seq() || floor > local.seq {
+/// Takes the floor and the end of the archive from the upstream. Returns whether one has risen. They
+/// never go back: another upstream may be behind.
+pub(super) fn raise_marks(local: &mut Head, upstream: &Head) -> bool {
+    let archived = |head: &Head| head.archived.as_ref().map_or(0, |last| last.seq);
+    let rises = |from: u64, to: u64| from < to && to <= local.seq;
+    let is_cut = rises(local.floor_seq(), upstream.floor_seq());
+    let is_archived = rises(archived(local), archived(upstream));
+    if is_cut {
+        local.floor.clone_from(&upstream.floor);
+    }
+    if is_archived {
+        local.archived.clone_from(&upstream.archived);
+    }
+    let last = local.seq_before_stored();
+    local.start.take_if(|start| start.seq <= last);
+    is_cut || is_archived
+}
+
+/// Deletes the entries of a copy that the upstream has deleted or archived.
+fn delete_old_entries(group: &GroupId, local: &mut Head, upstream: &Head, batch: &mut Batch) {
+    if !raise_marks(local, upstream) {
         return;
     }
-    local.floor.clone_from(&upstream.floor);
-    local.start.take_if(|start| start.seq <= floor);
     without!(CopiesCut => { return; });
-    let (from, to) = keys::log::range(group, 0, floor.saturating_add(1));
+    // Also after a cut within the archive: this erases the stored edits of the deleted messages.
+    let (from, to) = keys::log::range(group, 0, local.seq_before_stored().saturating_add(1));
     batch.delete_range(Table::Log, from, to);
 }
 

@@ -1,12 +1,12 @@
 //! Handles fetched entries, and decides where a copy starts: with the first
-//! entry, at the group's floor, or with the newest entries if too many are
-//! missing. Earlier entries are read at the home of the group.
+//! entry, at the group's floor, after its archive, or with the newest entries if
+//! too many are missing. Earlier entries are read at the home of the group.
 
 use folkmoot_storage::{Table, keys};
-use folkmoot_wire::proto::{Floor, LogSlice};
+use folkmoot_wire::proto::{Floor, Head, LogSlice};
 use folkmoot_wire::{GroupId, entry, limits};
 
-use super::copy::Copies;
+use super::copy::{Copies, raise_marks};
 use super::fetch::{Need, Open};
 use super::{Entries, Follower, Output, lacks_chain, newer};
 use folkmoot_chat::ApplyError;
@@ -25,10 +25,9 @@ impl Follower {
         self.check(group, out)?;
         if slice.gone
             && let Some(head) = &slice.head
-            && let Some(floor) = &head.floor
-            && floor.seq <= head.seq
         {
-            self.copies.start_at(group, floor, out)?;
+            self.copies
+                .start_at(group, &head.clone().for_others(), out)?;
         }
         if let Need::Log(asked) = need {
             self.begin_later(group, asked, &slice, out)?;
@@ -125,17 +124,19 @@ fn start_of(slice: &LogSlice, before: u64) -> Option<Floor> {
 }
 
 impl Copies {
-    /// Starts a copy at the upstream's floor. Entries below it no longer exist.
-    pub(super) fn start_at(
+    /// Starts a copy after the entries that the upstream has deleted or archived.
+    fn start_at(
         &mut self,
         group: GroupId,
-        floor: &Floor,
+        upstream: &Head,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        if self.begin(group, floor, out)? {
+        if let Some(last) = upstream.before_first()
+            && last.seq <= upstream.seq
+            && self.begin(group, last, out)?
+        {
             let mut head = self.head(&group)?;
-            head.floor = Some(floor.clone());
-            head.start = None;
+            raise_marks(&mut head, upstream);
             self.write_head(group, head, out);
         }
         Ok(())

@@ -109,8 +109,10 @@ impl Follower {
 /// A head with its own bytes. A decoded one keeps its whole frame in memory.
 fn detached(mut head: Head) -> Head {
     let floor = head.floor.as_mut().map(|floor| &mut floor.chain);
+    let archived = head.archived.as_mut().map(|last| &mut last.chain);
     for bytes in floor
         .into_iter()
+        .chain(archived)
         .chain([&mut head.chain, &mut head.rows_digest])
     {
         *bytes = Bytes::copy_from_slice(bytes);

@@ -167,8 +167,7 @@ impl Tail {
         let group = GroupId::from_slice(&push.group).expect("a group");
         assert_eq!(covers.to - covers.from + 1, push.entries.len() as u64);
         if let Some(last) = self.published.insert(group, covers.to) {
-            let floor = push.head.as_ref().and_then(|head| head.floor.as_ref());
-            let floor = floor.map_or(0, |floor| floor.seq);
+            let floor = push.head.as_ref().map_or(0, Head::seq_before_stored);
             if self.catch_up < u64::MAX {
                 return assert!(covers.from > last, "{group}: a double");
             }

@@ -30,7 +30,6 @@ pub(crate) fn serve(store: &Arc<MemStore>, fetch: &Fetch) -> Option<Event> {
                     (head.seq.saturating_sub((*limit).into()), *limit as usize)
                 }
             };
-            let floor = head.floor.as_ref().map_or(0, |floor| floor.seq);
             let start = after.max(head.seq_before_first());
             let entries =
                 log::read_entries(&**store, group, start, head.seq + 1, limit, usize::MAX)
@@ -51,7 +50,7 @@ pub(crate) fn serve(store: &Arc<MemStore>, fetch: &Fetch) -> Option<Event> {
                 }),
                 chain_before,
                 entries: entries.into_iter().map(|(_, e)| e).collect(),
-                gone: after < floor,
+                gone: after < head.seq_before_stored(),
                 head: Some(head.for_others()),
             };
             Some(Event::Log {

@@ -347,3 +347,27 @@ fn a_group_that_is_leaving_keeps_its_tombstones() {
     while world.drive(1, &mut driver, false) {}
     assert_eq!(world.phase(2), HomePhase::Here);
 }
+
+#[test]
+fn a_group_moves_without_its_archived_entries() {
+    let mut world = World::new();
+    for n in [1, 2] {
+        let raise = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::SetApplyVersion(SetApplyVersion {
+                version: version::APPLY,
+            })),
+        };
+        world.run(n, vec![raise]);
+    }
+    for seq in 2..=5 {
+        assert_eq!(world.say(1, 1, seq), Got::Seq(seq));
+    }
+    world.archive(3);
+    world.begin(1, 1, 2).expect("begins");
+    world.drive_to_the_end(1);
+    assert_eq!(world.say(2, 1, 6), Got::Seq(6));
+    let moved = head(&world.keyspace(2), world.group);
+    assert_eq!((moved.floor_seq(), moved.seq_before_stored()), (0, 3));
+    world.check_replicas();
+}

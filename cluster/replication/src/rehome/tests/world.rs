@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_storage::{Batch, Keyspace, MemStore, Read, Store, Table, keys, log};
+use folkmoot_storage::{Batch, Keyspace, MemStore, Read, Store, Table, keys, log, value};
 use folkmoot_wire::proto::{
-    Append, BeginMove, Command, CursorBatch, CursorChange, HomePhase, HomeState, Kind, OutboxAck,
-    Outcome, StoredHome, command, outcome,
+    Append, BeginMove, Command, CursorBatch, CursorChange, Floor, HomePhase, HomeState, Kind,
+    OutboxAck, Outcome, StoredHome, command, outcome,
 };
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, entry};
 use prost::Message;
@@ -117,6 +117,26 @@ impl World {
             lazy.write();
         }
         outcomes
+    }
+
+    /// Marks the log in shard 1 as archived up to `seq`, in both replicas.
+    pub(super) fn archive(&mut self, seq: u64) {
+        let last = log::read_entry(&*self.store, &self.group, seq).expect("reads");
+        let last = last.expect("is there");
+        let last = Floor::at(&last.decode_header().expect("a header"), &last);
+        let mut head = head(&*self.store, self.group);
+        head.archived = Some(Box::new(last));
+        let Shard { apply, lazy, .. } = &mut self.shards[0];
+        lazy.write();
+        for (store, apply) in [(&self.store, apply), (&lazy.store, &mut lazy.apply)] {
+            let mut batch = Batch::new();
+            let (from, to) = keys::log::range(&self.group, 0, seq + 1);
+            batch.delete_range(Table::Log, from, to);
+            let key = keys::heads::key(&self.group);
+            batch.put(Table::Heads, key, value::encode_value(&head));
+            store.write(batch).expect("writes");
+            apply.reload().expect("reloads");
+        }
     }
 
     fn send(&mut self, n: usize, append: Append) -> Got {

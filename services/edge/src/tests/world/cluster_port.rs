@@ -330,6 +330,10 @@ impl ClusterPort for World {
         if after > head.seq {
             return Err(Code::NotHere.into());
         }
+        // This world has no bucket.
+        if !backward && head.is_archived(after + 1) {
+            return Err(Code::Unavailable.into());
+        }
         let limit = range.limit as usize;
         let read = if backward {
             log::read_entries_back(&*self.store, &group, after, before, limit, max_bytes)
