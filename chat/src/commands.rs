@@ -12,9 +12,9 @@ use folkmoot_wire::{Code, Fault, GroupId, version};
 use crate::answer::{Answer, done, refuse};
 use crate::deliveries;
 use crate::rules::{
-    access, applicants, application, balances, bots, contacts, create, credentials, cut, history,
-    invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
-    roles, row_commands, settings, slow, timers, tombstones,
+    access, applicants, application, archive, balances, bots, contacts, create, credentials, cut,
+    history, invites, joins, members, messages, packets, person, polls, private, push, reactions,
+    records, roles, row_commands, settings, slow, timers, tombstones,
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
@@ -82,6 +82,8 @@ commands! {
         Collect:        tombstones::collect,        APPLY_OLDEST;
         CutLog:         cut::cut,                   APPLY_RETENTION, NO_OPERATION;
         DropCopies:     holds::drop_copies,         APPLY_MODERATION, NO_OPERATION;
+        AddPart:        archive::add_part,          APPLY_ARCHIVE, NO_OPERATION;
+        ReplacePart:    archive::replace_part,      APPLY_ARCHIVE, NO_OPERATION;
         Delivery:       deliveries::deliver,        APPLY_OLDEST;
         // Changes nothing before `AskToJoin` has made an applicant.
         TurnDown:       applicants::turn_down,      APPLY_OLDEST;

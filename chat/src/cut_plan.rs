@@ -1,7 +1,9 @@
 //! Plans the next cut of a group, for the leader of its shard. Reads the store, but no clock.
 
+use std::ops::RangeInclusive;
+
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_storage::{Direction, Read, StoreError, Table, keys, log};
+use folkmoot_storage::{Direction, Read, StoreError, Table, archive, keys, log};
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::retention::{
@@ -65,7 +67,7 @@ pub fn shorten(
     if !header.is_some_and(|header| may_have_record(&header, Hlc::from_u64(head.hlc))) {
         return Ok((step, 0));
     }
-    let (mut seq, mut bytes) = (head.floor_seq(), 0);
+    let (mut seq, mut bytes) = (head.seq_before_stored(), 0);
     while seq < last {
         let (from, to) = keys::log::range(group, seq + 1, last + 1);
         let page = read.scan(Table::Log, &from, &to, SIZES, Direction::Forward)?;
@@ -155,7 +157,7 @@ impl<'a> Planner<'a> {
             true => self.head.seq,
             false => last,
         };
-        let (mut after, mut messages, mut late) = (self.head.floor_seq(), 0, 0);
+        let (mut after, mut messages, mut late) = (self.head.seq_before_stored(), 0, 0);
         while after < end {
             let page = log::read_entries(self.read, &self.group, after, end + 1, PAGE.0, PAGE.1)?;
             after = page.last().map_or(end, |(seq, _)| *seq);
@@ -206,6 +208,57 @@ impl<'a> Planner<'a> {
         })
     }
 
+    /// The last entry of the next part of the archive, among the entries `ends`. `None`: not even the
+    /// first of them is `age_ms` old and free to go. `first_owed` is as in [`Self::plan`].
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn end_of_next_part(
+        &self,
+        ends: RangeInclusive<u64>,
+        age_ms: u64,
+        first_owed: impl FnOnce() -> Result<Option<u64>, StoreError>,
+    ) -> Result<Option<u64>, StoreError> {
+        let last_older_than = |ms: u64| {
+            expiry::last_expired(ends.start().saturating_sub(1), *ends.end(), |seq| {
+                let is_old = |it: EntryHeader| it.hlc_ms().saturating_add(ms) <= self.now_ms;
+                Ok::<_, StoreError>(self.header(seq)?.is_some_and(is_old))
+            })
+        };
+        let mut last = last_older_than(age_ms)?;
+        // What has expired must not get a longer life in the bucket.
+        if !ends.contains(&last)
+            || self.has_expired(self.head.seq_before_stored() + 1, self.now_ms)?
+        {
+            return Ok(None);
+        }
+        if let Some(owed) = first_owed()? {
+            let waited_enough = last_older_than(age_ms.saturating_add(HOOK_WAIT_MS))?;
+            last = last.min(owed.saturating_sub(2).max(waited_enough));
+        }
+        Ok(Some(self.before_open_packet(last)?).filter(|last| ends.contains(last)))
+    }
+
+    /// The last expired entry, if it is within the first part of the archive, and that part was
+    /// written at least `pause_ms` ago.
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn floor_within_part(&self, pause_ms: u64) -> Result<Option<u64>, StoreError> {
+        let floor = self.head.floor_seq();
+        if !self.period.is_limited() {
+            return Ok(None);
+        }
+        let part = archive::part_with(self.read, &self.group, floor + 1)?;
+        let is_due =
+            |changed| Hlc::from_u64(changed).millis().saturating_add(pause_ms) <= self.now_ms;
+        let Some(part) = part.filter(|part| is_due(part.value.changed)) else {
+            return Ok(None);
+        };
+        let last = self.last_expired(part.last, self.now_ms)?;
+        Ok((floor < last && last < part.last).then_some(last))
+    }
+
     /// When the oldest message expires that was imported behind newer entries.
     fn late_import_expires_at(&self) -> Result<Option<u64>, StoreError> {
         if self.period.keep_ms() == 0 {
@@ -251,6 +304,22 @@ impl<'a> Planner<'a> {
             }
             last -= 1;
         }
+        if self.head.is_archived(last)
+            && let Some(part) = archive::part_with(self.read, &self.group, last)?
+            && part.last > last
+        {
+            // The rest needs a new object, for which cuts and timers must not wait.
+            last = part.after();
+            if last == floor {
+                let end = part
+                    .position(part.last)
+                    .and_then(|end| self.period.expires_at(&end));
+                let next_scan_ms = self.now_ms.saturating_add(SCAN_EVERY_MS);
+                return Ok(Plan::Wait(
+                    end.map_or(next_scan_ms, |ms| ms.min(next_scan_ms)),
+                ));
+            }
+        }
         Ok(match last > floor {
             true => Plan::Cut(Step::Floor(last)),
             false => Plan::Blocked(self.oldest_expires_at()?.unwrap_or(self.now_ms)),
@@ -287,16 +356,22 @@ impl<'a> Planner<'a> {
         if !self.period.is_limited() {
             return Ok(floor);
         }
-        expiry::last_expired(floor, last, |seq| {
-            let header = self.header(seq)?;
-            Ok(header.is_some_and(|header| self.period.has_expired(&header, at_ms)))
-        })
+        expiry::last_expired(floor, last, |seq| self.has_expired(seq, at_ms))
+    }
+
+    fn has_expired(&self, seq: u64, at_ms: u64) -> Result<bool, StoreError> {
+        let header = self.header(seq)?;
+        Ok(header.is_some_and(|header| self.period.has_expired(&header, at_ms)))
     }
 
     /// `last`, or the entry before the first red packet up to it that has not ended.
     fn before_open_packet(&self, last: u64) -> Result<u64, StoreError> {
-        let limit = last.saturating_sub(self.head.floor_seq()) as usize;
-        let rows = log::read_rows_of(self.read, &self.group, RowKind::Reactions, &[], limit)?;
+        let after = self.head.seq_before_stored();
+        let (key, limit) = (
+            RowKey::Reactions(after).to_bytes(),
+            last.saturating_sub(after) as usize,
+        );
+        let rows = log::read_rows_of(self.read, &self.group, RowKind::Reactions, &key, limit)?;
         let open = rows.iter().find_map(|(key, row)| match (key, &row.value) {
             (RowKey::Reactions(seq), Some(row::Value::Reactions(message))) => {
                 has_open_packet(message).then_some(*seq)
@@ -321,8 +396,7 @@ impl<'a> Planner<'a> {
 
     /// `None` also for a damaged header: a cut must not rely on it.
     fn header(&self, seq: u64) -> Result<Option<EntryHeader>, StoreError> {
-        let entry = log::read_entry(self.read, &self.group, seq)?;
-        Ok(entry.and_then(|entry| entry.decode_header().ok()))
+        archive::position(self.read, &self.group, self.head, seq)
     }
 
     fn first_key(&self, kind: RowKind) -> Result<Option<RowKey>, StoreError> {

@@ -8,6 +8,7 @@
 pub(crate) mod access;
 pub(crate) mod applicants;
 pub(crate) mod application;
+pub(crate) mod archive;
 pub(crate) mod awaited_files;
 pub(crate) mod balances;
 pub(crate) mod bots;

@@ -7,6 +7,7 @@
 //! ([`StoreError::Failed`]): nobody knows what is on the disk after a failed fsync, so the
 //! store could otherwise acknowledge writes that are lost.
 
+pub mod archive;
 mod batch;
 mod commit;
 #[cfg(any(test, feature = "conformance"))]
@@ -33,8 +34,8 @@ pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
     DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
-    find_readers, find_tombstones, inbox, member_counts, members, mentions, messages, readers,
-    recalled_entries, recalls, threads, without_recalled,
+    find_readers, find_tombstones, inbox, member_counts, members, mentions, messages,
+    messages_from, readers, recalled_entries, recalls, threads, without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

@@ -1,8 +1,15 @@
 //! What heads and rows say about archived entries, without the bucket.
 
+use std::collections::BTreeMap;
+
 use folkmoot_crdt::hlc::Hlc;
 
-use crate::proto::{EntryHeader, Floor, Head, Kind, PartValue, SealedEntry, StalePartValue};
+use crate::entry::EntryError;
+use crate::limits::threads::REPLIERS;
+use crate::proto::{
+    AddPart, EntryHeader, Floor, Head, Kind, LinksValue, PartValue, Replier, SealedEntry,
+    StalePartValue,
+};
 
 /// The detail with which apply asks for `HoldCheck.archived_headers`.
 pub const NEEDS_HEADERS: &str = "the message is in the archive, which does not answer: try again";
@@ -91,8 +98,7 @@ fn sum_ms(steps: &[u64]) -> u64 {
 }
 
 /// `PartValue.steps` for consecutive entries.
-#[must_use]
-pub fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
+fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
     let mut before = (0, 0, 0);
     let step = |header: &EntryHeader| {
         let now = (header.hlc_ms(), header.count, header.at_all);
@@ -102,6 +108,55 @@ pub fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
             + u64::from(header.at_all > at_all) * MENTIONS_ALL
     };
     headers.iter().map(step).collect()
+}
+
+impl AddPart {
+    /// The rows for consecutive entries, without their object.
+    ///
+    /// # Errors
+    /// If a header is invalid.
+    pub fn of(entries: &[SealedEntry]) -> Result<Self, EntryError> {
+        let headers = entries.iter().map(SealedEntry::decode_header);
+        let headers = headers.collect::<Result<Vec<_>, _>>()?;
+        let mut links = BTreeMap::<u64, LinksValue>::new();
+        for (header, entry) in headers.iter().zip(entries) {
+            match (header.kind(), header.thread_root()) {
+                (Kind::Edit, _) => links.entry(header.target).or_default().edit = header.seq,
+                (Kind::Recall, _) => links.entry(header.target).or_default().recall = header.seq,
+                (_, Some(root)) if !entry.is_erased() => {
+                    links.entry(root).or_default().add_reply(header)
+                }
+                _ => {}
+            }
+        }
+        let end = headers.last().zip(entries.last());
+        let end = end.map_or_else(Floor::default, |(header, entry)| Floor::at(header, entry));
+        Ok(Self {
+            last: end.seq,
+            part: Some(PartValue {
+                count: end.count,
+                at_all: end.at_all,
+                chain: end.chain,
+                steps: steps_of(&headers),
+                targets: links.keys().copied().collect(),
+                ..PartValue::default()
+            }),
+            links: links.into_values().collect(),
+            read_to: 0,
+        })
+    }
+}
+
+impl LinksValue {
+    fn add_reply(&mut self, reply: &EntryHeader) {
+        let (seq, user) = (reply.seq, reply.sender.clone());
+        self.replies.push(seq);
+        if !user.is_empty() {
+            self.repliers.retain(|by| by.user != user);
+            self.repliers.insert(0, Replier { seq, user });
+            self.repliers.truncate(REPLIERS);
+        }
+    }
 }
 
 impl StalePartValue {

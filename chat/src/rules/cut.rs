@@ -1,17 +1,19 @@
 //! Deletes what has expired in a group. A wrong cut would delete on all voters at once, so apply
 //! does not trust the plan of the leader: it checks each step against the state of the group.
 
+use bytes::Bytes;
+use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, CUT_ROWS, CUT_TIMERS};
 use folkmoot_wire::proto::cut_log::Step;
-use folkmoot_wire::proto::{CutLog, GroupValue, Head, PacketState, ReactionsValue};
+use folkmoot_wire::proto::{CutLog, Floor, GroupValue, Head, PacketState, ReactionsValue};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, safeguard, version};
 
 use super::{
     encrypted, group_list, late_imports, reactions, record_cuts, settings, threads, timers,
 };
-use crate::answer::{Answer, done, refuse};
+use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
 
 const NOT_EXPIRED: &str = "this has not expired";
@@ -19,22 +21,21 @@ const OPEN_PACKET: &str = "a red packet has not ended yet";
 
 /// Applies one step of a cut.
 pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
-    if cut.meta_version < group.cut_fence() {
-        return refuse(Code::Busy, "the limits or the holds have changed");
-    }
-    if group.is_leaving()? {
-        return refuse(Code::Busy, "the group is moving to another region");
-    }
+    require_current(group, &cut)?;
+    require_staying(group)?;
     if group.id().is_reports() && group.supports(version::APPLY_MODERATION) {
         return record_cuts::cut(group, cut.step);
     }
-    let (Some(head), Some(value)) = (group.head()?, group.value()?) else {
-        return Err(Code::NotFound.into());
-    };
+    let (head, value, period) = period_of(group, &cut)?;
     let limits = cut.limits.unwrap_or_default();
-    let period = Period::of(&group.id(), &value, &head, &limits);
     match cut.step {
-        Some(Step::Floor(seq)) => raise_floor(group, &head, &period, seq),
+        Some(Step::Floor(seq)) => {
+            let floor = match group.part_with(seq)? {
+                Some(part) => Some(part.end()).filter(|end| end.seq == seq),
+                None => group.floor_at(seq)?,
+            };
+            raise_floor(group, &head, &period, seq, floor)
+        }
         Some(Step::Newest(seq)) => recall_newest(group, &head, &period, seq),
         Some(Step::Timers(limit)) => {
             timers::recall_due(group, &limits, limit.min(CUT_TIMERS) as usize)?;
@@ -49,38 +50,110 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
     }
 }
 
+/// Raises the floor into the first part of the archive, whose new object begins there. `chain` is
+/// that of the last deleted entry. Returns its seq.
+pub(super) fn cut_within(
+    group: &mut Group,
+    part: &Part,
+    cut: CutLog,
+    chain: Bytes,
+) -> Checked<u64> {
+    require_current(group, &cut)?;
+    let (head, _, period) = period_of(group, &cut)?;
+    let last = match cut.step {
+        Some(Step::Floor(seq)) if part.after() == head.floor_seq() && seq < part.last => {
+            part.position(seq)
+        }
+        _ => None,
+    };
+    let Some(last) = last else {
+        return refuse(Code::Invalid, "the new floor is not in the first part");
+    };
+    let floor = Floor {
+        seq: last.seq,
+        count: last.count,
+        at_all: last.at_all,
+        chain,
+    };
+    raise_floor(group, &head, &period, last.seq, Some(floor))?;
+    Ok(last.seq)
+}
+
+fn require_current(group: &Group, cut: &CutLog) -> Checked<()> {
+    match cut.meta_version < group.cut_fence() {
+        true => refuse(Code::Busy, "the limits or the holds have changed"),
+        false => Ok(()),
+    }
+}
+
+pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
+    match group.is_leaving()? {
+        true => refuse(Code::Busy, "the group is moving to another region"),
+        false => Ok(()),
+    }
+}
+
+fn period_of(group: &mut Group, cut: &CutLog) -> Checked<(Head, GroupValue, Period)> {
+    let (head, value) = group.head()?.zip(group.value()?).ok_or(Code::NotFound)?;
+    let period = Period::of(&group.id(), &value, &head, &cut.limits.unwrap_or_default());
+    Ok((head, value, period))
+}
+
+/// `responses` are keys of the kind `Reactions`.
+pub(super) fn require_ended_packets(group: &mut Group, responses: &[RowKey]) -> Checked<()> {
+    for key in responses {
+        if has_open_packet(&group.row_or_default(*key)?) {
+            return refuse(Code::Busy, OPEN_PACKET);
+        }
+    }
+    Ok(())
+}
+
 /// Whether the ledger still needs the row of this message.
 pub(crate) fn has_open_packet(message: &ReactionsValue) -> bool {
     let state = message.packet.as_ref().map(|packet| packet.state());
     matches!(state, Some(PacketState::Waiting | PacketState::Open))
 }
 
-fn raise_floor(group: &mut Group, head: &Head, period: &Period, seq: u64) -> Answer {
+/// `new_floor` is `None` if the log cannot begin after `seq`.
+fn raise_floor(
+    group: &mut Group,
+    head: &Head,
+    period: &Period,
+    seq: u64,
+    new_floor: Option<Floor>,
+) -> Answer {
     let floor = head.floor_seq();
     if seq > floor {
         if safeguard!(NewestStays, seq >= head.seq) || seq - floor > CUT_ENTRIES {
             return refuse(Code::Invalid, "the new floor is too high");
         }
         let now_ms = group.proposed().millis();
-        let last = group.header(seq)?;
-        let Some(last) = last.filter(|last| period.has_expired(last, now_ms)) else {
+        let last = group
+            .position(seq)?
+            .filter(|last| period.has_expired(last, now_ms));
+        let Some((last, new_floor)) = last.zip(new_floor) else {
             return refuse(Code::Invalid, NOT_EXPIRED);
         };
         // Each message has at most one such row.
         let mut totals = group.row_keys(&[RowKind::Reactions as u8], (seq - floor) as usize)?;
         totals.retain(|key| matches!(key, RowKey::Reactions(of) if *of <= seq));
-        for key in &totals {
-            if has_open_packet(&group.row_or_default(*key)?) {
-                return refuse(Code::Busy, OPEN_PACKET);
-            }
-        }
+        require_ended_packets(group, &totals)?;
         for key in totals {
             group.delete(key)?;
         }
-        settings::unpin(group, &[&last.id[..], b"cut"].concat(), &(0..=seq))?;
+        let id = if head.is_archived(seq) {
+            &new_floor.chain
+        } else {
+            &last.id
+        };
+        settings::unpin(group, &[&id[..], b"cut"].concat(), &(0..=seq))?;
         late_imports::forget(group, floor + 1..=seq)?;
         threads::forget_up_to(group, seq, seq - floor)?;
-        group.raise_floor(seq)?;
+        if head.has_archive() {
+            group.cut_archive(floor + 1, seq)?;
+        }
+        group.delete_entries(seq, |head| head.floor = Some(new_floor))?;
     }
     encrypted::cut_copies(group, seq.max(floor))?;
     delete_responses(group, seq.max(floor))

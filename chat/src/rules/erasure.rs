@@ -49,6 +49,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
         UserId::from_slice(&recall.user).map_err(invalid)?;
         holds::require_known_holds(group, recall.meta_version)?;
     }
+    group.require_headers(recall.hold_check.as_ref(), &recall.seqs)?;
     let (mut messages, mut names, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
     for (seq, is_message) in targets(group, &recall)? {
         let responses = reactions::of_message(group, seq)?;

@@ -41,7 +41,8 @@ pub(super) fn recall_expired(
         match key {
             RowKey::LateImport(said_ms, seq) if has_expired(said_ms) => {
                 group.delete(key)?;
-                if !reactions::of_message(group, seq)?.closed {
+                // A cut in the archive leaves these rows: it has no headers.
+                if group.position(seq)?.is_some() && !reactions::of_message(group, seq)?.closed {
                     timers::recall(group, seq)?;
                 }
             }

@@ -109,6 +109,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
 pub(crate) fn recall(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_member(request)?;
     let seq = request.append.target;
+    group.require_headers(request.append.hold_check.as_deref(), &[seq])?;
     let message = group.target(request.sender, seq)?;
     if message.sender != request.append.sender && !actor.sender.is_admin() {
         let detail = "only admins can recall messages of other members";

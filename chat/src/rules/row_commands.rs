@@ -41,7 +41,7 @@ fn move_cursor(
 ) -> Result<(), ApplyError> {
     let before: CursorValue = group.row_or_default(RowKey::Cursor(user))?;
     if seq > before.seq
-        && let Some(header) = group.header(seq)?
+        && let Some(header) = group.position(seq)?
     {
         let mut cursor = cursor_at(&header);
         if is_hidden {

@@ -72,7 +72,7 @@ pub(super) fn recall_with(
         ..fields
     };
     let header = group.commit_system(header, Bytes::new())?;
-    if !header.only_forgets && group.header(seq)?.is_some() {
+    if !header.only_forgets && group.position(seq)?.is_some() {
         settings::unpin_recalled(group, &header.id, seq)?;
         let responses = reactions::of_message(group, seq)?;
         reactions::close(group, seq, responses)?;

@@ -18,6 +18,7 @@ use folkmoot_wire::proto::{ForgottenValue, SentFileValue, SweepValue, TraceValue
 use folkmoot_wire::proto::{
     LateImportValue, NoteValue, NoteVersionsValue, ScheduledValue, StickersValue,
 };
+use folkmoot_wire::proto::{LinksValue, PartValue, StalePartValue};
 
 /// The content of one kind of row.
 pub(crate) trait RowValue: Sized {
@@ -87,4 +88,7 @@ row_values! {
     Forgotten(ForgottenValue),
     Trace(TraceValue),
     Stickers(StickersValue),
+    Part(PartValue),
+    Links(LinksValue),
+    StalePart(StalePartValue),
 }

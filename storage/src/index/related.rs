@@ -16,13 +16,13 @@ use folkmoot_wire::proto::{Head, Kind, StoredThread, Thread};
 use folkmoot_wire::{limits, without};
 
 pub(super) use check::check;
-pub use messages::messages;
+pub use messages::{messages, messages_from};
 pub use recalled::{Recalled, recalled_entries, without_recalled};
 
 use super::cut::Cut;
 use super::outline::{Outline, entry_of, seq_at};
 use crate::keys::related::{self, Related};
-use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
+use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, archive, keys, log, value};
 
 /// Number of records that are read at once.
 const PAGE: usize = 256;
@@ -38,24 +38,43 @@ pub fn threads(
     to: u64,
 ) -> Result<Vec<Thread>, StoreError> {
     let at = place.key();
+    let keyspace = place.keyspace(read);
+    let head = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
+    let archived = archive::links(&keyspace, &place.group, &head, from..=to)?;
     let (from, to) = related::threads(&at, from, to);
     let most = limits::RESPONSES as usize;
     let found = read.scan(Table::Related, &from, &to, most, Direction::Forward)?;
-    let mut threads = Vec::with_capacity(found.len());
+    let mut threads = BTreeMap::new();
     for (key, stored) in found {
         let Some(Related::Thread(seq)) = Related::parse(&key[at.len()..]) else {
             continue;
         };
         let StoredThread { replies } = value::decode_value(stored)?;
         let (latest, _) = self::replies(read, place, seq, 0, REPLIERS_SEARCHED)?;
-        threads.push(Thread {
+        threads.insert(
             seq,
-            replies,
-            last: latest.last().copied().unwrap_or_default(),
-            repliers: repliers(read, &at, &latest)?,
-        });
+            Thread {
+                seq,
+                replies,
+                last: latest.last().copied().unwrap_or_default(),
+                repliers: repliers(read, &at, &latest)?,
+            },
+        );
     }
-    Ok(threads)
+    for (seq, links) in archived {
+        let Some(last) = links.replies.last() else {
+            continue;
+        };
+        let thread = threads.entry(seq).or_default();
+        (thread.seq, thread.last) = (seq, thread.last.max(*last));
+        thread.replies += links.replies.len() as u64;
+        for by in links.repliers {
+            if thread.repliers.len() < REPLIERS && !thread.repliers.contains(&by.user) {
+                thread.repliers.push(by.user);
+            }
+        }
+    }
+    Ok(threads.into_values().take(most).collect())
 }
 
 /// The last users who have sent these replies, the latest first.

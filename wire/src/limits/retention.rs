@@ -41,3 +41,5 @@ pub const HELD_LEFT_GROUPS: usize = 10_000;
 pub const ENTRIES_SINCE_COPY: u64 = 10_000;
 /// Most copies that one command erases. Further commands erase the rest.
 pub const DROPPED_COPIES: u32 = 128;
+/// Most rows of links that one read or command looks at. A thread has one for each part with replies.
+pub const LINK_ROWS: usize = 20_000;

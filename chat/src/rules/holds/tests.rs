@@ -20,6 +20,7 @@ fn chatting(apply_version: u32) -> Home {
 
 fn holding(person: u8, copied_to: u64) -> HoldCheck {
     HoldCheck {
+        archived_headers: Vec::new(),
         meta_version: 7,
         whole_group: false,
         users: vec![user(person).to_bytes()],

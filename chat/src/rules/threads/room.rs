@@ -102,6 +102,6 @@ fn is_idle(group: &mut Group, position: u64) -> Result<bool, ApplyError> {
         return Ok(false);
     }
     let now_ms = group.proposed().millis();
-    let next = group.header(position + 1)?;
+    let next = group.position(position + 1)?;
     Ok(next.is_none_or(|next| Hlc::from_u64(next.hlc).millis() + IDLE_MS < now_ms))
 }

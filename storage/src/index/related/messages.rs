@@ -1,15 +1,15 @@
 //! Reads messages together with their latest changes.
 
 use folkmoot_wire::limits;
-use folkmoot_wire::proto::{GetMessages, Messages};
+use folkmoot_wire::proto::{GetMessages, Head, Messages, SealedEntry};
 
 use super::{latest_change, replies};
-use crate::{Place, Read, StoreError, log};
+use crate::{Place, Read, StoreError, archive, log};
 
 /// Replies in a page, if the request does not say how many.
 const REPLIES: usize = 50;
 
-/// The messages that a client asks for, as far as the reader may see them.
+/// The messages that a client asks for, as far as the store has them and the reader may see them.
 ///
 /// # Errors
 /// If the store fails.
@@ -19,10 +19,26 @@ pub fn messages(
     wanted: &GetMessages,
     visible_from: u64,
 ) -> Result<Messages, StoreError> {
+    let keyspace = place.keyspace(read);
+    let head = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
+    messages_from(read, (place, &head), wanted, visible_from, |_| Ok(None))
+}
+
+/// The same with the entries of the archive, which `archived` returns.
+///
+/// # Errors
+/// If the store fails.
+pub fn messages_from(
+    read: &dyn Read,
+    (place, head): (&Place, &Head),
+    wanted: &GetMessages,
+    visible_from: u64,
+    mut archived: impl FnMut(u64) -> Result<Option<SealedEntry>, StoreError>,
+) -> Result<Messages, StoreError> {
     if wanted.at_ms > 0 {
         return Ok(Messages {
             group: place.group.to_bytes(),
-            seq_at_time: seq_at_time(read, place, wanted.at_ms, visible_from)?,
+            seq_at_time: seq_at_time(read, (place, head), wanted.at_ms, visible_from)?,
             ..Messages::default()
         });
     }
@@ -38,7 +54,7 @@ pub fn messages(
                 0 => REPLIES,
                 limit => limit.min(limits::MESSAGES),
             };
-            replies(read, place, root, wanted.before, limit)?
+            all_replies(read, (place, head), root, wanted.before, limit)?
         }
     };
     let keyspace = place.keyspace(read);
@@ -46,15 +62,19 @@ pub fn messages(
         group: place.group.to_bytes(),
         ..Messages::default()
     };
+    let mut entry_at = |seq| match head.is_archived(seq) {
+        true => archived(seq),
+        false => log::read_entry(&keyspace, &place.group, seq),
+    };
     let mut bytes = 0;
     // Of too many bytes, the newest messages remain.
     for seq in seqs.into_iter().rev().filter(|seq| *seq >= visible_from) {
-        let Some(entry) = log::read_entry(&keyspace, &place.group, seq)? else {
-            continue;
-        };
-        let change = match latest_change(read, place, seq)? {
-            Some(change) => log::read_entry(&keyspace, &place.group, change)?,
+        let change = match current_change(read, (place, head), seq)? {
+            Some(change) => entry_at(change)?,
             None => None,
+        };
+        let Some(entry) = entry_at(seq)? else {
+            continue;
         };
         // As in pages of the log: an edit has the whole text of its message.
         let entry = match entry.edits_before(visible_from) {
@@ -78,23 +98,58 @@ pub fn messages(
     Ok(found)
 }
 
+/// As [`replies`], with those in the archive.
+fn all_replies(
+    read: &dyn Read,
+    (place, head): (&Place, &Head),
+    root: u64,
+    before: u64,
+    limit: usize,
+) -> Result<(Vec<u64>, bool), StoreError> {
+    let (mut seqs, more) = replies(read, place, root, before, limit)?;
+    if more {
+        return Ok((seqs, true));
+    }
+    let links = archive::links(&place.keyspace(read), &place.group, head, root..=root)?;
+    let earlier = links
+        .iter()
+        .flat_map(|(_, links)| links.replies.iter().rev());
+    let mut earlier = earlier.filter(|seq| before == 0 || **seq < before);
+    seqs.extend(earlier.by_ref().take(limit - seqs.len()));
+    seqs.sort_unstable();
+    Ok((seqs, earlier.next().is_some()))
+}
+
+/// As [`latest_change`], with those in the archive.
+fn current_change(
+    read: &dyn Read,
+    (place, head): (&Place, &Head),
+    seq: u64,
+) -> Result<Option<u64>, StoreError> {
+    if let Some(change) = latest_change(read, place, seq)? {
+        return Ok(Some(change));
+    }
+    let links = archive::links(&place.keyspace(read), &place.group, head, seq..=seq)?;
+    let recalls = links.iter().map(|(_, links)| links.recall);
+    let edits = links.iter().map(|(_, links)| links.edit);
+    Ok(recalls.chain(edits).find(|change| *change > 0))
+}
+
 /// The first visible entry at or after a time, or else the newest one. HLCs rise with the seq.
 fn seq_at_time(
     read: &dyn Read,
-    place: &Place,
+    (place, head): (&Place, &Head),
     at_ms: u64,
     visible_from: u64,
 ) -> Result<u64, StoreError> {
     let keyspace = place.keyspace(read);
-    let head = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
     let (mut low, mut high) = (visible_from.max(head.floor_seq() + 1), head.seq);
     if low > high {
         return Ok(0);
     }
     while low < high {
         let middle = low + (high - low) / 2;
-        let entry = log::read_entry(&keyspace, &place.group, middle)?;
-        let header = entry.and_then(|entry| entry.decode_header().ok());
+        let header = archive::position(&keyspace, &place.group, head, middle)?;
         match header.is_some_and(|header| header.hlc_ms() >= at_ms) {
             true => high = middle,
             false => low = middle + 1,

@@ -1,0 +1,101 @@
+//! Moves old entries into the archive. The leader has written their object, and read it back.
+
+use folkmoot_wire::archive::Part;
+use folkmoot_wire::limits::retention::{CUT_ENTRIES, ENTRIES_SINCE_COPY};
+use folkmoot_wire::proto::{AddPart, Kind, LinksValue, PartValue, ReplacePart, StalePartValue};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, expiry, safeguard};
+
+use super::cut;
+use crate::answer::{Answer, ApplyError, done, refuse};
+use crate::state::group::Group;
+
+const OUTDATED: &str = "the entries have changed since their object was written";
+
+/// Replaces the oldest entries of the store with the rows of a part.
+pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
+    cut::require_staying(group)?;
+    let head = group.head()?.ok_or(Code::NotFound)?;
+    let (last, changed) = (add.last, group.proposed().as_u64());
+    let value = PartValue {
+        changed,
+        ..add.part.unwrap_or_default()
+    };
+    let part = Part { last, value };
+    if !expiry::can_expire(&group.id())
+        || last >= head.seq
+        || !(1..=CUT_ENTRIES.min(last)).contains(&(part.value.steps.len() as u64))
+        || part.value.targets.len() != add.links.len()
+    {
+        return refuse(Code::Invalid, "these entries cannot be a part");
+    }
+    if part.after() != head.seq_before_stored()
+        || group.floor_at(last)? != Some(part.end())
+        || safeguard!(PartUpToDate, may_have_recall(group, last, add.read_to)?)
+    {
+        return refuse(Code::Conflict, OUTDATED);
+    }
+    let (from, to) = (
+        RowKey::Reactions(part.after() + 1),
+        RowKey::Reactions(last + 1),
+    );
+    let responses = group.row_keys_between(from, to, CUT_ENTRIES as usize)?;
+    cut::require_ended_packets(group, &responses)?;
+
+    group.put(RowKey::Part(last), part.value.clone())?;
+    for (target, links) in part.value.targets.iter().zip(add.links) {
+        // A cut may have deleted the message during the upload.
+        if links.edit > 0 && *target <= head.floor_seq() {
+            group.mark_stale(last, *target, false)?;
+        }
+        group.put(
+            RowKey::Links(*target, last),
+            LinksValue { changed, ..links },
+        )?;
+    }
+    group.delete_entries(last, |head| head.archived = Some(Box::new(part.end())))?;
+    done()
+}
+
+/// Whether an entry after `read_to` may recall one up to `last`. The erased entry does not show it:
+/// the store erases when it gets a batch, and the batches of the replicas differ.
+fn may_have_recall(group: &mut Group, last: u64, read_to: u64) -> Result<bool, ApplyError> {
+    let newest = group.last_seq()?;
+    if !(last..=newest).contains(&read_to) || newest - read_to > ENTRIES_SINCE_COPY {
+        return Ok(true);
+    }
+    for seq in read_to + 1..=newest {
+        let header = group.header(seq)?.unwrap_or_default();
+        if header.kind() == Kind::Recall && header.target <= last {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Gives a part a new object.
+pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
+    cut::require_staying(group)?;
+    let part = group.part_with(replace.last)?;
+    let Some(mut part) = part.filter(|part| part.value.object == replace.old_object) else {
+        return refuse(Code::Conflict, OUTDATED);
+    };
+    if let Some(cut) = replace.cut {
+        let floor = cut::cut_within(group, &part, cut, replace.floor_chain)?;
+        part.begin_after(floor);
+    }
+    let stale: StalePartValue = group.row_or_default(RowKey::StalePart(part.last))?;
+    stale.drop_files(&mut part.value.files);
+    if stale.changed == replace.stale_changed {
+        group.delete(RowKey::StalePart(part.last))?;
+    }
+    let value = PartValue {
+        changed: group.timestamp_after(part.value.changed.max(stale.changed)),
+        object: replace.object,
+        hash: replace.hash,
+        size: replace.size,
+        ..part.value
+    };
+    group.put(RowKey::Part(part.last), value)?;
+    done()
+}

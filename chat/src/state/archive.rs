@@ -1,0 +1,149 @@
+//! What apply knows about archived entries. It has only their rows, and never reads the bucket.
+
+use folkmoot_wire::archive::{NEEDS_HEADERS, Part};
+use folkmoot_wire::limits::retention::{CUT_ENTRIES, LINK_ROWS};
+use folkmoot_wire::proto::{EntryHeader, HoldCheck, LinksValue, PartValue, StalePartValue};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, limits, without};
+use prost::Message;
+
+use super::group::Group;
+use crate::answer::{ApplyError, Checked};
+
+impl Group<'_> {
+    pub(crate) fn is_archived(&mut self, seq: u64) -> Result<bool, ApplyError> {
+        let head = self.state.view.cached_head(&self.id)?;
+        Ok(head.is_some_and(|head| head.is_archived(seq)))
+    }
+
+    /// The part that has this entry.
+    pub(crate) fn part_with(&mut self, seq: u64) -> Result<Option<Part>, ApplyError> {
+        if !self.is_archived(seq)? {
+            return Ok(None);
+        }
+        let keys = self.row_keys_between(RowKey::Part(seq), RowKey::Part(u64::MAX), 1)?;
+        let [key @ RowKey::Part(last)] = keys[..] else {
+            return Ok(None);
+        };
+        Ok(self.row(key)?.map(|value| Part { last, value }))
+    }
+
+    /// The header of a stored entry, or the [`Part::position`] of an archived one.
+    pub(crate) fn position(&mut self, seq: u64) -> Result<Option<EntryHeader>, ApplyError> {
+        match self.part_with(seq)? {
+            Some(part) => Ok(part.position(seq)),
+            None => self.header(seq),
+        }
+    }
+
+    /// Lets the rules of a recall see its archived targets, or asks the proposer for their headers.
+    pub(crate) fn require_headers(
+        &mut self,
+        check: Option<&HoldCheck>,
+        seqs: &[u64],
+    ) -> Checked<()> {
+        let Some(check) = check else {
+            return Ok(());
+        };
+        for encoded in &check.archived_headers {
+            if let Ok(header) = EntryHeader::decode(encoded.clone())
+                && self.is_archived(header.seq)?
+            {
+                self.archived_headers.push(header);
+            }
+        }
+        for seq in seqs {
+            if self.is_archived(*seq)? && self.header(*seq)?.is_none() {
+                let fault = Fault::new(Code::Busy, NEEDS_HEADERS);
+                return Err(fault.retry_after(limits::BUSY_RETRY_MS).into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Does for the archive what the store does for its own entries when it gets a recall.
+    pub(super) fn recall_in_archive(&mut self, recall: &EntryHeader) -> Result<(), ApplyError> {
+        without!(PartRecalls => { return Ok(()); });
+        let (head, seq) = (self.head()?.unwrap_or_default(), recall.target);
+        if !head.has_archive() || seq > head.seq_before_stored() {
+            return Ok(());
+        }
+        self.erase_archived_edits(seq, seq, recall.forgets)?;
+        let Some(part) = self.part_with(seq)? else {
+            return Ok(());
+        };
+        self.mark_stale(part.last, seq, recall.forgets)?;
+        let roots = match self.header(seq)? {
+            Some(header) => Vec::from_iter(header.thread_root()),
+            None => part.value.targets,
+        };
+        for key in roots.into_iter().map(|root| RowKey::Links(root, part.last)) {
+            let mut links: LinksValue = self.row_or_default(key)?;
+            if links.replies.contains(&seq) {
+                links.replies.retain(|reply| *reply != seq);
+                links.repliers.retain(|by| by.seq != seq);
+                links.changed = self.timestamp_after(links.changed);
+                return self.put(key, links);
+            }
+        }
+        Ok(())
+    }
+
+    /// Forgets the archived entries `first..=last`, which a cut deletes.
+    pub(crate) fn cut_archive(&mut self, first: u64, last: u64) -> Result<(), ApplyError> {
+        let (from, to) = (RowKey::Part(first), RowKey::Part(last + 1));
+        for key in self.row_keys_between(from, to, CUT_ENTRIES as usize)? {
+            if let RowKey::Part(part) = key {
+                for target in self.row_or_default::<PartValue>(key)?.targets {
+                    self.delete(RowKey::Links(target, part))?;
+                }
+                self.delete(RowKey::StalePart(part))?;
+                self.delete(key)?;
+            }
+        }
+        self.erase_archived_edits(first, last, false)
+    }
+
+    /// An edit has the whole text of its message, so it goes with the messages `first..=last`.
+    fn erase_archived_edits(
+        &mut self,
+        first: u64,
+        last: u64,
+        forgets: bool,
+    ) -> Result<(), ApplyError> {
+        let (from, to) = (RowKey::Links(first, 0), RowKey::Links(last, u64::MAX));
+        for key in self.row_keys_between(from, to, LINK_ROWS)? {
+            if let RowKey::Links(message, part) = key
+                && self.row_or_default::<LinksValue>(key)?.edit > last
+            {
+                self.mark_stale(part, message, forgets)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Notes that a part loses a message and its edits.
+    pub(crate) fn mark_stale(
+        &mut self,
+        part: u64,
+        message: u64,
+        forgets: bool,
+    ) -> Result<(), ApplyError> {
+        let mut stale: StalePartValue = self.row_or_default(RowKey::StalePart(part))?;
+        let messages = if forgets {
+            &mut stale.forgotten
+        } else {
+            &mut stale.recalled
+        };
+        if messages.contains(&message) {
+            return Ok(());
+        }
+        messages.push(message);
+        // A copy may still have the row that went with the former object.
+        let written = self
+            .row_or_default::<PartValue>(RowKey::Part(part))?
+            .changed;
+        stale.changed = self.timestamp_after(stale.changed.max(written));
+        self.put(RowKey::StalePart(part), stale)
+    }
+}
