@@ -1,5 +1,6 @@
 //! Duties of a shard leader, and of the leader of the meta shard.
 
+pub(crate) mod archiver;
 pub mod auto_rehome;
 mod call_checks;
 pub mod cuts;

@@ -1,5 +1,7 @@
 //! Reads of groups: from the copy on this node, or from the home.
 
+pub(crate) mod archive;
+pub(crate) mod archived_entries;
 pub mod authority_lease;
 pub mod damaged_logs;
 pub mod entry_cache;
@@ -10,5 +12,6 @@ pub mod local_reads;
 pub mod log_pages;
 pub mod log_proof;
 pub mod message_reads;
+pub mod part_object;
 pub mod read_router;
 pub mod staleness;

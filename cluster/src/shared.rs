@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use folkmoot_consensus::RaftShard;
-use folkmoot_storage::Store;
+use folkmoot_storage::{Place, Store};
+use folkmoot_wire::proto::{FetchLog, FetchMessages, LogSlice, Messages};
 use folkmoot_wire::proto::{MetaCommand, MetaOutcome, meta_command};
 use folkmoot_wire::{Fault, NodeId, ShardId};
 use tokio_util::sync::CancellationToken;
@@ -13,8 +14,10 @@ use crate::environment::{Clock, Random, Stamps};
 use crate::follow::followers::Followers;
 use crate::peers::rpc_client::RpcClient;
 use crate::purges::Purges;
+use crate::read::archive::Archive;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
+use crate::read::log_pages::range_of;
 use crate::read::read_router::{HistoryFetches, ReadRouter};
 use crate::replica::change_feed::{ChangeFeeds, Publisher};
 use crate::replica::local_replica::LocalReplicas;
@@ -36,6 +39,7 @@ pub(crate) struct Shared {
     pub(crate) router: Arc<Router>,
     pub(crate) meta: Arc<MetaShard>,
     pub(crate) reads: Arc<LocalReads>,
+    pub(crate) archive: Arc<Archive>,
     pub(crate) leases: Arc<AuthorityLeases>,
     pub(crate) read_router: Arc<ReadRouter>,
     pub(crate) purges: Arc<Purges>,
@@ -45,6 +49,30 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
+    /// Entries for another node.
+    pub(crate) async fn fetch_log(
+        &self,
+        place: Place,
+        fetch: &FetchLog,
+    ) -> Result<LogSlice, Fault> {
+        if !(fetch.with_archive && fetch.as_voter) {
+            return self.reads.fetch_log(&place, fetch);
+        }
+        let (range, check) = (range_of(fetch)?, fetch.expiry.as_ref());
+        let read = |archived: &mut _| self.reads.whole_log(&place, &range, check, archived);
+        Ok(self.archive.read(place.group, read).await?.into())
+    }
+
+    /// Messages for another node.
+    pub(crate) async fn fetch_messages(
+        &self,
+        place: Place,
+        fetch: &FetchMessages,
+    ) -> Result<Messages, Fault> {
+        let read = |archived: &mut _| self.reads.all_messages(&place, fetch, archived);
+        self.archive.read(place.group, read).await
+    }
+
     /// Reads the stored state. `clock` is the node's own time, not that of the system.
     pub(crate) async fn open(
         parts: &Parts,
@@ -106,6 +134,11 @@ impl Shared {
             history_fetches: HistoryFetches::default(),
         });
         Ok(Arc::new(Self {
+            archive: Arc::new(Archive::new(
+                parts.archive_bucket.clone(),
+                parts.part_sizes,
+                Arc::clone(&parts.blocking),
+            )),
             me: parts.me,
             cluster: parts.cluster,
             view,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_consensus::RaftShard;
+use folkmoot_ports::archive::ArchiveCounts;
 use folkmoot_ports::push::Connected;
 use folkmoot_wire::{NodeId, ShardId, UserId};
 
@@ -28,6 +29,12 @@ pub struct Figures {
 }
 
 impl Cluster {
+    /// What this node has done with the bucket of the archive.
+    #[must_use]
+    pub fn archive_counts(&self) -> ArchiveCounts {
+        self.shared.archive.counts()
+    }
+
     /// The id of this node.
     #[must_use]
     pub fn me(&self) -> NodeId {

@@ -2,17 +2,19 @@
 //! moderator or a sweep passes here.
 //!
 //! The recall goes to its home first. Only if the home finds it allowed and covered, this node copies
-//! the message and proposes the recall again.
+//! the message and proposes the recall again. In the same way it adds the header of an archived message.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use folkmoot_ports::{ClusterPort, EdgePort, LogRange, MediaService, evidence};
+use folkmoot_wire::archive::NEEDS_HEADERS;
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, ForApplication, Head, HoldCheck, Kind, Outcome};
+use folkmoot_wire::proto::{Append, EntryHeader, ForApplication, Head, HoldCheck, Kind, Outcome};
 use folkmoot_wire::{Code, Fault, GroupId, expiry, limits};
 use futures_util::future::try_join_all;
+use prost::Message;
 
 use super::NodePort;
 
@@ -49,7 +51,11 @@ fn checked(op: &Op, check: &HoldCheck) -> Op {
 }
 
 fn lacks_copy(result: &Result<Outcome, Fault>) -> bool {
-    matches!(result, Err(fault) if fault.code == Code::Busy && fault.detail == NOT_COPIED)
+    is_busy_with(result, NOT_COPIED)
+}
+
+fn is_busy_with(result: &Result<Outcome, Fault>, detail: &str) -> bool {
+    matches!(result, Err(fault) if fault.code == Code::Busy && fault.detail == detail)
 }
 
 impl NodePort {
@@ -75,11 +81,36 @@ impl NodePort {
         let first = ops.iter().map(|op| checked(op, &check)).collect();
         let mut results = self.propose_many(group, first, tentative).await;
         for (op, result) in ops.iter().zip(&mut results) {
+            let mut check = check.clone();
+            if is_busy_with(result, NEEDS_HEADERS) {
+                *result = self.recall_archived(group, op, &mut check).await;
+            }
             if lacks_copy(result) {
-                *result = self.copy_and_recall(group, op, check.clone()).await;
+                *result = self.copy_and_recall(group, op, check).await;
             }
         }
         results
+    }
+
+    async fn recall_archived(
+        &self,
+        group: GroupId,
+        op: &Op,
+        check: &mut HoldCheck,
+    ) -> Result<Outcome, Fault> {
+        let head = self.confirmed_head(group).await?.ok_or(Code::Unavailable)?;
+        let seqs = match op {
+            Op::RecallAll(all) => all.seqs.clone(),
+            _ => Vec::from_iter(op.append().map(|append| append.target)),
+        };
+        for header in self.headers(group, &head, &seqs).await? {
+            let header = EntryHeader {
+                nick: String::new(),
+                ..header
+            };
+            check.archived_headers.push(header.encode_to_vec().into());
+        }
+        self.propose(group, checked(op, check)).await
     }
 
     async fn copy_and_recall(
@@ -128,7 +159,19 @@ impl NodePort {
         head: &Head,
         seqs: &[u64],
     ) -> Result<Vec<u64>, Fault> {
-        let message_of = |seq: u64| async move {
+        let headers = self.headers(group, head, seqs).await?;
+        let messages: BTreeSet<u64> = headers.iter().filter_map(expiry::message_of).collect();
+        Ok(messages.into_iter().collect())
+    }
+
+    /// The headers of those entries that exist.
+    async fn headers(
+        &self,
+        group: GroupId,
+        head: &Head,
+        seqs: &[u64],
+    ) -> Result<Vec<EntryHeader>, Fault> {
+        let header_of = |seq: u64| async move {
             if seq <= head.floor_seq() || seq > head.seq {
                 return Ok(None);
             }
@@ -142,13 +185,13 @@ impl NodePort {
             };
             let page = self.stored_log(group, range).await?;
             let header = page.entries().find_map(|entry| entry.decode_header().ok());
-            Ok::<_, Fault>(expiry::message_of(&header.ok_or(Code::Unavailable)?))
+            Ok::<_, Fault>(Some(header.ok_or(Code::Unavailable)?))
         };
-        let mut messages = BTreeSet::new();
+        let mut headers = Vec::new();
         for seqs in seqs.chunks(AT_ONCE) {
-            let found = try_join_all(seqs.iter().copied().map(message_of)).await?;
-            messages.extend(found.into_iter().flatten());
+            let found = try_join_all(seqs.iter().copied().map(header_of)).await?;
+            headers.extend(found.into_iter().flatten());
         }
-        Ok(messages.into_iter().collect())
+        Ok(headers)
     }
 }

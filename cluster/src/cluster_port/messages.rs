@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::cluster_port::NodePort;
 use crate::cluster_port::catch_up::{catch_up, last_named};
 use crate::cluster_port::reads::is_unreachable;
+use crate::read::archived_entries::ArchivedEntries;
 
 impl NodePort {
     /// Reads messages, wherever the home of the group is.
@@ -62,7 +63,10 @@ impl NodePort {
     ) -> Result<Messages, Fault> {
         let request = node_request::Request::FetchMessages(fetch.clone());
         let reads = &self.read_router.reads;
-        let read = |place: &Place| reads.messages(place, &fetch);
+        let read = |place: &Place, archived: &mut _| match self.read_router.votes(shard.id) {
+            true => reads.all_messages(place, &fetch, archived),
+            false => reads.messages(place, &fetch),
+        };
         match self.with_all_entries(shard, group, request, read).await? {
             Ok(found) => Ok(found),
             Err(node_reply::Reply::Messages(found)) => Ok(found),
@@ -78,7 +82,7 @@ impl NodePort {
     ) -> Result<Threads, Fault> {
         let request = node_request::Request::FetchThreads(fetch.clone());
         let reads = &self.read_router.reads;
-        let read = |place: &Place| reads.threads(place, &fetch);
+        let read = |place: &Place, _: &mut _| reads.threads(place, &fetch);
         match self.with_all_entries(shard, group, request, read).await? {
             Ok(found) => Ok(found),
             Err(node_reply::Reply::Threads(found)) => Ok(found),
@@ -93,12 +97,17 @@ impl NodePort {
         shard: &Shard,
         group: &GroupId,
         request: node_request::Request,
-        read: impl Fn(&Place) -> Result<T, Fault>,
+        read: impl Fn(&Place, &mut ArchivedEntries) -> Result<T, Fault>,
     ) -> Result<Result<T, node_reply::Reply>, Fault> {
         let read_router = &self.read_router;
-        let here = || read_router.read_locally(shard, group, &read).map(Ok);
+        let here = |archived: &mut _| {
+            read_router.read_locally(shard, group, |place| read(place, archived))
+        };
         if read_router.is_up_to_date(shard, group)? && read_router.has_all_entries(shard, group)? {
-            return here();
+            match self.archive.read(*group, &here).await {
+                Err(fault) if fault.code == Code::NotHere => {}
+                result => return result.map(Ok),
+            }
         }
         match read_router.ask(shard, group, request).await {
             Ok(reply) => Ok(Err(reply)),
@@ -106,7 +115,10 @@ impl NodePort {
             Err(fault)
                 if is_unreachable(&fault) && read_router.has_usable_copy(shard, group)? =>
             {
-                here()
+                match here(&mut ArchivedEntries::default()) {
+                    Err(local) if local.code == Code::NotHere => Err(fault),
+                    result => result.map(Ok),
+                }
             }
             Err(fault) => Err(fault),
         }

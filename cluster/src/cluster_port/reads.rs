@@ -125,15 +125,12 @@ impl NodePort {
             shard: shard.id.0,
             as_voter: true,
             late: false,
+            with_archive: true,
             expiry,
         });
         let read_router = &self.read_router;
         let answer = match read_router.from_home(shard, group, request.clone()).await? {
-            None => match read_router.read_locally(shard, group, |place| {
-                read_router
-                    .reads
-                    .unexpired_log(place, range, expiry.as_ref())
-            }) {
+            None => match self.local_log(shard, group, range, expiry.as_ref()).await {
                 Err(fault) if self.should_ask_others(shard, group, &range, &fault).await? => {
                     // A request for a single entry does not need a whole block.
                     if fault.code == Code::NotHere
@@ -156,6 +153,23 @@ impl NodePort {
             node_reply::Reply::Log(slice) => Ok(slice.into()),
             _ => Err(Code::Internal.into()),
         }
+    }
+
+    async fn local_log(
+        &self,
+        shard: &Shard,
+        group: &GroupId,
+        range: LogRange,
+        expiry: Option<&ExpiryCheck>,
+    ) -> Result<LogPage, Fault> {
+        let (read_router, reads) = (&self.read_router, &self.read_router.reads);
+        let read = |archived: &mut _| {
+            read_router.read_locally(shard, group, |place| match read_router.votes(shard.id) {
+                true => reads.whole_log(place, &range, expiry, archived),
+                false => reads.unexpired_log(place, range, expiry),
+            })
+        };
+        self.archive.read(*group, read).await
     }
 
     /// Whether a period hides entries of the group. Only a copy that has them knows which.

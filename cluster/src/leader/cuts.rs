@@ -18,9 +18,11 @@ use folkmoot_ports::events::{Consumers, PUSH};
 use folkmoot_ports::restored;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
-use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
+use folkmoot_storage::{Keyspace, Read, Store, StoreError, keys, log};
 use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
-use folkmoot_wire::proto::{Command, CutLog, Head, HomePhase, MetaState, Retention, RetentionHold};
+use folkmoot_wire::proto::{
+    Command, CutLog, Head, HomePhase, MetaState, Retention, RetentionHold, StoredHome,
+};
 use folkmoot_wire::{GroupId, ShardId, expiry};
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -37,7 +39,7 @@ use schedule::Schedule;
 /// Groups whose commands can share a proposal.
 const GROUPS: usize = 16;
 /// Heads that a scan reads at once.
-const HEADS: usize = 500;
+pub(super) const HEADS: usize = 500;
 /// Commands for one group before the other groups have their turn.
 const STEPS: usize = 100;
 
@@ -45,7 +47,8 @@ const STEPS: usize = 100;
 #[derive(Debug)]
 pub struct CutProgress {
     /// Least time between two looks at a group.
-    every: Duration,
+    pub(super) every: Duration,
+    pub(super) purge_every: Duration,
     overdue_ms: Mutex<BTreeMap<ShardId, u64>>,
 }
 
@@ -54,6 +57,7 @@ impl CutProgress {
     pub(crate) fn new(purge_every: Duration) -> Self {
         Self {
             every: purge_every.min(CUT_EVERY),
+            purge_every,
             overdue_ms: Mutex::default(),
         }
     }
@@ -73,6 +77,7 @@ impl CutProgress {
 }
 
 /// Cuts the logs of one shard.
+#[derive(Clone)]
 pub(crate) struct Cuts {
     pub(crate) voter: LocalReplica,
     pub(crate) deadlines: watch::Sender<BTreeSet<GroupId>>,
@@ -317,10 +322,7 @@ impl Cuts {
 
     /// The plan for a group, and the head that it is for.
     fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head), StoreError> {
-        let home = match self.voter.extent.kept().moves {
-            true => home_record(&*self.store, round.shard.id, &group)?,
-            false => None,
-        };
+        let home = self.home(&group)?;
         match home.as_ref().map_or(HomePhase::Here, |home| home.phase()) {
             HomePhase::Here => {}
             HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving => {
@@ -332,14 +334,7 @@ impl Cuts {
         let Some(head) = log::read_head(&keyspace, &group)? else {
             return Ok((Plan::Rest, Head::default()));
         };
-        let first_owed = || {
-            let mut first = None;
-            for start in self.starts_of_hooks()? {
-                let missing = first_missing(&keyspace, &group, &head, home.as_ref(), start)?;
-                first = first.into_iter().chain(missing).min();
-            }
-            Ok(first)
-        };
+        let first_owed = || self.first_owed(&keyspace, &group, &head, home.as_ref());
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
         let plan = planner.plan(first_owed)?;
@@ -348,6 +343,30 @@ impl Cuts {
             true => Ok((Plan::Rest, head)),
             false => Ok((plan, head)),
         }
+    }
+
+    /// `None`: the group has never moved.
+    pub(super) fn home(&self, group: &GroupId) -> Result<Option<StoredHome>, StoreError> {
+        match self.voter.extent.kept().moves {
+            true => home_record(&*self.store, self.voter.id, group),
+            false => Ok(None),
+        }
+    }
+
+    /// The first entry that a hook lacks.
+    pub(super) fn first_owed(
+        &self,
+        read: &dyn Read,
+        group: &GroupId,
+        head: &Head,
+        home: Option<&StoredHome>,
+    ) -> Result<Option<u64>, StoreError> {
+        let mut first = None;
+        for start in self.starts_of_hooks()? {
+            let missing = first_missing(read, group, head, home, start)?;
+            first = first.into_iter().chain(missing).min();
+        }
+        Ok(first)
     }
 
     /// Where a new leader would continue for each hook. Notifications about expired messages are

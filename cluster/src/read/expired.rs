@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use folkmoot_storage::Place;
+use folkmoot_storage::{Place, archive};
+use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
@@ -13,7 +14,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
-use crate::read::local_reads::LocalReads;
+use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::Page;
 
 /// The entries of a copy that readers do not get.
@@ -21,6 +22,9 @@ use crate::read::log_proof::Page;
 pub(super) struct Hidden {
     /// The floor that a cut would set now, if it is higher than that of the copy.
     pub(super) floor: Option<Floor>,
+    /// The last expired entry of the archive. It is above `floor` if it is within a part, because
+    /// only the object has its chain.
+    in_archive: u64,
     /// The newest entry is an expired message. It stays, without its text.
     pub(super) newest: bool,
     /// Entries of the group can expire.
@@ -31,6 +35,14 @@ pub(super) struct Hidden {
 }
 
 impl Hidden {
+    /// The last entry that is left out; 0: none.
+    pub(super) fn last(&self) -> u64 {
+        self.floor
+            .as_ref()
+            .map_or(0, |floor| floor.seq)
+            .max(self.in_archive)
+    }
+
     /// Whether an entry above the floor is a message that has expired by its own time.
     pub(super) fn has_import(&self, entry: &SealedEntry) -> bool {
         self.imports.is_some()
@@ -120,8 +132,34 @@ impl LocalReads {
         } else if last > begins {
             // The copy begins late, and everything before it is older still.
             hidden.floor = head.before_first().cloned();
+        } else if head.has_archive() {
+            let (after, last) = (head.floor_seq(), head.seq_before_stored());
+            hidden.in_archive = expiry::last_expired(after, last, |seq| {
+                Ok::<_, Fault>(
+                    period.has_expired(&self.archived_position(place, seq)?, check.now_ms),
+                )
+            })?;
+            let border = match hidden.in_archive {
+                seq if seq == after || seq == last => seq,
+                seq => self.part_with(place, seq + 1)?.after(),
+            };
+            if border > after {
+                hidden.floor = Some(self.part_with(place, border)?.end());
+            }
         }
         Ok(hidden)
+    }
+
+    fn part_with(&self, place: &Place, seq: u64) -> Result<Part, Fault> {
+        let part = archive::part_with(&place.keyspace(&*self.store), &place.group, seq);
+        Ok(part.map_err(storage)?.ok_or(Code::NotHere)?)
+    }
+
+    fn archived_position(&self, place: &Place, seq: u64) -> Result<EntryHeader, Fault> {
+        Ok(self
+            .part_with(place, seq)?
+            .position(seq)
+            .ok_or(Code::NotHere)?)
     }
 
     /// Erases the texts in a page that belong to messages before `first`, or to expired imports.
@@ -138,7 +176,10 @@ impl LocalReads {
         let mut expired = BTreeSet::new();
         if hidden.is_limited {
             let edited = page.entries().filter_map(SealedEntry::edited_message);
-            for message in edited.filter(|seq| *seq >= first).collect::<BTreeSet<_>>() {
+            for message in edited
+                .filter(|seq| *seq >= first && !head.is_archived(*seq))
+                .collect::<BTreeSet<_>>()
+            {
                 if message <= head.seq_before_first() {
                     let detail = format!("the copy on this node starts after entry {message}");
                     return Err(Fault::new(Code::NotHere, detail));
@@ -196,6 +237,9 @@ impl LocalReads {
         let (period, _) = self.period(place, &head, check)?;
         if !period.is_limited() || message > head.seq {
             return Ok(false);
+        }
+        if head.is_archived(message) {
+            return Ok(period.has_expired(&self.archived_position(place, message)?, check.now_ms));
         }
         // Everything before the first entry of the copy is older still.
         let seq = message.max(head.seq_before_first() + 1);

@@ -112,6 +112,7 @@ impl ReadRouter {
             max_bytes: limits::PAGE_BYTES as u32,
             shard: shard.id.0,
             as_voter: true,
+            with_archive: true,
             ..FetchLog::default()
         });
         match self.ask(shard, group, request).await {

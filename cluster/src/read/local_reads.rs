@@ -145,7 +145,7 @@ impl LocalReads {
     /// When the store fails.
     pub fn has_all_entries(&self, place: &Place) -> Result<bool, Fault> {
         let head = self.full_head(place)?;
-        Ok(head.is_none_or(|head| head.seq_before_first() == head.floor_seq()))
+        Ok(head.is_none_or(|head| head.seq_before_first() == head.seq_before_stored()))
     }
 
     /// Reads one row.

@@ -1,25 +1,30 @@
 //! Reads pages of a log: the entries of the local copy and, when this copy starts late, older
-//! entries that were fetched from the home.
+//! entries that were fetched from the home or loaded from the archive.
 
 use folkmoot_ports::{LogRange, refusal};
-use folkmoot_storage::Place;
-use folkmoot_wire::page::LogPage;
+use folkmoot_storage::{Place, archive, log};
+use folkmoot_wire::page::{LogPage, Run};
 use folkmoot_wire::proto::{
-    Covers, ExpiryCheck, FetchLog, Head, LogSlice, MemberAuthority, MemberStatus, row,
+    Covers, ExpiryCheck, FetchLog, Floor, Head, LogSlice, MemberAuthority, MemberStatus, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
+use crate::read::archived_entries::{ArchivedEntries, not_loaded};
 use crate::read::entry_cache::{Found, MissingBlock, Source};
 use crate::read::expired::Hidden;
 use crate::read::local_reads::{LocalReads, storage};
-use crate::read::log_proof::{Page, ProofError};
+use crate::read::log_proof::{self, Page, ProofError};
 
 /// How to treat the part of a range that is older than the local copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum OlderPart {
     /// It is missing.
     Missing,
+    /// The same for another copy, which does not get what is archived.
+    Unarchived,
+    /// A voter loads it from the archive.
+    Archived,
     /// It may be missing, because the entries are for another copy that starts late.
     Optional,
     /// It was fetched from the home, and is in the cache.
@@ -61,6 +66,74 @@ impl LocalReads {
         self.page(place, &range, OlderPart::Missing, check)
     }
 
+    /// The same at a voter, with the archive.
+    pub(crate) fn whole_log(
+        &self,
+        place: &Place,
+        range: &LogRange,
+        check: Option<&ExpiryCheck>,
+        archived: &mut ArchivedEntries,
+    ) -> Result<LogPage, Fault> {
+        again_after_cut(|| {
+            let mut wanted = self.wanted(place, range, OlderPart::Archived, check)?;
+            let found = match wanted.head.is_archived(wanted.page.after + 1) {
+                true => self.archived(place, &mut wanted, archived)?,
+                false => self.proven(place, &wanted.head, &wanted.page)?,
+            };
+            self.shown(place, wanted, found)
+        })
+    }
+
+    /// The entries of a page that are in one part.
+    fn archived(
+        &self,
+        place: &Place,
+        wanted: &mut Wanted,
+        archived: &mut ArchivedEntries,
+    ) -> Result<Found, Fault> {
+        let (page, snapshot) = (&wanted.page, self.store.snapshot());
+        let (first, last) = page.wanted();
+        // An empty page needs an entry too, for the chain before it.
+        let nearest = if page.backward {
+            last.max(first)
+        } else {
+            first
+        };
+        let rows = archive::part_and_recalls(&place.keyspace(&*snapshot), &place.group, nearest);
+        let rows = rows.map_err(storage)?.ok_or(Code::NotHere)?;
+        let (part, _) = &rows;
+        let (from, to) = (first.max(part.after() + 1), last.min(part.last));
+        let loaded = (from..=to.max(from)).filter_map(|seq| archived.get(&rows, seq));
+        let (chains, entries): (Vec<_>, Vec<_>) = loaded.unzip();
+        if !archived.missing.is_empty() {
+            return Err(not_loaded());
+        }
+        let all = Run::new(from, &entries);
+        let run = match all.fitting(page.max_bytes, page.backward) {
+            _ if first > last => Run::new(from, &[]),
+            run if run.is_empty() => all.part(nearest, nearest + 1),
+            run => run,
+        };
+        let chain_before = chains.into_iter().nth((run.first() - from) as usize);
+        let chain_before = chain_before.ok_or(Code::Internal)?;
+        wanted.gone &= run.first() == page.after + 1;
+        if let Some(last) = part.position(wanted.hidden.last())
+            && last.seq + 1 == run.first()
+        {
+            wanted.hidden.floor = Some(Floor {
+                seq: last.seq,
+                count: last.count,
+                at_all: last.at_all,
+                chain: chain_before.clone(),
+            });
+        }
+        Ok(Found {
+            from: run.first(),
+            chain_before,
+            runs: vec![run],
+        })
+    }
+
     /// The blocks that have to be fetched before [`LocalReads::older`] can answer.
     ///
     /// # Errors
@@ -93,34 +166,29 @@ impl LocalReads {
         before: OlderPart,
         check: Option<&ExpiryCheck>,
     ) -> Result<LogPage, Fault> {
-        match self.read_page(place, range, before, check) {
-            // A cut may have overtaken the read.
-            Err(fault) if fault.code == Code::NotHere => {
-                self.read_page(place, range, before, check)
-            }
-            page => page,
-        }
+        again_after_cut(|| {
+            let wanted = self.wanted(place, range, before, check)?;
+            let found = match before {
+                OlderPart::Fetched => self.cache.remembered(&place.group, &wanted.page),
+                _ => Some(self.proven(place, &wanted.head, &wanted.page)?),
+            };
+            self.shown(place, wanted, found.ok_or(Code::NotHere)?)
+        })
     }
 
-    fn read_page(
-        &self,
-        place: &Place,
-        range: &LogRange,
-        before: OlderPart,
-        check: Option<&ExpiryCheck>,
-    ) -> Result<LogPage, Fault> {
+    /// The page with these entries, as the reader gets them.
+    fn shown(&self, place: &Place, wanted: Wanted, found: Found) -> Result<LogPage, Fault> {
         let Wanted {
             head,
             page,
             gone,
             hidden,
             first,
-        } = self.wanted(place, range, before, check)?;
-        let found = match before {
-            OlderPart::Fetched => self.cache.remembered(&place.group, &page),
-            _ => Some(self.proven(place, &head, &page)?),
-        };
-        let found = found.ok_or(Code::NotHere)?;
+        } = wanted;
+        let is_missing = found.end() == found.from && page.after + 1 < page.before;
+        if is_missing && self.was_replaced(place, &head) {
+            return Err(Code::NotHere.into());
+        }
         let erases_newest = hidden.newest && found.end() > head.seq;
         let shown = Head {
             floor: hidden.floor.clone().or(head.floor.clone()),
@@ -168,7 +236,7 @@ impl LocalReads {
             return Err(Code::NotHere.into());
         };
         let hidden = self.hidden(place, &head, check)?;
-        let floor = (hidden.floor.as_ref()).map_or(head.floor_seq(), |floor| floor.seq);
+        let floor = hidden.last().max(head.floor_seq());
         let (page, gone) = bounded(&head, floor, range, authority.visible_from, before)?;
         if page.after > head.seq {
             // Another replica may have this entry.
@@ -206,51 +274,81 @@ impl LocalReads {
             group: &place.group,
             head,
         };
-        self.cache.read(&source, page).map_err(|why| match why {
+        (self.cache.read(&source, page)).map_err(|why| self.unproven(place, head, why))
+    }
+
+    /// The same past the cache, which can be behind a recall. Also returns the seq up to which the
+    /// entries obey all recalls.
+    pub(crate) fn uncached(&self, place: &Place, page: &Page) -> Result<(LogSlice, u64), Fault> {
+        let snapshot = self.store.snapshot();
+        let (read, group) = (place.keyspace(&*snapshot), &place.group);
+        let head = log::read_head(&read, group).map_err(storage)?;
+        let head = head.filter(|head| head.seq_before_first() <= page.after);
+        let head = head.ok_or(Code::NotHere)?;
+        let proven = log_proof::read(&read, &self.cluster, group, &head, page);
+        let proven = proven.map_err(|why| self.unproven(place, &head, why))?;
+        let slice = LogSlice {
+            group: group.to_bytes(),
+            chain_before: proven.chain_before,
+            entries: proven.entries,
+            ..LogSlice::default()
+        };
+        Ok((slice, head.seq))
+    }
+
+    fn unproven(&self, place: &Place, head: &Head, why: ProofError) -> Fault {
+        match why {
             ProofError::Store(error) => storage(error),
-            ProofError::Damaged { .. } if self.was_replaced(place, head) => {
-                Code::NotHere.into()
-            }
+            ProofError::Damaged { .. } if self.was_replaced(place, head) => Code::NotHere.into(),
             ProofError::Damaged { seq } => {
                 self.damaged.add(*place, seq);
-                let detail = format!("entry {seq} is corrupt on this node, which fetches a correct copy from another node");
+                let detail = format!(
+                    "entry {seq} is corrupt on this node, which fetches a correct copy from another node"
+                );
                 Fault::new(Code::NotHere, detail)
             }
-        })
+        }
     }
 
     /// Whether the copy was discarded, or replaced by a newer one, since its head was read.
-    fn was_replaced(&self, place: &Place, head: &Head) -> bool {
+    pub(super) fn was_replaced(&self, place: &Place, head: &Head) -> bool {
         let now = self.full_head(place).ok().flatten().unwrap_or_default();
         now.seq < head.seq || now.seq_before_first() != head.seq_before_first()
     }
 
-    /// Answers a request of another node for entries.
+    /// Answers a request of another node for stored entries.
     ///
     /// # Errors
     /// As [`LocalReads::log`].
     pub fn fetch_log(&self, place: &Place, fetch: &FetchLog) -> Result<LogSlice, Fault> {
-        let reader = match fetch.reader.len() {
-            0 => None,
-            _ => Some(
-                UserId::from_slice(&fetch.reader)
-                    .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?,
-            ),
-        };
-        let range = LogRange {
-            after: fetch.after,
-            before: fetch.before,
-            limit: fetch.limit,
-            max_bytes: fetch.max_bytes as usize,
-            backward: fetch.backward,
-            reader,
-        };
         let before = match fetch.late {
             true => OlderPart::Optional,
-            false => OlderPart::Missing,
+            false => OlderPart::Unarchived,
         };
-        let page = self.page(place, &range, before, fetch.expiry.as_ref());
+        let page = self.page(place, &range_of(fetch)?, before, fetch.expiry.as_ref());
         page.map(LogSlice::from)
+    }
+}
+
+/// What another node asks for.
+pub(crate) fn range_of(fetch: &FetchLog) -> Result<LogRange, Fault> {
+    let reader = (!fetch.reader.is_empty()).then(|| UserId::from_slice(&fetch.reader));
+    Ok(LogRange {
+        after: fetch.after,
+        before: fetch.before,
+        limit: fetch.limit,
+        max_bytes: fetch.max_bytes as usize,
+        backward: fetch.backward,
+        reader: (reader.transpose())
+            .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?,
+    })
+}
+
+/// Repeats a read that a cut may have overtaken.
+pub(super) fn again_after_cut<T>(mut read: impl FnMut() -> Result<T, Fault>) -> Result<T, Fault> {
+    match read() {
+        Err(fault) if fault.code == Code::NotHere => read(),
+        result => result,
     }
 }
 
@@ -275,7 +373,16 @@ fn bounded(
         backward: range.backward,
     };
     let begins = head.seq_before_first();
-    if begins > floor && before != OlderPart::Fetched {
+    let floor = match before {
+        OlderPart::Unarchived | OlderPart::Optional => floor.max(head.seq_before_stored()),
+        _ => floor,
+    };
+    if before == OlderPart::Archived && begins == head.seq_before_stored() {
+        // The newest entries must not depend on the bucket.
+        if begins > floor && range.backward && end > begins {
+            page.after = page.after.max(begins);
+        }
+    } else if begins > floor && before != OlderPart::Fetched {
         let left_out = before == OlderPart::Optional;
         if left_out || range.backward {
             page.after = page.after.max(begins);

@@ -1,29 +1,61 @@
 //! Reads messages, threads and the user directory from the store of this node.
 
 use folkmoot_chat::directory_place;
-use folkmoot_storage::{Place, Table, keys, log, messages, threads, value};
+use folkmoot_storage::{Place, Table, archive, keys, log, messages_from, threads, value};
 use folkmoot_wire::proto::{
     FetchMessages, FetchThreads, LookUpUser, Messages, SealedEntry, StoredUser, Threads,
 };
 use folkmoot_wire::{Code, Fault};
 
+use crate::read::archived_entries::{ArchivedEntries, not_loaded};
 use crate::read::local_reads::{LocalReads, storage};
+use crate::read::log_pages::again_after_cut;
 
 impl LocalReads {
     /// Reads single messages or a thread.
     ///
     /// # Errors
-    /// When the store fails.
+    /// When the store fails. `not_here` when one of them is archived.
     pub fn messages(&self, place: &Place, fetch: &FetchMessages) -> Result<Messages, Fault> {
+        self.all_messages(place, fetch, &mut ArchivedEntries::default())
+    }
+
+    /// The same at a voter, with the archive.
+    pub(crate) fn all_messages(
+        &self,
+        place: &Place,
+        fetch: &FetchMessages,
+        archived: &mut ArchivedEntries,
+    ) -> Result<Messages, Fault> {
+        again_after_cut(|| self.read_messages(place, fetch, archived))
+    }
+
+    fn read_messages(
+        &self,
+        place: &Place,
+        fetch: &FetchMessages,
+        archived: &mut ArchivedEntries,
+    ) -> Result<Messages, Fault> {
         let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
         let head = self.full_head(place)?.unwrap_or_default();
         let hidden = self.hidden(place, &head, fetch.expiry.as_ref())?;
         let last_hidden = match hidden.newest {
             true => head.seq,
-            false => hidden.floor.as_ref().map_or(0, |floor| floor.seq),
+            false => hidden.last(),
         };
         let visible_from = fetch.visible_from.max(last_hidden + 1);
-        let mut found = messages(&*self.store, place, wanted, visible_from).map_err(storage)?;
+        let (mut snapshot, mut is_whole) = (None, true);
+        let found = messages_from(&*self.store, (place, &head), wanted, visible_from, |seq| {
+            let read = snapshot.get_or_insert_with(|| self.store.snapshot());
+            let rows = archive::part_and_recalls(&place.keyspace(&**read), &place.group, seq)?;
+            let entry = rows.and_then(|rows| archived.get(&rows, seq));
+            is_whole &= entry.is_some();
+            Ok(entry.map(|(_, entry)| entry))
+        });
+        let mut found = found.map_err(storage)?;
+        if !is_whole || self.was_replaced(place, &head) {
+            return Err(not_loaded());
+        }
         let header = |entry: &SealedEntry| entry.decode_header().unwrap_or_default();
         let expired = found
             .entries

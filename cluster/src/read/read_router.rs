@@ -169,7 +169,7 @@ impl ReadRouter {
         Ok(self.may_answer(shard.id, group, here.as_ref()))
     }
 
-    /// Whether the local copy has every entry that still exists.
+    /// Whether the local copy has every entry that its home stores.
     ///
     /// # Errors
     /// As [`ReadRouter::here`].
@@ -192,7 +192,7 @@ impl ReadRouter {
 
     /// Whether this node is a voter with a complete replica. A replica that is still learning,
     /// or that was removed from the voters, does not count.
-    fn votes(&self, shard: ShardId) -> bool {
+    pub(crate) fn votes(&self, shard: ShardId) -> bool {
         let placement = self.view.placement();
         let placed = placement.shard(shard);
         placed.is_some_and(|placed| placed.voters.contains(&self.peers.me()))

@@ -18,6 +18,7 @@ use tokio::sync::watch;
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
 use crate::health::snapshot_verifier::{Keeps, SnapshotVerifier};
+use crate::leader::archiver::Archiver;
 use crate::leader::cuts::Cuts;
 use crate::leader::event_stream::EventStream;
 use crate::leader::ledger_tasks::LedgerTasks;
@@ -320,6 +321,8 @@ impl Reconciler {
         self.shared.local_replicas.insert(voter);
         self.tasks.spawn(splitter.run(stop.clone()));
         self.tasks.spawn(collector.run(stop.clone()));
+        self.tasks
+            .spawn(Archiver::new(&cuts, &self.shared).run(stop.clone()));
         self.tasks.spawn(cuts.run(stop.clone()));
         self.tasks.spawn(raiser.run(stop.clone()));
         self.tasks.spawn(rehomer.run(stop.clone()));

@@ -255,7 +255,7 @@ impl RpcServer {
             node_request::Request::FetchLog(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let slice = self.shared.reads.fetch_log(&shard.place(group), &fetch);
+                let slice = self.shared.fetch_log(shard.place(group), &fetch).await;
                 self.unless_moved(&shard, &group, slice.map(node_reply::Reply::Log))
             }
             node_request::Request::FetchRows(fetch) => {
@@ -289,7 +289,7 @@ impl RpcServer {
                 let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
                 let (shard, group) = self.asked(fetch.shard, &wanted.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let found = self.shared.reads.messages(&shard.place(group), &fetch);
+                let found = self.shared.fetch_messages(shard.place(group), &fetch).await;
                 self.unless_moved(&shard, &group, found.map(node_reply::Reply::Messages))
             }
             node_request::Request::FetchThreads(fetch) => {

@@ -1,0 +1,126 @@
+//! Moves old entries into the bucket, at a shard's leader, and writes parts anew that have recalled or
+//! expired ones. A cluster that never had an archive does no work for this.
+
+mod parts;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::restored;
+use folkmoot_storage::{Keyspace, keys, log};
+use folkmoot_wire::limits::retention::SCAN_EVERY_MS;
+use folkmoot_wire::proto::ArchiveSetting;
+use folkmoot_wire::{Fault, expiry};
+use futures_util::{StreamExt, stream};
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+
+use super::cuts::{Cuts, HEADS};
+use crate::read::local_reads::storage;
+use crate::shared::Shared;
+use parts::{Failure, GroupParts};
+
+/// Groups of a shard that wait for the bucket at the same time.
+const GROUPS: usize = 4;
+
+pub(crate) struct Archiver {
+    cuts: Cuts,
+    shared: Arc<Shared>,
+}
+
+impl Archiver {
+    pub(crate) fn new(cuts: &Cuts, shared: &Arc<Shared>) -> Self {
+        Self {
+            cuts: cuts.clone(),
+            shared: Arc::clone(shared),
+        }
+    }
+
+    /// Runs until the replica ends.
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        let _ = stop.run_until_cancelled(self.work()).await;
+    }
+
+    async fn work(&self) {
+        let mut retry = self.cuts.progress.every;
+        loop {
+            self.wait_for_other_setting(None).await;
+            self.cuts.voter.raft.wait_until_leading().await;
+            let Some(setting) = self.setting() else {
+                continue;
+            };
+            let ms = Some(setting.after_ms).filter(|ms| (1..SCAN_EVERY_MS).contains(ms));
+            let every = Duration::from_millis(ms.unwrap_or(SCAN_EVERY_MS));
+            let every = every.min(self.cuts.progress.purge_every);
+            let pause;
+            // Each failed write may leave an object behind, so the pauses grow.
+            (pause, retry) = match Box::pin(self.scan()).await {
+                Ok(true) => continue,
+                Ok(false) => (every, self.cuts.progress.every),
+                Err(fault) => {
+                    tracing::warn!(shard = self.cuts.voter.id.0, %fault, "cannot update the archive: the entries stay where they are until the next attempt");
+                    (retry.min(every), (retry * 2).min(every))
+                }
+            };
+            let _ = timeout(pause, self.wait_for_other_setting(Some(setting))).await;
+        }
+    }
+
+    /// `None` also in a restored cluster until it goes live: it may be a trial.
+    fn setting(&self) -> Option<ArchiveSetting> {
+        let placement = self.shared.view.placement();
+        let state = Some(placement.state()).filter(|state| !restored::is_paused(state))?;
+        state.retention.as_ref()?.archive.clone()
+    }
+
+    async fn wait_for_other_setting(&self, known: Option<ArchiveSetting>) {
+        let mut view = self.shared.view.watch();
+        // This task keeps the sender alive.
+        while self.setting() == known && view.changed().await.is_ok() {}
+    }
+
+    /// Looks at all groups of the shard. Returns whether there is more to do at once.
+    async fn scan(&self) -> Result<bool, Fault> {
+        let (placement, voter) = (self.shared.view.placement(), &self.cuts.voter);
+        let Some(shard) = placement.shard(voter.id) else {
+            return Ok(false);
+        };
+        let (slots, sizes) = (voter.extent.slots(), self.shared.archive.sizes);
+        let (mut from, to) = keys::slots::range(shard.region, slots.0, slots.1);
+        let (mut has_more, mut failure) = (false, None);
+        loop {
+            let keyspace = Keyspace::new(&*self.shared.store, shard.region);
+            let heads = log::heads_in(&keyspace, &from, &to, HEADS).map_err(storage)?;
+            let Some((last, _)) = heads.last() else {
+                return failure.filter(|_| !has_more).map_or(Ok(has_more), Err);
+            };
+            from = keys::successor(&shard.place(*last).key());
+            let mut updates = Vec::new();
+            for (group, head) in heads {
+                let is_long = head.seq >= head.seq_before_stored() + sizes.least + sizes.newest;
+                if expiry::can_expire(&group) && (is_long || head.has_archive()) {
+                    let parts = GroupParts {
+                        cuts: &self.cuts,
+                        shared: &self.shared,
+                        shard,
+                        group,
+                    };
+                    updates.push(parts.update());
+                }
+            }
+            let mut updates = stream::iter(updates).buffer_unordered(GROUPS);
+            while let Some(result) = updates.next().await {
+                match result {
+                    Ok(more) => has_more |= more,
+                    Err(Failure::Bucket(fault)) => return Err(fault),
+                    Err(Failure::Group(fault)) => failure = Some(fault),
+                }
+                tokio::task::yield_now().await;
+            }
+            if !voter.raft.status().is_leader {
+                return Ok(true);
+            }
+            tokio::task::yield_now().await;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+//! The object of a part: a `LogSlice` with `group`, `chain_before` and `entries`, in one frame of zstd.
+
+use bytes::Bytes;
+use folkmoot_chat::cut_plan::CUT_BYTES;
+use folkmoot_wire::proto::LogSlice;
+use prost::Message;
+
+const LEVEL: i32 = 3;
+/// More than any part has before it is compressed, in bytes.
+const PLAIN_MAX: u64 = 2 * CUT_BYTES as u64;
+
+pub(super) fn encode(slice: &LogSlice) -> Option<Bytes> {
+    let plain = slice.encode_to_vec();
+    let mut object = vec![0; zstd_safe::compress_bound(plain.len())];
+    let size = zstd_safe::compress(&mut object[..], &plain, LEVEL).ok()?;
+    object.truncate(size);
+    Some(object.into())
+}
+
+/// `None`: the bytes are no such object.
+#[must_use]
+pub fn decode(object: &[u8]) -> Option<LogSlice> {
+    let size = zstd_safe::get_frame_content_size(object).ok()?;
+    let mut plain = vec![0; size.filter(|size| *size <= PLAIN_MAX)? as usize];
+    zstd_safe::decompress(&mut plain[..], object).ok()?;
+    // From a slice, so that no entry keeps the whole part in memory.
+    LogSlice::decode(&plain[..]).ok()
+}
