@@ -2,7 +2,7 @@
 //! with the same deliveries and writes; two seeds must differ.
 
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, FIRST_WITH_CALLS, Plan};
+use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan};
 use folkmoot_tests::sim::run::{Campaign, campaign, run, run_twice};
 use folkmoot_tests::sim::sometimes::State;
 use folkmoot_tests::sim::trace::difference;
@@ -80,6 +80,35 @@ fn one_device_answers_bans_end_seats_and_all_calls_end() {
         State::SeatUnconfirmed,
     ] {
         assert!(history.counts.states[state.name()] > 0, "{state:?}");
+    }
+}
+
+/// The first seed has periods and timers, and the second one holds and erasures.
+#[test]
+fn an_archive_loses_nothing_and_keeps_no_recalled_text() {
+    let asked = Campaign {
+        from: FIRST_WITH_ARCHIVE,
+        count: 2,
+        once: std::env::var_os("FULL_SIZE").is_none(),
+        ..Campaign::default()
+    };
+    let summary = campaign(&asked, |history| {
+        if !history.findings.is_empty() {
+            eprint!("{}", failure::short_report(history));
+        }
+    });
+    assert_eq!((summary.seeds, summary.violations), (asked.count, 0));
+    for state in [
+        State::PartAdded,
+        State::PartReplaced,
+        State::ArchivedRecalled,
+        State::ArchiveRead,
+        State::BucketFailed,
+        State::ObjectDamaged,
+        State::LogCut,
+        State::PersonErased,
+    ] {
+        assert!(summary.counts.states[state.name()] > 0, "{state:?}");
     }
 }
 

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, FIRST_WITH_CALLS, Plan};
+use folkmoot_tests::sim::plan::{Cut, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan};
 use folkmoot_tests::sim::report::{json, table};
 use folkmoot_tests::sim::run::{Campaign, History, campaign, elapsed};
 use tracing_subscriber::EnvFilter;
@@ -34,6 +34,9 @@ struct Options {
     /// Take the seeds with calls, which begin at 1000000000
     #[arg(long, conflicts_with = "encrypted")]
     calls: bool,
+    /// Take the seeds with an archive, which begin at 2000000000
+    #[arg(long, conflicts_with_all = ["encrypted", "calls"])]
+    archive: bool,
     /// Print the plan of each seed: all faults with their times
     #[arg(long)]
     plan: bool,
@@ -90,9 +93,14 @@ fn main() -> anyhow::Result<ExitCode> {
     if let Some(names) = &options.mutants {
         return mutants(names);
     }
+    let first = match (options.calls, options.archive) {
+        (true, _) => FIRST_WITH_CALLS,
+        (_, true) => FIRST_WITH_ARCHIVE,
+        _ => 0,
+    };
     let asked = Campaign {
-        from: match options.calls && options.from < FIRST_WITH_CALLS {
-            true => FIRST_WITH_CALLS + options.from,
+        from: match options.from < first {
+            true => first + options.from,
             false => options.from,
         },
         count: options.seeds,

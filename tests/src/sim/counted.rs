@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_client::{GroupId, UserId};
 use folkmoot_storage::{Place, Read, log};
-use folkmoot_wire::proto::{EntryHeader, HiddenRange, Kind, row};
+use folkmoot_wire::proto::{EntryHeader, HiddenRange, Kind, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{hiding, limits};
 
@@ -17,6 +17,7 @@ use super::world::World;
 
 /// Unread entries, those that mention everybody, and those that mention the user.
 type Counts = (u64, u64, u64);
+type ByGroup = BTreeMap<GroupId, Counts>;
 
 /// A person whose unread counts differ from the data of the homes.
 pub async fn wrong(
@@ -44,12 +45,14 @@ pub async fn wrong(
             let group = GroupId::from_slice(&count.group).ok()?;
             Some((group, (count.unread, count.at_all, count.mentions)))
         });
-        let told: BTreeMap<GroupId, Counts> = counts.collect();
+        let told: ByGroup = counts.collect();
         if told.values().any(|counts| counts.2 > 0) {
             person.sometimes.saw(State::Mentioned);
         }
-        let wanted = wanted(world, user, homes);
-        if unknown > 0 || told != wanted {
+        let whole = wanted(world, user, homes, true);
+        let wanted = wanted(world, user, homes, false);
+        let is_right = told == wanted || (whole != wanted && is_between(&told, &wanted, &whole));
+        if unknown > 0 || !is_right {
             return Some(format!(
                 "person {} received the unread counts {told:?} and {unknown} unknown groups instead of {wanted:?}",
                 person.id
@@ -59,11 +62,22 @@ pub async fn wrong(
     None
 }
 
+/// Mentions and recalls of archived messages need not count, so each number has two bounds.
+fn is_between(told: &ByGroup, stored: &ByGroup, whole: &ByGroup) -> bool {
+    let fits = |count: u64, a: u64, b: u64| (a.min(b)..=a.max(b)).contains(&count);
+    told.keys().chain(stored.keys()).all(|group| {
+        let [told, a, b] =
+            [told, stored, whole].map(|all| all.get(group).copied().unwrap_or_default());
+        fits(told.0, a.0, b.0) && fits(told.1, a.1, b.1) && fits(told.2, a.2, b.2)
+    })
+}
+
 fn wanted(
     world: &World,
     user: UserId,
     homes: &BTreeMap<GroupId, Home>,
-) -> BTreeMap<GroupId, Counts> {
+    with_archive: bool,
+) -> ByGroup {
     let disk_of = |group: &GroupId| {
         let home = homes.get(group)?;
         let placement = quiet::placement(world)?;
@@ -89,20 +103,30 @@ fn wanted(
         .filter_map(|group| {
             let (home, disk) = disk_of(&group)?;
             let hidden = deleted.get(&(user, group)).map_or(&[][..], Vec::as_slice);
-            let counts = counts(disk, home, user, hidden)?;
+            let entries = match with_archive {
+                true => quiet::whole_log(world, disk, &home.place),
+                false => quiet::entries(disk, &home.place),
+            };
+            let counts = counts(disk, home, &entries, user, hidden)?;
             Some((group, counts)).filter(|(_, counts)| counts.0 > 0)
         })
         .collect()
 }
 
-fn counts(disk: &dyn Read, home: &Home, user: UserId, hidden: &[HiddenRange]) -> Option<Counts> {
+fn counts(
+    disk: &dyn Read,
+    home: &Home,
+    entries: &[(u64, SealedEntry)],
+    user: UserId,
+    hidden: &[HiddenRange],
+) -> Option<Counts> {
     let Place { group, .. } = home.place;
     let row = log::read_row(&home.place.keyspace(disk), &group, &RowKey::Cursor(user));
     let cursor = match row.ok()?.and_then(|row| row.value) {
         Some(row::Value::Cursor(cursor)) => cursor,
         _ => Default::default(),
     };
-    let headers = quiet::entries(disk, &home.place).into_iter();
+    let headers = entries.iter();
     let headers = headers.filter_map(|(_, sealed)| sealed.decode_header().ok());
     let headers: Vec<EntryHeader> = headers.collect();
     let recalls = headers.iter().filter(|h| h.kind() == Kind::Recall);

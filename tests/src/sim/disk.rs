@@ -185,6 +185,9 @@ impl Store for Disk {
         if let Some(secrets) = &self.oracle.secrets {
             secrets.write(self.machine, &kept);
         }
+        if let Some(archive) = &self.oracle.archive {
+            archive.look(&kept);
+        }
         self.oracle.holds.look(&kept);
         self.oracle.retention.look(self.machine, &kept);
         let raft = |op: &Op| {

@@ -166,7 +166,7 @@ impl Expiring {
     }
 }
 
-fn entry(kind: Kind, body: &impl Message) -> Append {
+pub(super) fn entry(kind: Kind, body: &impl Message) -> Append {
     Append {
         kind: kind as i32,
         body: body.encode_to_vec().into(),
@@ -211,7 +211,11 @@ pub(super) async fn propose(
     port.propose(group, op).await.map(drop)
 }
 
-async fn insist(port: &dyn ClusterPort, group: GroupId, append: Append) -> anyhow::Result<()> {
+pub(super) async fn insist(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    append: Append,
+) -> anyhow::Result<()> {
     let mut result = Ok(());
     for _ in 0..ATTEMPTS {
         result = propose(port, group, append.clone()).await;

@@ -12,6 +12,7 @@
 //! | [`expiring`], [`moderated`] | operators with limits, holds, word lists and erasures |
 //! | `encrypted`, [`diary`] | the people and checks of the histories with encrypted conversations |
 //! | [`calls`] | the people and forwarders of the histories with calls |
+//! | [`bucket`], [`archiving`] | the bucket, the writers and the readers of the histories with an archive |
 //! | [`faults`], [`schedule`], [`suffering`], [`lies`] | the faults, their times, and their effects |
 //! | [`oracle`] | the observers; among them [`book`]: requests and answers, [`talk`]: network traffic |
 //! | [`quiet`] | waits for the end of everything under way |
@@ -23,7 +24,9 @@
 //! Two runs of a seed must not differ, so nothing in here may use a clock except
 //! tokio's, randomness except [`draw`]'s, or a map without an order.
 
+pub mod archiving;
 pub mod book;
+pub mod bucket;
 pub mod calls;
 pub mod clock;
 mod counted;

@@ -8,7 +8,7 @@ use folkmoot_crdt::mutants::{Mutant, take_out};
 use parking_lot::Mutex;
 
 use super::findings::Finding;
-use super::plan::{FIRST_WITH_CALLS, Plan, seeds};
+use super::plan::{FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan, seeds};
 use super::run::run;
 
 /// A mutant must be noticed within this many seeds.
@@ -34,6 +34,14 @@ const OF_CALLS: &[Mutant] = &[
     Mutant::SeatNeedsHome,
 ];
 
+/// Only histories with an archive can show these.
+const OF_ARCHIVE: &[Mutant] = &[
+    Mutant::PartReadBack,
+    Mutant::PartChecked,
+    Mutant::PartRecalls,
+    Mutant::PartUpToDate,
+];
+
 /// The result for a mutant.
 pub struct Tried {
     pub mutant: Mutant,
@@ -55,6 +63,7 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
         take_out(Some(*mutant));
         let from = match OF_CALLS.contains(mutant) {
             true => FIRST_WITH_CALLS,
+            false if OF_ARCHIVE.contains(mutant) => FIRST_WITH_ARCHIVE,
             false => 0,
         };
         let caught = hunt(from, OF_ENCRYPTION.contains(mutant));

@@ -124,9 +124,14 @@ pub fn network(oracle: &Oracle, weather: Arc<Weather>) -> SimNet {
         book,
         leases,
         secrets,
+        stamps,
         ..
     } = oracle.clone();
-    let talk = Talk::new(oracle.findings.under("clocks"), oracle.sometimes.clone());
+    let talk = Talk::new(
+        oracle.findings.under("clocks"),
+        oracle.sometimes.clone(),
+        stamps,
+    );
     let lanes = Lanes::new(oracle.sometimes.clone());
     let observe = move |delivery: &Delivery<'_>| {
         trace.delivery(delivery);

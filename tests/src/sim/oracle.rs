@@ -5,11 +5,14 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use super::book::Book;
+use super::bucket::Bucket;
 use super::calls::Forwarders;
 use super::diary::Diary;
 use super::findings::Findings;
 use super::invariants::appenders::Appenders;
+use super::invariants::archive::Archive;
 use super::invariants::calls::Bans;
+use super::invariants::clocks::GivenStamps;
 use super::invariants::cursors::Cursors;
 use super::invariants::events::Events;
 use super::invariants::holds::Holds;
@@ -35,6 +38,9 @@ pub struct Oracle {
     pub leases: Arc<Leases>,
     pub retention: Arc<Retention>,
     pub texts: Arc<Texts>,
+    pub stamps: Arc<GivenStamps>,
+    /// Only in histories with an archive.
+    pub archive: Option<Arc<Archive>>,
     /// Only in histories with encrypted conversations.
     pub secrets: Option<Arc<Secrets>>,
     pub diary: Diary,
@@ -59,6 +65,10 @@ impl Oracle {
         let forwarders = plan.has_calls().then(|| {
             let bans = Bans::new(findings.under("seats"), sometimes.clone());
             Arc::new(Forwarders::new(bans, sometimes.clone(), diary.clone()))
+        });
+        let archive = plan.has_archive().then(|| {
+            let bucket = Bucket::new(plan.seed, sometimes.clone(), diary.clone());
+            Arc::new(Archive::new(bucket, findings.clone(), sometimes.clone()))
         });
         Self {
             trace: Arc::new(Trace::new()),
@@ -85,6 +95,8 @@ impl Oracle {
             )),
             holds: Arc::default(),
             texts: Arc::default(),
+            stamps: Arc::default(),
+            archive,
             secrets,
             diary,
             forwarders,

@@ -206,10 +206,17 @@ const ENCRYPTED_EVERY: u64 = 13;
 pub const ENCRYPTING_PEOPLE: usize = 6;
 const ENCRYPTING_STEPS: usize = 30;
 
-/// The seeds from this one on have calls, and nothing else.
+/// A billion seeds from this one on have calls, and nothing else.
 pub const FIRST_WITH_CALLS: u64 = 1_000_000_000;
 /// The most calls of one conversation during the faults.
 const CALLING_STEPS: usize = 4;
+
+/// The seeds from this one on are like the first ones, and their old entries move into a bucket.
+pub const FIRST_WITH_ARCHIVE: u64 = 2_000_000_000;
+
+fn has_calls(seed: u64) -> bool {
+    (FIRST_WITH_CALLS..FIRST_WITH_ARCHIVE).contains(&seed)
+}
 
 fn is_encrypted(seed: u64) -> bool {
     seed < FIRST_WITH_CALLS && seed % ENCRYPTED_EVERY == FIRST_ENCRYPTED
@@ -277,7 +284,7 @@ impl Plan {
         };
         let (people, steps) = match is_encrypted(seed) {
             true => (ENCRYPTING_PEOPLE, ENCRYPTING_STEPS),
-            false if seed >= FIRST_WITH_CALLS => (3, CALLING_STEPS),
+            false if has_calls(seed) => (3, CALLING_STEPS),
             false => (3, STEPS),
         };
         Self {
@@ -314,7 +321,13 @@ impl Plan {
     /// Whether its people make calls in conversations of their own, and do not talk in `groups`.
     #[must_use]
     pub fn has_calls(&self) -> bool {
-        self.seed >= FIRST_WITH_CALLS
+        has_calls(self.seed)
+    }
+
+    /// Whether its nodes have a bucket.
+    #[must_use]
+    pub fn has_archive(&self) -> bool {
+        self.seed >= FIRST_WITH_ARCHIVE
     }
 
     /// Number of people.
@@ -336,6 +349,7 @@ impl Plan {
         Duration::from_mins(match (self.has_calls(), self.is_encrypted()) {
             (true, _) => 40,
             (_, true) => 15,
+            _ if self.has_archive() => 20,
             _ => 10,
         })
     }

@@ -331,6 +331,17 @@ pub fn all_homes(world: &World) -> Vec<(GroupId, Home)> {
     homes
 }
 
+/// The same homes, each with the disk of that voter.
+#[must_use]
+pub fn home_disks(world: &World) -> Vec<(Home, &dyn Read)> {
+    let placement = placement(world).unwrap_or_default();
+    let with_disk = |(_, home): (GroupId, Home)| {
+        let disk = home_disk(world, placement.shard(home.shard)?)?;
+        Some((home, disk))
+    };
+    all_homes(world).into_iter().filter_map(with_disk).collect()
+}
+
 /// Groups that a disk stores for a shard.
 pub(super) fn held(disk: &dyn Read, shard: &Shard) -> Vec<(GroupId, Head)> {
     let (from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
@@ -343,6 +354,21 @@ pub(super) fn held(disk: &dyn Read, shard: &Shard) -> Vec<(GroupId, Head)> {
 pub fn entries(disk: &dyn Read, place: &Place) -> Vec<(u64, SealedEntry)> {
     let keyspace = place.keyspace(disk);
     log::read_entries(&keyspace, &place.group, 0, 0, usize::MAX, usize::MAX).unwrap_or_default()
+}
+
+/// The same on a voter's disk, after the archived ones as readers may get them. The check of the parts
+/// reports an archive that cannot be read.
+#[must_use]
+pub fn whole_log(world: &World, disk: &dyn Read, place: &Place) -> Vec<(u64, SealedEntry)> {
+    let archived = world
+        .bucket
+        .as_ref()
+        .and_then(|bucket| bucket.archived(disk, place).ok());
+    let archived = archived
+        .into_iter()
+        .flatten()
+        .map(|it| (it.seq, it.current));
+    archived.chain(entries(disk, place)).collect()
 }
 
 /// The users in a group's rows on a disk.

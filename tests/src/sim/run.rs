@@ -12,15 +12,16 @@ use parking_lot::Mutex;
 use tokio::runtime::{Builder, RngSeed};
 use tokio::time::{Instant, timeout};
 
+use super::archiving::Archiving;
 use super::book::Outcome;
 use super::expiring::Expiring;
 use super::findings::Finding;
 use super::invariants::{End, backup, sessions};
 use super::moderated::Moderated;
 use super::oracle::Oracle;
-use super::plan::{Cut, FIRST_WITH_CALLS, Plan, seeds};
+use super::plan::{Cut, Plan, seeds};
 use super::raw::Watchers;
-use super::sometimes::{Counts, FAULTS, OF_CALLS, State};
+use super::sometimes::{Counts, FAULTS, OF_ARCHIVE, OF_CALLS, State};
 use super::suffering::Suffering;
 use super::trace::{Event, difference};
 use super::weather::Weather;
@@ -37,7 +38,8 @@ pub struct History {
     pub hash: String,
     pub events: Vec<Event>,
     pub findings: Vec<Finding>,
-    /// What the people did, if they make calls or their conversations are encrypted.
+    /// What the people did, if they make calls or their conversations are encrypted; or the calls
+    /// of the bucket.
     pub diary: String,
     /// How often each fault and each interesting state occurred.
     pub counts: Counts,
@@ -162,6 +164,8 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     let Crowd { people, groups } = workload::gather(plan, &world, oracle)
         .await
         .context("the people")?;
+    let archiving = Archiving::start(&world, oracle, &groups).await;
+    let archiving = archiving.context("the archive")?;
     let expiring = Expiring::start(plan.seed, &world, &oracle.retention).await;
     let expiring = expiring.context("the expiring groups")?;
     let mut moderated = None;
@@ -175,9 +179,17 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         groups: Arc::clone(&groups),
     };
     let busy = workload::start(crowd, plan.steps, &world.weather);
-    let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
+    let ids: Vec<_> = match &archiving {
+        Some(archiving) => archiving.moving(),
+        None => groups.iter().map(|group| group.id).collect(),
+    };
     let suffering = Suffering::new(&mut world, oracle, &ids, expiring, moderated.as_mut());
+    let suffering = suffering.with_archiving(archiving);
     suffering.all(&plan.faults).await.context("the faults")?;
+    // People would wait for lost entries until the end.
+    if oracle.archive.as_ref().is_some_and(|it| it.has_findings()) {
+        return Ok(());
+    }
     let mut people = Vec::new();
     for person in busy {
         people.push(person.await.context("a person")?);
@@ -195,17 +207,30 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     for _ in world.lies.iter().filter(|lie| !lie.stands(&world)) {
         oracle.sometimes.saw(State::LieMended);
     }
+    if let Some(archive) = &oracle.archive {
+        archive.check_parts(&world);
+        // The other checks need whole logs.
+        if archive.has_findings() {
+            return Ok(());
+        }
+    }
     let mut end = End::new(&world, oracle, &groups);
     end.check();
     if let Some(moderated) = &moderated {
         moderated.check(&end);
     }
-    backup::check(&world, oracle);
+    // It looks for messages only in a store.
+    if !plan.has_archive() {
+        backup::check(&world, oracle);
+    }
     let findings = oracle.findings.under("bumps");
     watchers.check(&world, &mut people, &findings).await;
     oracle.retention.all_expire(&world).await;
     if let Some(moderated) = &moderated {
         moderated.end_hold(&world, oracle).await?;
+    }
+    if let Some(archive) = &oracle.archive {
+        Box::pin(archive.check_healed(&world, &ids)).await;
     }
     sessions::check(&world, &people, &watchers, oracle).await;
     Ok(())
@@ -288,6 +313,8 @@ pub struct Summary {
     has_all_kinds: bool,
     /// Whether these are the histories with calls, which have states of their own.
     has_calls: bool,
+    /// The same for those with an archive.
+    has_archive: bool,
 }
 
 /// With this many seeds, everything should occur.
@@ -295,6 +322,7 @@ pub const ENOUGH: u64 = 100;
 
 impl Summary {
     fn new(asked: &Campaign) -> Self {
+        let first = Plan::of(asked.from);
         Self {
             seeds: 0,
             violations: 0,
@@ -303,15 +331,18 @@ impl Summary {
             counts: Counts::none(),
             hashes: BTreeMap::new(),
             has_all_kinds: !asked.encrypted,
-            has_calls: asked.from >= FIRST_WITH_CALLS,
+            has_calls: first.has_calls(),
+            has_archive: first.has_archive(),
         }
     }
 
     /// Faults and states that never occurred although there were enough seeds.
     #[must_use]
     pub fn never(&self) -> Vec<&'static str> {
-        let is_due =
-            |name: &&str| FAULTS.contains(name) || name.starts_with(OF_CALLS) == self.has_calls;
+        let is_due = |name: &&str| {
+            let kind = (name.starts_with(OF_CALLS), name.starts_with(OF_ARCHIVE));
+            FAULTS.contains(name) || kind == (self.has_calls, self.has_archive)
+        };
         match self.has_all_kinds && self.seeds >= ENOUGH {
             true => self.counts.never().into_iter().filter(is_due).collect(),
             false => Vec::new(),

@@ -76,7 +76,7 @@ async fn look(
     while let Ok(Some(_)) = timeout(STILL, view.next()).await {}
     let placement = quiet::placement(world)?;
     let disk = home_disk(world, placement.shard(home.shard)?)?;
-    let mut wanted = at_home(disk, home);
+    let mut wanted = at_home(world, disk, home);
     wanted.retain(|seq, _| !is_hidden(&deleted, *seq));
     let wrong = differs(&view, &wanted)?;
     Some(format!("person {} sees in {id}: {wrong}", person.id))
@@ -123,8 +123,8 @@ fn is_message(kind: Kind) -> bool {
 }
 
 /// The messages of a group according to its log and rows.
-fn at_home(disk: &dyn Read, home: &Home) -> BTreeMap<u64, Shown> {
-    let entries = quiet::entries(disk, &home.place).into_iter();
+fn at_home(world: &World, disk: &dyn Read, home: &Home) -> BTreeMap<u64, Shown> {
+    let entries = quiet::whole_log(world, disk, &home.place).into_iter();
     let entries = entries.filter_map(|(_, sealed)| Some((sealed.decode_header().ok()?, sealed)));
     let entries: Vec<(EntryHeader, SealedEntry)> = entries.collect();
     let recalls = entries

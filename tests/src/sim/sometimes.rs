@@ -167,10 +167,20 @@ states! {
     SeatBanned = "calls: a ban ended a seat";
     /// The node was cut off, and never heard of the ban.
     SeatUnconfirmed = "calls: a seat ended minutes after a ban";
+    PartAdded = "archive: entries moved into a part";
+    /// It lost texts that were recalled, or entries that had expired.
+    PartReplaced = "archive: a part got a new object";
+    ArchivedRecalled = "archive: an archived entry was recalled";
+    ArchiveRead = "archive: a reader got an archived page";
+    BucketFailed = "archive: a call of the bucket failed or hung";
+    ObjectDamaged = "archive: the bucket lost or altered an object";
+    OlderObject = "archive: the bucket returned an older object";
 }
 
 /// The beginning of the names of the states that only histories with calls reach.
 pub const OF_CALLS: &str = "calls: ";
+/// The same for the histories with an archive.
+pub const OF_ARCHIVE: &str = "archive: ";
 
 /// Kinds of faults that must occur if there are enough seeds.
 pub const FAULTS: &[&str] = &[

@@ -10,6 +10,7 @@ use folkmoot_storage::Crash;
 use folkmoot_wire::GroupId;
 use tokio::time::{Instant, sleep, sleep_until};
 
+use super::archiving::Archiving;
 use super::expiring::{self, Expiring};
 use super::faults::{Fault, Planned};
 use super::invariants::bounds;
@@ -31,6 +32,7 @@ pub struct Suffering<'a> {
     operator: Operator<'a>,
     expiring: Option<Expiring>,
     moderated: Option<&'a mut Moderated>,
+    archiving: Option<Archiving>,
     /// Faults that have begun and not ended.
     now: Vec<Fault>,
     /// Machines with a failing disk.
@@ -60,6 +62,7 @@ impl<'a> Suffering<'a> {
             operator: Operator::new(oracle, groups),
             expiring,
             moderated,
+            archiving: None,
             now: Vec::new(),
             disks: BTreeSet::new(),
             cut: BTreeSet::new(),
@@ -69,12 +72,19 @@ impl<'a> Suffering<'a> {
         }
     }
 
+    /// With the writers and readers of an archive.
+    #[must_use]
+    pub fn with_archiving(self, archiving: Option<Archiving>) -> Self {
+        Self { archiving, ..self }
+    }
+
     /// Injects all faults, until the last one has ended.
     ///
     /// # Errors
     /// If a node does not start again.
     pub async fn all(mut self, faults: &[Planned]) -> anyhow::Result<()> {
         let begin = Instant::now();
+        self.bucket_faults(true);
         for (at, fault, begins) in in_order(faults) {
             self.until(begin + at).await;
             bounds::check(self.world, &self.oracle.findings.under("bounds"));
@@ -89,11 +99,18 @@ impl<'a> Suffering<'a> {
             self.step_operators();
             self.operate().await?;
         }
+        self.bucket_faults(false);
         let over = Instant::now();
         while !self.operator.rests(over).await? {
             self.operate().await?;
         }
         Ok(())
+    }
+
+    fn bucket_faults(&self, has_faults: bool) {
+        if let Some(bucket) = &self.world.bucket {
+            bucket.set_faults(has_faults);
+        }
     }
 
     async fn operate(&mut self) -> anyhow::Result<()> {
@@ -157,6 +174,9 @@ impl<'a> Suffering<'a> {
     }
 
     fn step_operators(&mut self) {
+        if let Some(archiving) = &mut self.archiving {
+            archiving.step(self.world);
+        }
         if let Some(expiring) = &mut self.expiring {
             expiring.step(self.world);
         }
@@ -234,6 +254,8 @@ impl<'a> Suffering<'a> {
             return;
         }
         let unsynced = machine.crash(crash).await;
+        let findings = self.oracle.findings.under("clocks");
+        self.oracle.stamps.check_bound(machine, &findings);
         if unsynced > 0 && crash == Crash::LoseUnsynced {
             self.oracle.sometimes.saw(State::LostUnsynced);
         }

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use folkmoot_client::Code;
 use folkmoot_transport::sim::{Delivered, Delivery};
@@ -13,6 +14,7 @@ use parking_lot::Mutex;
 use prost::Message;
 
 use super::findings::Findings;
+use super::invariants::clocks::GivenStamps;
 use super::sometimes::{Sometimes, State};
 use super::workload::PAGE;
 
@@ -22,16 +24,18 @@ pub struct Talk {
     sometimes: Sometimes,
     /// The last stamp that each node gave to each device.
     stamps: Mutex<BTreeMap<(IpAddr, IpAddr), u64>>,
+    given: Arc<GivenStamps>,
 }
 
 impl Talk {
     /// A new observer.
     #[must_use]
-    pub fn new(findings: Findings, sometimes: Sometimes) -> Self {
+    pub fn new(findings: Findings, sometimes: Sometimes, given: Arc<GivenStamps>) -> Self {
         Self {
             findings,
             sometimes,
             stamps: Mutex::default(),
+            given,
         }
     }
 
@@ -108,6 +112,7 @@ impl Talk {
     /// Checks that the stamps of a node rise, also across restarts.
     fn stamp(&self, delivery: &Delivery<'_>, stamp: u64) {
         let way = (delivery.from.ip(), delivery.to.ip());
+        self.given.note(way.0, stamp);
         if let Some(before) = self.stamps.lock().insert(way, stamp) {
             self.findings.check(before < stamp, || {
                 format!("{} gives {stamp:016x} after {before:016x}", way.0)

@@ -51,13 +51,17 @@ async fn read_all(
     };
     let mut unread = None;
     for (group, inbox) in inbox.groups {
-        let log = headers(world, homes.get(&group)?)?;
+        let home = homes.get(&group)?;
+        let log = headers(world, home)?;
+        let archived = log.partition_point(|header| home.head.is_archived(header.seq));
         for thread in inbox.threads.iter().filter(|thread| !thread.off) {
             let wanted = unread_replies(&log, thread);
-            if thread.unread as usize != wanted {
+            // Archived replies need not count.
+            let least = unread_replies(&log[archived..], thread);
+            if !(least..=wanted).contains(&(thread.unread as usize)) {
                 return Some(format!("{thread:?} of {group} has {wanted} unread replies"));
             }
-            if wanted > 0 {
+            if thread.unread > 0 {
                 person.sometimes.saw(State::UnreadReply);
                 let handle = client.group(group);
                 let marked = handle.mark_thread_read(thread.root, thread.last).await;
@@ -71,7 +75,7 @@ async fn read_all(
 fn headers(world: &World, home: &Home) -> Option<Vec<EntryHeader>> {
     let placement = quiet::placement(world)?;
     let disk = home_disk(world, placement.shard(home.shard)?)?;
-    let entries = quiet::entries(disk, &home.place).into_iter();
+    let entries = quiet::whole_log(world, disk, &home.place).into_iter();
     entries
         .map(|(_, entry)| entry.decode_header().ok())
         .collect()

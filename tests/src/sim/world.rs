@@ -13,6 +13,7 @@ use folkmoot_wire::proto::{JoinReply, JoinRequest};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
+use super::bucket::Bucket;
 use super::clock::SimClock;
 use super::disk::Disk;
 use super::draw::{self, Draw};
@@ -31,6 +32,8 @@ pub struct World {
     pub net: SimNet,
     pub weather: Arc<Weather>,
     pub machines: Vec<Machine>,
+    /// Only in histories with an archive.
+    pub bucket: Option<Arc<Bucket>>,
     /// The start of the history.
     pub start: Instant,
     pub(super) plan: Plan,
@@ -50,6 +53,12 @@ pub struct WorldParts<'a> {
     pub start: Instant,
 }
 
+impl WorldParts<'_> {
+    fn bucket(&self) -> Option<Arc<Bucket>> {
+        Some(Arc::clone(&self.oracle.archive.as_ref()?.bucket))
+    }
+}
+
 impl World {
     /// Founds a cluster and joins all other machines to it.
     ///
@@ -59,6 +68,7 @@ impl World {
         let (tell, failed) = mpsc::unbounded_channel();
         let mut world = Self {
             machines: machines(plan, &parts, &tell),
+            bucket: parts.bucket(),
             net: parts.net,
             weather: parts.weather,
             start: parts.start,
@@ -195,6 +205,7 @@ fn machines(
                 events: Arc::clone(&parts.oracle.events),
                 leases: Arc::clone(&parts.oracle.leases),
                 forwarders: parts.oracle.forwarders.clone(),
+                bucket: parts.bucket(),
                 seed: plan.seed,
                 shape: plan.shape,
                 // A fast disk, one that is slower than its region's network, or a slow

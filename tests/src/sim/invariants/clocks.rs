@@ -2,16 +2,44 @@
 //! the machines do. Timestamps beyond the drift limit are refused.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
+use folkmoot_cluster::environment::Stamps;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Batch, Op, Read, Table};
 use folkmoot_wire::{MessageId, limits};
+use parking_lot::Mutex;
 
 use super::End;
 use crate::sim::findings::Findings;
+use crate::sim::machine::Machine;
 
 /// The key in [`Table::Node`] of the upper limit for a node's timestamps.
 const BOUND: &[u8] = b"hlc_bound";
+
+/// The highest stamp that each node has given to a client.
+#[derive(Default)]
+pub struct GivenStamps(Mutex<BTreeMap<IpAddr, u64>>);
+
+impl GivenStamps {
+    /// Notes a stamp of the node with this address.
+    pub fn note(&self, node: IpAddr, stamp: u64) {
+        let mut all = self.0.lock();
+        let highest = all.entry(node).or_default();
+        *highest = stamp.max(*highest);
+    }
+
+    /// Checks that the limit which has survived a crash covers these stamps. Otherwise only a restart
+    /// with a clock that went back would show its loss, and few histories have one.
+    pub fn check_bound(&self, machine: &Machine, findings: &Findings) {
+        let given = self.0.lock().get(&machine.ip).copied().unwrap_or(0);
+        let bound = Stamps::bound(&machine.disk.below_checkpoints());
+        let (index, bound) = (machine.index, bound.map_or(0, |bound| bound.as_u64()));
+        findings.check(given <= bound, || {
+            format!("machine {index} gave {given:016x}, and restarts after {bound:016x}")
+        });
+    }
+}
 
 /// Checks a batch before it is written: the upper limit for a machine's timestamps
 /// never decreases.

@@ -97,6 +97,12 @@ fn has_recall(end: &End<'_>, act: &Act) -> bool {
         .any(|header| header.kind() == Kind::Recall)
 }
 
+/// An archived message can be recalled, but not edited.
+fn may_be_archived(end: &End<'_>, act: &Act) -> bool {
+    let log = end.logs.get(&act.group);
+    act.kind == Kind::Edit && log.is_some_and(|log| log.head.has_archive())
+}
+
 /// A permanent refusal needs a reason that the log shows.
 fn fair(end: &End<'_>, users: &Users, act: &Act, code: Code) -> Result<(), String> {
     let user = users.get(&act.who).copied();
@@ -114,7 +120,10 @@ fn fair(end: &End<'_>, users: &Users, act: &Act, code: Code) -> Result<(), Strin
         // Messages from before a departure may be invisible now.
         // A recalled message cannot be edited.
         Code::TargetNotFound => {
-            ever(Standing::Left) || ever(Standing::Banned) || has_recall(end, act)
+            ever(Standing::Left)
+                || ever(Standing::Banned)
+                || has_recall(end, act)
+                || may_be_archived(end, act)
         }
         Code::Conflict => act.raw,
         // Nobody edits a poll or a red packet, or recalls one that contains money.

@@ -6,6 +6,7 @@ use folkmoot_wire::proto::Kind;
 use folkmoot_wire::{GroupId, UserId};
 
 use super::End;
+use crate::sim::quiet;
 use crate::sim::world::World;
 
 /// What the name, the `sub` and each text of the author with this number contain.
@@ -14,8 +15,8 @@ pub fn trace_of(author: usize) -> String {
     format!("trace-of-author-{author}")
 }
 
-/// Where a running node still has something of this author. Raft logs are left to the tests with real
-/// files.
+/// Where a running node, or an object that a row names, still has something of this author. Raft logs
+/// are left to the tests with real files.
 #[must_use]
 pub fn remains(world: &World, author: usize) -> Option<String> {
     let trace = trace_of(author);
@@ -45,7 +46,18 @@ pub fn remains(world: &World, author: usize) -> Option<String> {
             }
         }
     }
-    None
+    let bucket = world.bucket.as_ref()?;
+    quiet::home_disks(world)
+        .into_iter()
+        .find_map(|(home, disk)| {
+            let mut archived = bucket.archived(disk, &home.place).ok()?.into_iter();
+            let found =
+                archived.find(|it| has_trace(&it.stored.header) || has_trace(&it.stored.body))?;
+            let (seq, group) = (found.seq, home.place.group);
+            Some(format!(
+                "an object has author {author} in entry {seq} of {group}"
+            ))
+        })
 }
 
 /// Checks the sweep of `swept`, who wrote the first message in each of their groups before it, and that

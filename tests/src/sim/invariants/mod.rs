@@ -3,6 +3,7 @@
 
 pub mod answers;
 pub mod appenders;
+pub mod archive;
 pub mod backup;
 pub mod bounds;
 pub mod calls;
@@ -49,7 +50,7 @@ use super::sometimes::Sometimes;
 use super::workload::Made;
 use super::world::World;
 
-/// The log of a group, as its home stores it.
+/// The log of a group, from the store of its home and from the bucket.
 pub struct Log {
     /// The place of the log in the home's store.
     pub place: Place,
@@ -92,7 +93,7 @@ impl<'a> End<'a> {
             let Some(disk) = disk.and_then(|shard| quiet::home_disk(world, shard)) else {
                 continue;
             };
-            let entries: Vec<SealedEntry> = quiet::entries(disk, &place)
+            let entries: Vec<SealedEntry> = quiet::whole_log(world, disk, &place)
                 .into_iter()
                 .map(|(_, entry)| entry)
                 .collect();

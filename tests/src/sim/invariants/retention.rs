@@ -322,6 +322,10 @@ async fn shown(
     };
     let recalled = page.entries().filter(is_recalled).count() as u64;
     let kept = head.count - head.floor.as_ref().map_or(0, |floor| floor.count) - recalled;
-    (unread != Some(kept))
-        .then(|| format!("node {node} counts {unread:?} of {kept} messages as unread"))
+    // A page ends with its part, and archived messages may count although they were recalled.
+    let is_right = match head.has_archive() {
+        true => unread.is_some_and(|unread| unread <= kept + recalled),
+        false => unread == Some(kept),
+    };
+    (!is_right).then(|| format!("node {node} counts {unread:?} of {kept} messages as unread"))
 }
