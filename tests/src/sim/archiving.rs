@@ -71,7 +71,10 @@ impl Archiving {
         let port = &*node.cluster.cluster_port;
         try_join_all(groups.iter().map(|group| fill(port, *group))).await?;
         let after_ms = draw.between(AGE_MS.0, AGE_MS.1).as_millis() as u64;
-        let change = Some(Change::Archive(ArchiveSetting { after_ms }));
+        let change = Some(Change::Archive(ArchiveSetting {
+            after_ms,
+            marker: 1,
+        }));
         let op = meta_command::Op::ChangeRetention(ChangeRetention { change });
         port.change_cluster(op).await?;
         let users = oracle.book.pages().users.clone();
