@@ -152,3 +152,18 @@ tests:
               summary: "a drops push notifications: too_many_users"
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#lost-notifications
       - { alertname: FolkmootPushDropped, eval_time: 40m, exp_alerts: [] }
+  - name: an archive that keeps failing alerts, and one failure does not
+    interval: 1m
+    input_series:
+      - series: folkmoot_archive_failures_total{instance="a",what="write"}
+        values: 0+1x30
+      - series: folkmoot_archive_failures_total{instance="a",what="read"}
+        values: 0x15 1x15
+    alert_rule_test:
+      - alertname: FolkmootArchiveFails
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { instance: a, what: write, severity: warning }
+            exp_annotations:
+              summary: "a cannot write the archive"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#the-archive-fails

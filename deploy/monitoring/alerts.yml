@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: "Nobody has checked the backup for {{ $value | humanizeDuration }}"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-backup-fails'
+      - alert: FolkmootArchiveFails
+        expr: increase(folkmoot_archive_failures_total[10m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot {{ $labels.what }} the archive"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-archive-fails'
       - alert: FolkmootFewFilesLeft
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) folkmoot_build_info
         for: 5m

@@ -1,5 +1,6 @@
 //! The names, descriptions and sources of all metrics.
 
+mod archive;
 mod calls;
 mod cases;
 mod health;
@@ -84,6 +85,7 @@ pub async fn render(running: &Running) -> String {
             counter!(SIGN_IN_FAILURES, "reason" => reason).absolute(count);
         }
         counter!(ACCOUNTS_CREATED).absolute(running.sign_in.tally.accounts());
+        archive::observe(&running.node);
         calls::observe(running);
         push::observe(&running.node);
         cases::observe(open_cases);

@@ -4,6 +4,7 @@
 //! its store in `db/`. On some nodes, it also has the key of the cluster's CA. Only the owner
 //! can read the keys and the store.
 
+mod archive;
 mod authority;
 mod calls;
 mod certificate;
@@ -40,6 +41,7 @@ use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
 use folkmoot_outgoing::Networks;
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::archive::PartSizes;
 use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::ledger::Ledger;
@@ -60,6 +62,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
+use crate::archive::bucket::Bucket;
 use crate::audit::AuditLog;
 use crate::backups::Backups;
 use crate::ballast::Ballast;
@@ -146,6 +149,8 @@ pub struct Running {
     /// How the last calls with each key of the HTTP API have ended.
     pub key_calls: Arc<CallLog<String>>,
     pub disk: DiskUsage,
+    /// The bucket of the archive; `None` without `s3_bucket`.
+    pub archive: Option<Arc<Bucket>>,
     pub backups: Arc<Backups>,
     pub erasures: Arc<Erasures>,
     /// The folder with pages that replace those in the program.
@@ -325,6 +330,7 @@ async fn open(
     let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
     let replace_after = config.number("replace_after")?;
     let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
+    let archive = archive::open(config, folder, &identity.cluster)?;
     let reserve = DiskReserve::new(folder.path(), config.reserve()?);
     let disk = DiskUsage {
         data: folder.path().to_owned(),
@@ -358,6 +364,8 @@ async fn open(
             ledger: ledger(config)?,
             opening_cents: config.number("opening_balance")?.into(),
             purge_every: Duration::from_secs(config.number("purge_every")?.max(1).into()),
+            archive_bucket: archive.clone().map(|bucket| bucket as _),
+            part_sizes: PartSizes::default(),
             raft: RaftOptions::default(),
             store,
             sums,
@@ -399,6 +407,7 @@ async fn open(
         },
     })
     .await?;
+    let collector = archive::start(&node.cluster, archive.clone(), folder);
     node.moderation.allow_calls(networks.clone())?;
     if identity.founder {
         folder.founded()?;
@@ -433,6 +442,7 @@ async fn open(
             reserve.watch(NodeId(identity.node), Arc::clone(&node)),
         )),
     ];
+    finding.extend(collector);
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
         finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));
@@ -488,6 +498,7 @@ async fn open(
         audit,
         key_calls: Arc::default(),
         disk,
+        archive,
         backups,
         erasures,
         web_files: config.optional("web_files").map(PathBuf::from),

@@ -43,7 +43,7 @@ impl DiskUsage {
         self.bytes(&from, &to)
     }
 
-    /// About how many bytes this node has of a group, without its files.
+    /// About how many bytes this node has of a group, without its files and its archive.
     pub fn group_bytes(&self, place: &Place) -> Result<u64, StoreError> {
         let (from, to) = keys::prefix_range(&place.key());
         self.bytes(&from, &to)
@@ -67,8 +67,8 @@ impl DiskUsage {
         Ok(sum)
     }
 
-    /// The conversations of these shards with the most entries, each with that number. Reads the
-    /// heads of all groups.
+    /// The conversations of these shards with the most entries outside the archive, each with that
+    /// number. Reads the heads of all groups.
     pub fn longest_logs(
         &self,
         shards: &[Shard],

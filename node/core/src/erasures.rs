@@ -17,6 +17,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::json;
 
+use crate::archive::bucket::setting_of;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::backups::Backups;
 use crate::node::Node;
@@ -43,6 +44,8 @@ const STAYS: [&str; 7] = [
     "backups, until they expire",
     "what has left the cluster: devices, hooks, exports, logs, and the disks of removed nodes",
 ];
+/// The same in a cluster with an archive.
+const STAYS_IN_ARCHIVE: &str = "former objects of the archive, for about seven weeks";
 
 /// What an erasure whose sweep has ended still waits for.
 #[derive(Debug, Default, Serialize)]
@@ -195,6 +198,10 @@ impl ErasureProof for Erasures {
         };
         // Again, because the backup may have begun or moved since.
         let is_noted = self.write_note(user, &sweep).await?;
+        let mut stays = STAYS.to_vec();
+        if setting_of(self.node.cluster.view.placement().state()).is_some() {
+            stays.push(STAYS_IN_ARCHIVE);
+        }
         let mut entry = Entry::new(Way::Machine, CERTIFICATE).target(user.to_string());
         entry.new = json!({
             "begun_ms": sweep.begun_ms,
@@ -202,7 +209,7 @@ impl ErasureProof for Erasures {
             "all_groups": sweep.all_groups,
             "purged_ms": purged_ms,
             "noted_in_backup": is_noted,
-            "stays": STAYS,
+            "stays": stays,
         });
         self.audit.certify(user.region(), entry).await.map(Some)
     }

@@ -4,6 +4,7 @@
 //! cluster, the edge and the QUIC listeners; the simulator runs it too.
 
 pub mod address_secrets;
+pub mod archive;
 pub mod audit;
 pub mod backups;
 mod ballast;

@@ -26,8 +26,8 @@ use super::signals::StopSignals;
 use super::views::text;
 use super::{start, table};
 
-/// The whole configuration of a copy, besides its folder and the issuer of its users. It reaches no
-/// bucket and no other system of the real cluster.
+/// The whole configuration of a copy, besides its folder and the issuer of its users. It only reads the
+/// archive, and reaches no other system of the real cluster.
 const OF_A_COPY: [(&str, &str); 8] = [
     ("listen", "127.0.0.1:0"),
     ("gossip", "127.0.0.1:0"),
@@ -243,6 +243,13 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     for problem in &files.problems {
         note!("Not restored: {problem}");
     }
+    let archive = restored_folder::check_archive(&config, folder, &plan).await;
+    let archive_problem = archive.err().map(|error| format!("{error:#}"));
+    if let Some(problem) = &archive_problem {
+        note!(
+            "The backup does not contain the archive, and {problem}. Nobody can read archived messages until the node gets that bucket or its replica, with the flags --s3-*"
+        );
+    }
     let file = folder.path().join(CONFIGURATION);
     if args.get_flag("json") {
         json_lines(&json!({
@@ -251,6 +258,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
             "config": file,
             "objects_of_files": files.count,
             "lost_files": files.problems,
+            "archive_problem": archive_problem,
         }))?;
     } else if !is_copy {
         out!(
@@ -276,11 +284,13 @@ fn unfinished(error: anyhow::Error) -> anyhow::Error {
     anyhow!("{error:#}. The restore is unfinished and must be run again")
 }
 
-/// Of the keys of the configuration, a copy takes only its folder and its admin port.
+/// Of the keys of the configuration, a copy takes only its folder, its admin port and the bucket of the
+/// archive.
 fn check_flags_of_copy(flags: &[(&str, String)]) -> anyhow::Result<()> {
     for (name, value) in flags {
         match *name {
             "data" => {}
+            name if name.starts_with("s3_") => {}
             "admin" => ensure!(
                 value
                     .parse::<SocketAddr>()
@@ -311,6 +321,10 @@ async fn configure(
     // A newer version may have dropped a key.
     keys.retain(|name, _| KEYS.iter().any(|key| key.name == name));
     if args.get_flag("beside") {
+        let mut bucket = keys.clone();
+        bucket.extend(given);
+        bucket.retain(|name, _| is_of_bucket(name) && !is_cleared(name));
+        restored_folder::lend_archive(folder, &bucket)?;
         keys.retain(|name, _| name == "issuer");
         keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
         keys.extend(

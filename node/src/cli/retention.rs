@@ -54,6 +54,14 @@ pub(super) fn command() -> Command {
         )
         .args(limits)
         .arg(
+            Arg::new("archive")
+                .long("archive")
+                .value_name("TIME")
+                .value_parser(seconds_or_off)
+                .conflicts_with_all(["enforce", "keep", "at-least", "dissolved"])
+                .help("Move messages of this age into `s3_bucket` for good, such as 90d; `off`: no further ones. Holds at once"),
+        )
+        .arg(
             Arg::new("enforce")
                 .long("enforce")
                 .action(ArgAction::SetTrue)
@@ -117,6 +125,14 @@ fn time_text(seconds: u64) -> String {
 }
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    if let Some(seconds) = args.get_one::<u64>("archive") {
+        let body = json!({ "archive_seconds": seconds });
+        let answer = api.post("/v1/retention/archive", &body).await?;
+        return match api.json {
+            true => json_lines(&answer),
+            false => print_archive(&answer),
+        };
+    }
     let given = LIMITS.iter().filter_map(|(name, field, _)| {
         Some(((*field).to_owned(), json!(args.get_one::<u64>(name)?)))
     });
@@ -141,12 +157,24 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
 }
 
+fn print_archive(answer: &Value) -> anyhow::Result<()> {
+    match answer["archive_seconds"].as_u64() {
+        None => out!("Archive: off"),
+        Some(0) => out!("Archive: off. The messages that have moved still need `s3_bucket`"),
+        Some(seconds) => out!(
+            "Archive: after {}, messages move into `s3_bucket`. The backup does not copy them",
+            time_text(seconds)
+        ),
+    }
+}
+
 fn print(answer: &Value) -> anyhow::Result<()> {
     let rows = LIMITS.map(|(name, field, _)| {
         let time = |state: &str| answer[state][field].as_u64().map(time_text);
         json!({ "limit": format!("--{name}"), "enforced": time("enforced"), "proposed": time("proposed") })
     });
     table::print(SHOWN, &rows)?;
+    print_archive(answer)?;
     let (expired, is_proposed) = (&answer["expired"], !answer["proposed"].is_null());
     out!(
         "{}: {} messages ({} entries) in {} groups; {} dissolved groups go as a whole. Holds keep what has expired in {} more groups",

@@ -81,6 +81,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             "Uploaded files do not move by themselves. Copy them to the new place while each node is stopped, or nobody can read them: see \"Uploaded files\" in the manual"
         );
     }
+    if let Some(warning) = answer["warning"].as_str() {
+        note!("{warning}");
+    }
     print(api, &answer)
 }
 

@@ -4,6 +4,7 @@ mod accounts;
 mod admin_login;
 mod api;
 mod app;
+mod archive;
 mod backups;
 mod bad_input;
 mod bots;

@@ -25,7 +25,7 @@ use super::people::{connect, make_group, runtime};
 const EXIF: &[u8] = b"MM\0\x2a\0\0\0\x08\0\x02\x01\x0f\0\x02\0\0\0\x0a\0\0\0\x26\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0SecretCam\0";
 
 /// A photo that is wider than high on disk, and is shown the other way.
-fn photo() -> Vec<u8> {
+pub fn photo() -> Vec<u8> {
     let colours = |x: u32, y: u32| Rgb([(x % 256) as u8, (y % 256) as u8, (x * y % 251) as u8]);
     let picture = RgbImage::from_fn(1_200, 800, colours);
     let mut bytes = Vec::new();

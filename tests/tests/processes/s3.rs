@@ -7,8 +7,9 @@ use std::time::Duration;
 use folkmoot_client::{Carrier, Post, Upload};
 use folkmoot_demo::ports;
 use folkmoot_demo::supervisor::Process;
+use folkmoot_object_store::{Bucket, Objects};
 use reqwest::{Method, StatusCode};
-use tokio::io::{AsyncReadExt, AsyncWriteExt, copy};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::watch;
 
@@ -95,8 +96,22 @@ impl S3 {
         answer.text().await.expect("a text")
     }
 
+    /// The bucket, for the test itself.
+    pub fn objects(&self) -> Objects {
+        let [key_id, secret] = self.key.clone();
+        let bucket = Bucket {
+            name: BUCKET.to_owned(),
+            endpoint: Some(self.at.clone()),
+            region: "us-east-1".to_owned(),
+            key_id,
+            secret,
+            ..Bucket::default()
+        };
+        Objects::in_bucket(&bucket).expect("an address")
+    }
+
     /// The flags of a node that reaches the server at this address.
-    fn flags(&self, at: &str) -> Vec<String> {
+    pub fn flags(&self, at: &str) -> Vec<String> {
         let [id, secret] = &self.key;
         [
             ("bucket", BUCKET),
@@ -157,6 +172,8 @@ fn files_in_a_folder_and_in_s3_are_read_everywhere() {
 pub enum Way {
     Slow,
     Refuses,
+    /// Bytes outside ASCII come back wrong, so headers stay right.
+    Garbles,
     /// The server takes requests and never answers.
     Silent,
 }
@@ -181,12 +198,24 @@ async fn pass(node: TcpStream, server: String, mut way: watch::Receiver<Way>) {
     };
     let (mut from, mut back) = node.into_split();
     let (mut answers, mut to) = server.into_split();
-    let answering = tokio::spawn(async move { copy(&mut answers, &mut back).await.map(|_| back) });
+    let way_back = way.clone();
+    let answering = tokio::spawn(async move {
+        let mut bytes = vec![0_u8; 64 * 1024];
+        while let count @ 1.. = answers.read(&mut bytes).await? {
+            if *way_back.borrow() == Way::Garbles {
+                for byte in &mut bytes[..count] {
+                    *byte ^= u8::from(!byte.is_ascii());
+                }
+            }
+            back.write_all(&bytes[..count]).await?;
+        }
+        std::io::Result::Ok(back)
+    });
     let mut bytes = vec![0; 64 * 1024];
     while let Ok(count @ 1..) = from.read(&mut bytes).await {
         let now = *way.borrow_and_update();
         match now {
-            Way::Slow => tokio::time::sleep(Duration::from_millis(5)).await,
+            Way::Slow | Way::Garbles => tokio::time::sleep(Duration::from_millis(5)).await,
             Way::Refuses => {
                 // Ends the answers, and takes their way back.
                 drop(to);

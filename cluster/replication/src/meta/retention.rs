@@ -4,8 +4,12 @@ use folkmoot_wire::limits::retention::{
     HELD_LEFT_GROUPS, HELD_USERS, HOLD_GROUPS, HOLD_NAME_MAX, HOLD_USERS, HOLDS,
 };
 use folkmoot_wire::proto::change_retention::Change;
-use folkmoot_wire::proto::{ChangeRetention, MetaState, Retention, RetentionHold, RetentionLimits};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry};
+use folkmoot_wire::proto::{
+    ArchiveSetting, ChangeRetention, MetaState, Retention, RetentionHold, RetentionLimits,
+};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, version};
+
+use super::checks::supports;
 
 /// Applies a change. Repeating it changes nothing.
 pub(super) fn change(
@@ -33,10 +37,32 @@ pub(super) fn change(
             check_people(&retention.holds)?;
         }
         Some(Change::EndHold(name)) => retention.holds.retain(|hold| hold.name != name),
-        None => return Err(Fault::new(Code::Invalid, "the command changes nothing")),
+        Some(Change::Archive(setting)) if supports(state, version::APPLY_ARCHIVE) => {
+            retention.archive = archive_after(retention.archive, setting)?;
+        }
+        // An older voter cannot read the setting, and all must answer alike.
+        Some(Change::Archive(_)) | None => {
+            return Err(Fault::new(Code::Invalid, "the command changes nothing"));
+        }
     }
     state.retention = Some(retention);
     Ok(0)
+}
+
+/// The first marker stays for ever: its bucket may have parts.
+fn archive_after(
+    old: Option<ArchiveSetting>,
+    new: ArchiveSetting,
+) -> Result<Option<ArchiveSetting>, Fault> {
+    expiry::check_length("the age for the archive", new.after_ms)?;
+    if new.after_ms == 0 {
+        return Ok(old.map(|old| ArchiveSetting { after_ms: 0, ..old }));
+    }
+    if old.is_some_and(|old| old.marker != new.marker) {
+        let detail = "somebody else has just turned the archive on: repeat the command";
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    Ok(Some(new))
 }
 
 fn check(limits: &RetentionLimits) -> Result<(), Fault> {

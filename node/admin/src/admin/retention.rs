@@ -1,5 +1,5 @@
 //! The limits for the age of messages. New limits are first only proposed, and the answer says what
-//! they would delete.
+//! they would delete. The age for the archive deletes nothing, and holds at once.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,13 +8,14 @@ use axum::Json;
 use axum::extract::State;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
-use folkmoot_ports::ClusterPort;
+use folkmoot_node_core::archive::same_bucket;
+use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
-    ChangeRetention, Command, FenceCuts, Retention, command, meta_command, outcome,
+    ArchiveSetting, ChangeRetention, Command, FenceCuts, Retention, command, meta_command, outcome,
 };
-use folkmoot_wire::{Code, Fault, limits, version};
+use folkmoot_wire::{Code, Fault, expiry, limits, version};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -51,6 +52,7 @@ fn describe(retention: &Retention) -> Value {
         "enforced": Limits::from(retention.enforced.unwrap_or_default()),
         "proposed": retention.proposed.map(Limits::from),
         "holds": retention.holds.len(),
+        "archive_seconds": retention.archive.map(|archive| archive.after_ms / 1_000),
     })
 }
 
@@ -90,6 +92,30 @@ pub(super) async fn enforce(
         commit(cluster, Change::Enforce(limits.into())).await?,
     )
     .await?;
+    Ok(Json(describe(&current(cluster))))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ArchiveAge {
+    archive_seconds: u64,
+}
+
+pub(super) async fn archive(
+    State(admin): State<Arc<Admin>>,
+    Json(age): Json<ArchiveAge>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let after_ms = age.archive_seconds.saturating_mul(1_000);
+    expiry::check_length("the age for the archive", after_ms)?;
+    cluster.check_meta_voters(version::APPLY_ARCHIVE).await?;
+    let mut marker = 0;
+    if after_ms > 0 {
+        restored::check_live(cluster.view.placement().state())?;
+        marker = same_bucket::prove(cluster, admin.running.archive.as_deref()).await?;
+    }
+    let setting = ArchiveSetting { after_ms, marker };
+    commit(cluster, Change::Archive(setting)).await?;
     Ok(Json(describe(&current(cluster))))
 }
 

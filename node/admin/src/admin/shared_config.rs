@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::audit::{Notes, without_secrets};
 use folkmoot_node_core::boot::shared_config::{Differences, check, differences};
 use folkmoot_node_core::config::shared;
@@ -22,6 +23,8 @@ use crate::access;
 
 /// How often a change is checked again because the cluster has changed, and the longest pause.
 const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
+
+const ARCHIVE_STAYS: &str = "This cluster has an archive, and the former bucket has its only copy. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
 
 fn shown(name: &str, value: &str) -> String {
     match shared::is_public(name) {
@@ -91,7 +94,15 @@ pub(super) async fn set(
             changed => break changed?,
         }
     }
-    Ok(list(State(admin)).await)
+    let moves_bucket = ["s3_bucket", "s3_endpoint"]
+        .iter()
+        .any(|key| changes.values.contains_key(*key));
+    let moves_archive = moves_bucket && setting_of(view.placement().state()).is_some();
+    let Json(mut answer) = list(State(admin)).await;
+    if moves_archive {
+        answer["warning"] = ARCHIVE_STAYS.into();
+    }
+    Ok(Json(answer))
 }
 
 fn command(state: &MetaState, changes: &Changes) -> Result<Op, Fault> {

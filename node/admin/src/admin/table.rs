@@ -46,6 +46,7 @@ fn cluster() -> Vec<Route> {
         Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
+        Route::change("/retention/archive", Right::OperateCluster, "retention.archive", "Moves messages of this age into the bucket; 0: no further ones", retention::archive).body(&["archive_seconds"]),
         Route::read("/holds", Right::OperateCluster, "Lists the holds", holds::list),
         Route::change("/holds", Right::OperateCluster, "hold.add", "Keeps what expires or is recalled in some groups, in those of some people, or in all", holds::add).body(&["name", "groups", "users"]).hiding(&["users"]),
         Route::change("/holds/{hold}/end", Right::OperateCluster, "hold.end", "Ends a hold: nodes delete what only it has kept", holds::end),

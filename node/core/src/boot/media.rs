@@ -60,7 +60,7 @@ pub(super) fn check(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn bucket(config: &Config) -> Option<Bucket> {
+pub(super) fn bucket(config: &Config) -> Option<Bucket> {
     let name = config.optional("s3_bucket")?;
     Some(Bucket {
         name: name.to_owned(),

@@ -27,7 +27,8 @@ use folkmoot_wire::proto::MetaState;
 use prost::Message;
 use serde_json::json;
 
-use super::{media, repeated_erasures};
+use super::{archive, media, repeated_erasures};
+use crate::archive::bucket::setting_of;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
 
@@ -100,6 +101,22 @@ pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> 
         "# The configuration of a former node, from the backup. It can contain secrets.\n{text}"
     );
     folder.write(CONFIGURATION, text.as_bytes())
+}
+
+/// Lets a copy read the archive in the bucket that these keys name.
+pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<()> {
+    folder.write(archive::OF_A_COPY, toml::to_string(keys)?.as_bytes())
+}
+
+/// Checks that the restored node reaches the archive, if the cluster had one at that time.
+pub async fn check_archive(config: &Config, folder: &Folder, plan: &Plan) -> anyhow::Result<()> {
+    let Some(setting) = setting_of(&plan.meta) else {
+        return Ok(());
+    };
+    let bucket = archive::open(config, folder, &folder.identity()?.cluster)?;
+    let bucket = bucket.context("the restored node has no `s3_bucket`")?;
+    let checked = bucket.check_marker(setting.marker).await;
+    checked.map_err(|fault| anyhow::Error::msg(fault.detail))
 }
 
 /// Where a restore puts uploaded files.

@@ -433,7 +433,7 @@ pub const KEYS: &[Key] = &[
     key(
         "s3_bucket",
         "",
-        "bucket in S3 for uploaded files, instead of the folder",
+        "bucket in S3 for uploaded files, instead of the folder, and for the archive",
     ),
     key(
         "s3_endpoint",

@@ -145,6 +145,8 @@ impl Nodes {
             auto_rehome: false,
             authority_lease: limits::AUTHORITY_LEASE,
             purge_every: Duration::from_secs(3_600),
+            archive_bucket: None,
+            part_sizes: Default::default(),
             ledger: None,
             opening_cents: limits::OPENING_CENTS,
             raft: RaftOptions::default().with_seed(number as u64),

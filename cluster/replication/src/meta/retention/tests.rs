@@ -48,3 +48,24 @@ fn people_and_their_groups_have_limits() {
     }
     assert_eq!(add(&mut state, "case", 1, 0), refused);
 }
+
+#[test]
+fn the_archive_waits_for_the_upgrade_and_keeps_its_first_marker() {
+    let set = |state: &mut MetaState, after_ms, marker| {
+        let command = ChangeRetention {
+            change: Some(Change::Archive(ArchiveSetting { after_ms, marker })),
+        };
+        change(state, 1, command).map_err(|fault| fault.code)?;
+        let setting = state.retention.as_ref().and_then(|all| all.archive);
+        Ok::<_, Code>(setting.map(|setting| (setting.after_ms, setting.marker)))
+    };
+    let mut state = MetaState::default();
+    assert_eq!(set(&mut state, 1_000, 7), Err(Code::Invalid));
+    state.apply_version = version::APPLY_ARCHIVE;
+    assert_eq!(set(&mut state, 0, 0), Ok(None));
+    assert_eq!(set(&mut state, u64::MAX, 7), Err(Code::Invalid));
+    assert_eq!(set(&mut state, 1_000, 7), Ok(Some((1_000, 7))));
+    assert_eq!(set(&mut state, 0, 0), Ok(Some((0, 7))));
+    assert_eq!(set(&mut state, 2_000, 8), Err(Code::Conflict));
+    assert_eq!(set(&mut state, 2_000, 7), Ok(Some((2_000, 7))));
+}

@@ -1,0 +1,8 @@
+//! What a node does for the archive outside the cluster: it has the bucket, checks it before an
+//! operator turns the archive on, and deletes the objects that nothing needs any longer.
+
+pub mod bucket;
+mod collector;
+pub mod same_bucket;
+pub(crate) mod schedule;
+mod usage;

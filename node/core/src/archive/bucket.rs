@@ -1,0 +1,129 @@
+//! The archive in `s3_bucket`, below `archive/CLUSTER/`. Uploaded files and backups list only their
+//! own folders, so nothing else deletes there.
+//!
+//! | name | content |
+//! |---|---|
+//! | `parts/SLICE/GROUP_LAST_OBJECT` | a part; the slice is the first byte of `OBJECT` |
+//! | `unused/SLICE/GROUP_LAST_OBJECT` | since when no row names that object, in milliseconds since 1970 |
+//! | `markers/NUMBER` | the number. `ArchiveSetting.marker` names the one that the right bucket has |
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::OnceLock;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_object_store::{ObjectError, Objects};
+use folkmoot_ports::archive::{ArchiveBucket, PartName};
+use folkmoot_wire::proto::{ArchiveSetting, MetaState};
+use folkmoot_wire::{Code, Fault};
+
+pub(super) const PARTS: &str = "parts";
+pub(super) const UNUSED: &str = "unused";
+
+type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
+
+/// The setting of a cluster; `None`: its archive was never on.
+#[must_use]
+pub fn setting_of(state: &MetaState) -> Option<ArchiveSetting> {
+    state.retention.as_ref()?.archive
+}
+
+/// The archive of one cluster.
+pub struct Bucket {
+    pub(super) objects: Objects,
+    root: String,
+    marker: OnceLock<CurrentMarker>,
+}
+
+impl Bucket {
+    /// `cluster` is the id of the cluster, in hex. The bucket takes no parts yet.
+    pub(crate) fn new(objects: Objects, cluster: &str) -> Self {
+        Self {
+            objects,
+            root: format!("archive/{cluster}"),
+            marker: OnceLock::new(),
+        }
+    }
+
+    /// Takes parts from now on, whenever it has the marker that this function returns.
+    pub(crate) fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
+        self.marker.get_or_init(|| Box::new(marker));
+    }
+
+    pub(super) fn folder(&self, kind: &str, slice: u8) -> String {
+        format!("{}/{kind}/{slice:02x}", self.root)
+    }
+
+    pub(super) fn name(&self, kind: &str, part: &PartName) -> String {
+        let folder = self.folder(kind, part.object.first().copied().unwrap_or(0));
+        let object = hex::encode(&part.object);
+        format!("{folder}/{}_{}_{object}", part.group, part.last)
+    }
+
+    /// `None`: no node writes such a name.
+    pub(super) fn parse(&self, kind: &str, name: &str) -> Option<PartName> {
+        let mut words = name.rsplit('/').next()?.split('_');
+        let part = PartName {
+            group: words.next()?.parse().ok()?,
+            last: words.next()?.parse().ok()?,
+            object: hex::decode(words.next()?).ok()?.into(),
+        };
+        (self.name(kind, &part) == name).then_some(part)
+    }
+
+    fn marker_name(&self, marker: u64) -> String {
+        format!("{}/markers/{marker}", self.root)
+    }
+
+    pub(super) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
+        let name = self.marker_name(marker);
+        let written = self.objects.put(&name, marker.to_string()).await;
+        written.map_err(|error| failed(&name, &error))
+    }
+
+    pub(super) async fn delete_marker(&self, marker: u64) -> Result<(), Fault> {
+        let name = self.marker_name(marker);
+        let deleted = self.objects.delete(&name).await;
+        deleted.map_err(|error| failed(&name, &error))
+    }
+
+    /// Fails with `conflict` if the bucket lacks the marker, and `unavailable` without an answer.
+    pub(crate) async fn check_marker(&self, marker: u64) -> Result<(), Fault> {
+        let name = self.marker_name(marker);
+        match self.objects.get(&name).await {
+            Ok(content) if content.trim_ascii() == marker.to_string().as_bytes() => Ok(()),
+            Ok(_) | Err(ObjectError::NotFound) => {
+                let detail = format!("`s3_bucket` is another bucket: it lacks {name}");
+                Err(Fault::new(Code::Conflict, detail))
+            }
+            Err(error) => Err(failed(&name, &error)),
+        }
+    }
+}
+
+fn failed(name: &str, error: &ObjectError) -> Fault {
+    Fault::new(Code::Unavailable, format!("{name} in `s3_bucket`: {error}"))
+}
+
+#[async_trait]
+impl ArchiveBucket for Bucket {
+    async fn put(&self, part: &PartName, bytes: Bytes) -> Result<(), Fault> {
+        let Some(marker) = self.marker.get().and_then(|current| current()) else {
+            let detail = "this node does not write into the archive: it is starting, or is a copy";
+            return Err(Fault::new(Code::Unavailable, detail));
+        };
+        self.check_marker(marker).await?;
+        let name = self.name(PARTS, part);
+        let written = self.objects.put(&name, bytes).await;
+        written.map_err(|error| failed(&name, &error))
+    }
+
+    async fn get(&self, part: &PartName, size: u32) -> Result<Bytes, Fault> {
+        let name = self.name(PARTS, part);
+        // The range keeps a larger object out of memory.
+        let read = self.objects.read(&name, 0..u64::from(size)).await;
+        read.map_err(|error| failed(&name, &error))
+    }
+}

@@ -1,0 +1,92 @@
+//! Proves that the nodes see one bucket: this node writes a new marker, and the others read it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_cluster::Cluster;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::{Code, Fault};
+use futures_util::future::join_all;
+use tokio::time::timeout;
+
+use super::bucket::{Bucket, setting_of};
+use crate::questions;
+
+/// The number of a marker, answered with nothing if the node's bucket has it.
+const TOPIC: &str = "archive marker";
+/// How long one request to the bucket may take.
+const WAIT: Duration = Duration::from_secs(10);
+
+fn no_bucket() -> Fault {
+    let detail =
+        "the node runs without `s3_bucket`, which the archive needs: set it, and restart the node";
+    Fault::new(Code::Conflict, detail)
+}
+
+async fn in_time(request: impl Future<Output = Result<(), Fault>>) -> Result<(), Fault> {
+    let answer = timeout(WAIT, request).await;
+    answer.map_err(|_| Fault::new(Code::Unavailable, "`s3_bucket` does not answer"))?
+}
+
+/// Answers the other nodes from now on.
+pub(crate) fn serve(cluster: &Cluster, bucket: Option<Arc<Bucket>>) {
+    questions::serve(cluster, TOPIC, move |marker: u64| {
+        let bucket = bucket.clone();
+        async move {
+            let bucket = bucket.ok_or_else(no_bucket)?;
+            in_time(bucket.check_marker(marker)).await
+        }
+    });
+}
+
+/// Returns the marker for the setting. One that a failed attempt leaves behind is never in a
+/// setting, and so makes no bucket valid.
+///
+/// # Errors
+/// Unless this node and all living nodes with votes have one bucket, which is that of the archive
+/// if there is one already.
+pub async fn prove(cluster: &Cluster, bucket: Option<&Bucket>) -> Result<u64, Fault> {
+    let bucket = bucket.ok_or_else(no_bucket)?;
+    let former = setting_of(cluster.view.placement().state()).map(|setting| setting.marker);
+    if let Some(marker) = former {
+        in_time(bucket.check_marker(marker)).await?;
+    }
+    // Always a new one, because a copy of the bucket has the former one too.
+    let mut random = [0; 8];
+    cluster.cluster_port.random(&mut random);
+    let new = u64::from_be_bytes(random);
+    in_time(bucket.put_marker(new)).await?;
+    let seen = ask_voters(cluster, new).await;
+    if (former.is_some() || seen.is_err())
+        && let Err(fault) = in_time(bucket.delete_marker(new)).await
+    {
+        tracing::warn!(%fault, "cannot delete in the archive: allow it to the access key");
+    }
+    seen.map(|()| former.unwrap_or(new))
+}
+
+async fn ask_voters(cluster: &Cluster, marker: u64) -> Result<(), Fault> {
+    let (placement, wait) = (cluster.view.placement(), WAIT + questions::WAIT);
+    let (mut nodes, mut calls) = (Vec::new(), Vec::new());
+    for (node, _) in placement.nodes_with_votes() {
+        if node == cluster.me() || cluster.view.alive(node) {
+            nodes.push(node);
+            calls.push(questions::ask::<()>(cluster, node, TOPIC, &marker, wait));
+        }
+    }
+    let answers = join_all(calls).await;
+    for (node, answer) in nodes.into_iter().zip(answers) {
+        if let Err(fault) = answer {
+            let why = match fault.detail.is_empty() {
+                true => fault.to_string(),
+                false => fault.detail,
+            };
+            let detail = format!(
+                "nothing has changed, because all nodes with votes must see the bucket of node {}, and node {node} does not: {why}",
+                cluster.me()
+            );
+            return Err(Fault::new(Code::Conflict, detail));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,131 @@
+//! Runs the collector on each of the 256 slices of the bucket once a week. The living nodes with
+//! votes share the slices.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_backup::calendar::WEEK_MS;
+use folkmoot_backup::catalog::Catalog;
+use folkmoot_cluster::Cluster;
+use folkmoot_ops::Folder;
+use folkmoot_ports::restored::is_paused;
+use folkmoot_wire::NodeId;
+use folkmoot_wire::proto::MetaState;
+use serde::{Deserialize, Serialize};
+use tokio::time::sleep;
+
+use super::bucket::{Bucket, setting_of};
+use super::collector::{Collected, Collector, Times};
+use crate::backups::settings::{Settings, live_since_ms};
+
+/// Has [`Progress`]. It is not in the bucket, where the nodes from before a restore could claim the
+/// slices, so that nobody would remove their wrong marks.
+const FILE: &str = "archive-collected.json";
+/// How often a node looks for slices that are due, and repeats those that have failed.
+const LOOK_EVERY: Duration = Duration::from_mins(30);
+
+/// The slices that this node has finished in a week, which is counted from 1970.
+#[derive(Default, Serialize, Deserialize)]
+struct Progress {
+    week: u64,
+    slices: BTreeSet<u8>,
+}
+
+impl Progress {
+    fn read(folder: &Folder, now_ms: u64) -> Self {
+        let (week, json) = (now_ms / WEEK_MS, folder.read(FILE).unwrap_or_default());
+        let mut progress: Self = serde_json::from_str(&json).unwrap_or_default();
+        if std::mem::replace(&mut progress.week, week) != week {
+            progress.slices.clear();
+        }
+        progress
+    }
+
+    async fn finish(&mut self, folder: &Folder, slice: u8) -> anyhow::Result<()> {
+        self.slices.insert(slice);
+        let (folder, json) = (folder.clone(), serde_json::to_vec(self)?);
+        tokio::task::spawn_blocking(move || folder.write(FILE, &json)).await?
+    }
+
+    fn due(&self, me: NodeId, nodes: &[NodeId]) -> Vec<u8> {
+        let shares = (0..=u8::MAX).zip(nodes.iter().cycle());
+        let due = shares.filter(|(slice, node)| **node == me && !self.slices.contains(slice));
+        due.map(|(slice, _)| slice).collect()
+    }
+}
+
+/// Runs until it is dropped.
+pub(crate) async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
+    loop {
+        sleep(LOOK_EVERY).await;
+        if let Err(error) = collect_due(&cluster, &bucket, &folder).await {
+            tracing::warn!("unused objects stay in the archive until the next attempt: {error:#}");
+        }
+    }
+}
+
+/// A cluster that was restored to a time before its archive has objects, but no setting.
+fn has_work(state: &MetaState) -> bool {
+    !is_paused(state) && (setting_of(state).is_some() || live_since_ms(state) > 0)
+}
+
+fn living_voters(cluster: &Cluster) -> Vec<NodeId> {
+    let placement = cluster.view.placement();
+    let mut nodes: Vec<NodeId> = placement.nodes_with_votes().map(|(id, _)| id).collect();
+    nodes.retain(|id| *id == cluster.me() || cluster.view.alive(*id));
+    nodes
+}
+
+async fn collect_due(cluster: &Cluster, bucket: &Bucket, folder: &Folder) -> anyhow::Result<()> {
+    let state = Arc::clone(cluster.view.placement().state());
+    if !has_work(&state) {
+        return Ok(());
+    }
+    let mut progress = Progress::read(folder, cluster.wall_ms());
+    let due = progress.due(cluster.me(), &living_voters(cluster));
+    if due.is_empty() {
+        return Ok(());
+    }
+    let restorable_ms = restorable_ms(&state).await.unwrap_or_else(|error| {
+        tracing::warn!("cannot list the backup, so unused objects stay in the archive: {error:#}");
+        0
+    });
+    // One slice that fails does not keep the others.
+    let mut result = Ok(());
+    for slice in due {
+        let times = Times {
+            now_ms: cluster.wall_ms(),
+            restorable_ms,
+            live_since_ms: live_since_ms(&state),
+        };
+        let collector = Collector {
+            bucket,
+            usage: cluster,
+            times,
+        };
+        match collector.collect(slice).await {
+            Ok(objects) => {
+                if objects != Collected::default() {
+                    tracing::info!(slice, ?objects, "compared the archive with the rows");
+                }
+                progress.finish(folder, slice).await?;
+            }
+            Err(error) => result = Err(anyhow::Error::from(error)),
+        }
+    }
+    result
+}
+
+/// A backup keeps its old weeks while it can restore no newer one.
+async fn restorable_ms(state: &MetaState) -> anyhow::Result<u64> {
+    let Some(settings) = Settings::of(state).filter(|settings| settings.series.is_some()) else {
+        return Ok(u64::MAX);
+    };
+    let repository = settings.open().await?;
+    let periods = Catalog::read(&repository.storage).await?.periods();
+    Ok(periods.first().map_or(u64::MAX, |(from, _)| *from))
+}
+
+#[cfg(test)]
+mod tests;

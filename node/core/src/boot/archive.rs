@@ -1,0 +1,56 @@
+//! Opens the bucket of the archive, and starts its collector.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use folkmoot_cluster::Cluster;
+use folkmoot_object_store::Objects;
+use folkmoot_ops::Folder;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::media;
+use crate::archive::bucket::{Bucket, setting_of};
+use crate::archive::{same_bucket, schedule};
+use crate::config::{Config, Layers};
+
+/// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
+/// the archive there, and keeps its uploaded files in its folder.
+pub(super) const OF_A_COPY: &str = "archive.toml";
+
+/// `None`: the node has no bucket. `cluster` is the id of the cluster, in hex.
+pub(super) fn open(
+    config: &Config,
+    folder: &Folder,
+    cluster: &str,
+) -> anyhow::Result<Option<Arc<Bucket>>> {
+    let file = folder.path().join(OF_A_COPY);
+    let keys = match file.exists() {
+        true => media::bucket(&Config::unchecked(Layers {
+            file: Some(file),
+            ..Layers::default()
+        })?),
+        false => media::bucket(config),
+    };
+    let Some(keys) = keys else {
+        return Ok(None);
+    };
+    let objects = Objects::in_bucket(&keys).context("`s3_endpoint`")?;
+    Ok(Some(Arc::new(Bucket::new(objects, cluster))))
+}
+
+/// Lets the node write into the bucket, unless it is a copy. Returns the task of the collector.
+pub(super) fn start(
+    cluster: &Arc<Cluster>,
+    bucket: Option<Arc<Bucket>>,
+    folder: &Folder,
+) -> Option<AbortOnDropHandle<()>> {
+    same_bucket::serve(cluster, bucket.clone());
+    let bucket = bucket.filter(|_| !folder.path().join(OF_A_COPY).exists())?;
+    let view = Arc::downgrade(&cluster.view);
+    bucket.allow_writes(move || {
+        let placement = view.upgrade()?.placement();
+        setting_of(placement.state()).map(|setting| setting.marker)
+    });
+    let collector = schedule::run(Arc::clone(cluster), bucket, folder.clone());
+    Some(AbortOnDropHandle::new(tokio::spawn(collector)))
+}
