@@ -13,6 +13,12 @@ use crate::Media;
 
 pub(crate) type Files = Vec<(ObjectId, Arc<StoredObject>)>;
 
+/// The entries that the records of these files know, sorted.
+pub(crate) fn seqs_of(files: &Files) -> Vec<u64> {
+    let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
+    Vec::from_iter(seqs.collect::<BTreeSet<u64>>())
+}
+
 /// The rows that can have the files of these records.
 fn rows_with_files<'a>(
     group: GroupId,

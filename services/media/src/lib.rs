@@ -5,10 +5,12 @@
 //! cache. With S3, they act in place of an owner that is down or has left the cluster.
 
 mod answer;
+mod archived;
 mod cdn;
 mod content;
 mod daily_quota;
 mod downloads;
+mod ended_entries;
 mod erased;
 mod finish;
 mod kept_by_rows;

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::files_of;
 use folkmoot_wire::entry::files::days_since;
-use folkmoot_wire::proto::{GetMessages, Head, SealedEntry, StoredObject, row};
+use folkmoot_wire::proto::{Head, SealedEntry, StoredObject, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, version};
 use futures_util::future::try_join_all;
@@ -17,8 +17,8 @@ use moka::future::Cache;
 use tokio::time::timeout;
 
 use crate::Media;
+use crate::ended_entries::Expired;
 use crate::objects::{FRESH, RECORDS, missing};
-use crate::search::MESSAGES;
 
 /// After a search that did not reach the end of the log, this many of the newest entries are searched.
 const NEWEST_ENTRIES: u64 = 10_000;
@@ -90,17 +90,12 @@ impl Media {
     /// Whether there are entries, and readers see none of them. A copy that is behind hides none.
     async fn are_entries_hidden(&self, group: GroupId, seqs: &[u64]) -> Result<bool, Fault> {
         let (earlier, newest) = seqs.split_at(seqs.len().saturating_sub(1));
-        for seqs in newest.chunks(1).chain(earlier.chunks(MESSAGES)) {
-            let wanted = GetMessages {
-                group: group.to_bytes(),
-                seqs: seqs.to_vec(),
-                ..GetMessages::default()
-            };
-            let shown = self.cluster_port.messages(group, wanted.clone(), 0).await?;
+        for seqs in newest.chunks(1).chain(earlier.chunks(limits::MESSAGES)) {
+            let shown = self.messages(group, seqs, Expired::Hidden).await?;
             if shown.entries.iter().any(|entry| !entry.is_erased()) {
                 return Ok(false);
             }
-            let stored = self.cluster_port.stored_messages(group, wanted).await?;
+            let stored = self.messages(group, seqs, Expired::Included).await?;
             let head = self.cluster_port.head(group).await?.unwrap_or_default();
             let uncut = seqs.iter().filter(|seq| **seq > head.floor_seq());
             if stored.entries.len() < uncut.count() {

@@ -5,21 +5,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::restored;
-use folkmoot_wire::proto::{
-    GetMessages, Head, Kind, MetaState, NodeRecord, SealedEntry, StoredObject,
-};
+use folkmoot_wire::proto::{Head, MetaState, NodeRecord, StoredObject};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
-use crate::kept_by_rows::Files;
+use crate::kept_by_rows::{Files, seqs_of};
 use crate::objects::Records;
 use crate::{Media, SEARCH_INTERVAL};
 
 /// Files that are checked together.
 const FILES_AT_ONCE: usize = 1_000;
-/// Messages in one question.
-pub(crate) const MESSAGES: usize = 100;
 /// Stands among the seqs of recalled entries for the row of a picture that a moderator removes.
 pub(crate) const REMOVED_PICTURE: u64 = 0;
 
@@ -112,7 +108,7 @@ impl Media {
                 }
             }
             for (group, files) in groups {
-                if let Err(fault) = self.search_group(group, files, before_ms).await {
+                if let Err(fault) = self.search_group_by_notes(group, files, before_ms).await {
                     tracing::debug!(%group, %fault, "cannot check the files of a group now");
                 }
             }
@@ -129,12 +125,31 @@ impl Media {
     pub(crate) async fn search_group(
         &self,
         group: GroupId,
+        files: Files,
+        before_ms: u64,
+    ) -> Result<(), Fault> {
+        let ended = self.ended_entries(group, &seqs_of(&files)).await?;
+        self.release_unused(group, files, ended, before_ms).await
+    }
+
+    /// The same for a search that repeats, and may leave a file to the next one.
+    async fn search_group_by_notes(
+        &self,
+        group: GroupId,
         mut files: Files,
         before_ms: u64,
     ) -> Result<(), Fault> {
-        let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
-        let seqs: Vec<u64> = seqs.collect::<BTreeSet<u64>>().into_iter().collect();
-        let (head, recalled) = self.ended_entries(group, &seqs).await?;
+        let ended = self.ended_entries_by_notes(group, &mut files).await?;
+        self.release_unused(group, files, ended, before_ms).await
+    }
+
+    async fn release_unused(
+        &self,
+        group: GroupId,
+        mut files: Files,
+        (head, recalled): (Head, BTreeSet<u64>),
+        before_ms: u64,
+    ) -> Result<(), Fault> {
         files.retain(|(_, record)| match record.seqs.is_empty() {
             _ if record.withdrawn_ms > 0 => true,
             true => record.made_ms < before_ms,
@@ -152,9 +167,12 @@ impl Media {
         }
         let (unnamed, named): (Files, Files) =
             (files.into_iter()).partition(|(_, record)| record.seqs.is_empty());
+        // These share a search of the log, which begins at the floor for each of them.
+        let (oldest, named): (Files, Files) =
+            (named.into_iter()).partition(|(_, record)| record.searched < head.floor_seq());
+        let mut result = self.release(group, oldest, &recalled).await;
         // One by one, so that each search of the log begins at the upload of its file.
         // A failure must not keep the other files readable.
-        let mut result = Ok(());
         for file in named {
             result = result.and(self.release(group, vec![file], &recalled).await);
         }
@@ -167,40 +185,6 @@ impl Media {
             self.cluster_port.confirmed_head(group).await,
             Ok(Some(home)) if home.seq <= head.seq && home.floor_seq() <= head.floor_seq()
         )
-    }
-
-    /// The head of the nearest copy, and those of these sorted entries that it has cut or recalled.
-    pub(crate) async fn ended_entries(
-        &self,
-        group: GroupId,
-        seqs: &[u64],
-    ) -> Result<(Head, BTreeSet<u64>), Fault> {
-        let head = self.cluster_port.head(group).await?.unwrap_or_default();
-        let (deleted, seqs) = seqs.split_at(seqs.partition_point(|seq| *seq <= head.floor_seq()));
-        let mut ended: BTreeSet<u64> = deleted.iter().copied().collect();
-        for seqs in seqs.chunks(MESSAGES) {
-            ended.extend(self.without_text(group, seqs).await?);
-        }
-        Ok((head, ended))
-    }
-
-    /// Those of the entries whose text is gone.
-    async fn without_text(&self, group: GroupId, seqs: &[u64]) -> Result<Vec<u64>, Fault> {
-        let wanted = GetMessages {
-            group: group.to_bytes(),
-            seqs: seqs.to_vec(),
-            ..GetMessages::default()
-        };
-        // A message that has expired keeps its files until the cut, which a hold can stop.
-        let found = self.cluster_port.stored_messages(group, wanted).await?;
-        let recall = |entry: &SealedEntry| {
-            let header = entry.decode_header().ok()?;
-            (header.kind() == Kind::Recall).then_some(header.target)
-        };
-        let recalled = found.changes.iter().filter_map(recall);
-        let erased = found.entries.iter().filter(|entry| entry.is_erased());
-        let erased = erased.filter_map(|entry| Some(entry.decode_header().ok()?.seq));
-        Ok(recalled.chain(erased).collect())
     }
 
     /// Takes the `recalled` entries out of the records of these files, and deletes the files that

@@ -1,5 +1,7 @@
+mod archived;
 mod cluster;
 mod ending;
+mod node;
 
 use std::collections::BTreeSet;
 

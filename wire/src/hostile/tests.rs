@@ -142,6 +142,7 @@ fn valid_bytes_pass_the_parsers() {
 fn every_message_of_the_schema_is_in_the_list() {
     let schema: usize = [
         include_str!("../../proto/folkmoot/v1/accounts.proto"),
+        include_str!("../../proto/folkmoot/v1/archive.proto"),
         include_str!("../../proto/folkmoot/v1/bots.proto"),
         include_str!("../../proto/folkmoot/v1/call_channel.proto"),
         include_str!("../../proto/folkmoot/v1/call_nodes.proto"),

@@ -42,9 +42,27 @@ pub(super) struct State {
     pub(super) silent: BTreeSet<GroupId>,
     /// Whether each read of entries fails.
     pub(super) fails_entries: bool,
+    /// The entries up to this one are in the archive.
+    pub(super) archived: u64,
+    /// The questions that have needed the archive.
+    pub(super) archive_reads: usize,
+    pub(super) fails_archive: bool,
+    /// Whether each answer ends after one entry.
+    pub(super) has_short_pages: bool,
 }
 
 impl State {
+    /// Begins a read at this entry. Returns the most entries of its answer.
+    fn read_from(&mut self, seq: u64) -> Result<usize, Fault> {
+        if seq <= self.archived {
+            self.archive_reads += 1;
+            if self.fails_archive {
+                return Err(Code::Unavailable.into());
+            }
+        }
+        Ok(if self.has_short_pages { 1 } else { usize::MAX })
+    }
+
     fn nearest_log(&self) -> &[SealedEntry] {
         self.old_log.as_ref().unwrap_or(&self.log)
     }
@@ -98,6 +116,10 @@ impl ClusterPort for Cluster {
         };
         Ok(Some(Head {
             floor: Some(floor),
+            archived: Some(Box::new(Floor {
+                seq: state.archived,
+                ..Floor::default()
+            })),
             epoch: Some(Epoch {
                 generation: state.generation,
                 term: 1,
@@ -123,6 +145,19 @@ impl ClusterPort for Cluster {
         Ok(self.0.lock().rows.get(&(group, key.to_bytes())).cloned())
     }
 
+    async fn rows(
+        &self,
+        group: GroupId,
+        _: Option<RowKind>,
+        after: Bytes,
+        limit: u32,
+    ) -> Result<(Vec<Row>, Bytes), Fault> {
+        let state = self.0.lock();
+        let rows = (state.rows.iter()).filter(|((of, key), _)| *of == group && *key > after);
+        let rows = rows.take(limit as usize).map(|(_, row)| row.clone());
+        Ok((rows.collect(), Bytes::new()))
+    }
+
     async fn messages(
         &self,
         group: GroupId,
@@ -135,22 +170,25 @@ impl ClusterPort for Cluster {
     }
 
     async fn stored_messages(&self, _: GroupId, wanted: GetMessages) -> Result<Messages, Fault> {
-        let state = self.0.lock();
+        let mut state = self.0.lock();
         if state.fails_entries {
             return Err(Code::Unavailable.into());
         }
+        let most = state.read_from(wanted.seqs.first().copied().unwrap_or(u64::MAX))?;
         let entry = |seq: &u64| state.nearest_log().get(*seq as usize - 1).cloned();
         Ok(Messages {
-            entries: wanted.seqs.iter().filter_map(entry).collect(),
+            entries: wanted.seqs.iter().filter_map(entry).take(most).collect(),
+            more: wanted.seqs.len() > most,
             ..Messages::default()
         })
     }
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
         let head = self.head(group).await?;
-        let state = self.0.lock();
-        let after = range.after.max(state.floor) as usize;
-        let entries = state.nearest_log().iter().skip(after);
+        let mut state = self.0.lock();
+        let after = range.after.max(state.floor);
+        let most = state.read_from(after + 1)?;
+        let entries = state.nearest_log().iter().skip(after as usize).take(most);
         Ok(LogPage::from(LogSlice {
             entries: entries.take(range.limit as usize).cloned().collect(),
             head,
@@ -202,16 +240,6 @@ impl ClusterPort for Cluster {
     }
 
     async fn read_states(&self, _: UserId, _: &[GroupId]) -> Vec<Option<ReadState>> {
-        unreachable!()
-    }
-
-    async fn rows(
-        &self,
-        _: GroupId,
-        _: Option<RowKind>,
-        _: Bytes,
-        _: u32,
-    ) -> Result<(Vec<Row>, Bytes), Fault> {
         unreachable!()
     }
 

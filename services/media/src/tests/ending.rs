@@ -1,220 +1,15 @@
 //! When a file can no longer be read, and when its bytes are deleted.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
-use std::sync::Arc;
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
-use folkmoot_wire::entry::files::day_of;
-use folkmoot_wire::entry::holds;
 use folkmoot_wire::limits::reports::SILENT_REGION_MS;
-use folkmoot_wire::proto::{
-    Attachment, Content, EntryHeader, Kind, Row, SealedEntry, SentFileValue, Sticker,
-    StickersValue, StoredObject, StoredUpload, row,
-};
+use folkmoot_wire::proto::{Attachment, Row, Sticker, StickersValue, StoredUpload, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, NodeId, ObjectId, RegionId, Slot, UserId, limits, version};
-use parking_lot::MutexGuard;
-use prost::Message;
+use folkmoot_wire::{Code, version};
 
-use super::cluster::{Cluster, State};
-use crate::{Media, MediaOptions, NEWS_MAX, Objects};
-
-const DAY_MS: u64 = limits::MEDIA_UNUSED.as_millis() as u64;
-
-fn group() -> GroupId {
-    GroupId::new(RegionId(1), Slot(1), [2; 11])
-}
-
-fn uploader() -> UserId {
-    UserId::new(RegionId(1), Slot(1), [3; 11])
-}
-
-fn reports(region: u16) -> GroupId {
-    GroupId::reports(RegionId(region))
-}
-
-struct Node {
-    folder: tempfile::TempDir,
-    /// The store for files, in `folder`.
-    store: PathBuf,
-    cluster: Arc<Cluster>,
-    media: Arc<Media>,
-}
-
-impl Node {
-    fn start() -> Self {
-        let cluster = Arc::new(Cluster::default());
-        cluster.0.lock().now_ms = 100 * DAY_MS;
-        let folder = tempfile::tempdir().unwrap();
-        let store = folder.path().join("media");
-        Self::open(folder, store, cluster)
-    }
-
-    fn restart(self) -> Self {
-        Self::open(self.folder, self.store, self.cluster)
-    }
-
-    /// Moves the store to where the path of a record is the longest that Linux allows. A change first
-    /// writes a file with a longer name, so it fails, also for root. Deleting still works.
-    #[cfg(target_os = "linux")]
-    fn restart_with_unwritable_store(self, file: ObjectId) -> Self {
-        let length = 4_095 - format!("/{}{RECORD}", object_name(&file)).len();
-        let mut store = self.folder.path().canonicalize().unwrap();
-        while length - store.as_os_str().len() > 250 {
-            store.push("a".repeat(200));
-        }
-        std::fs::create_dir_all(&store).unwrap();
-        store.push("a".repeat(length - store.as_os_str().len() - 1));
-        std::fs::rename(&self.store, &store).unwrap();
-        Self::open(self.folder, store, self.cluster)
-    }
-
-    fn open(folder: tempfile::TempDir, store: PathBuf, cluster: Arc<Cluster>) -> Self {
-        let options = MediaOptions {
-            objects: Objects::in_folder(&store).unwrap(),
-            folder: folder.path().to_owned(),
-            withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
-            largest: 1_000,
-            daily: 1_000,
-            cache: 1_000,
-            cdn: None,
-        };
-        let media = Media::open(Arc::<Cluster>::clone(&cluster), options).unwrap();
-        Self {
-            folder,
-            store,
-            cluster,
-            media,
-        }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.cluster.0.lock()
-    }
-
-    async fn upload(&self, number: u8) -> ObjectId {
-        self.upload_under(version::APPLY, number).await
-    }
-
-    async fn upload_under(&self, apply_version: u32, number: u8) -> ObjectId {
-        let file = ObjectId::new(NodeId(1), [number; 16]);
-        let now_ms = self.state().now_ms;
-        let searched = self.state().log.len() as u64;
-        let record = StoredObject {
-            group: group().to_bytes(),
-            user: uploader().to_bytes(),
-            made_ms: now_ms,
-            searched,
-            apply_version,
-            attachment: Some(Attachment::default()),
-            ..StoredObject::default()
-        };
-        let name = object_name(&file);
-        self.media.objects().put(&name, "a photo").await.unwrap();
-        self.media.records.write(&file, record).await.unwrap();
-        file
-    }
-
-    /// Commits a message with the file, of which the owner does not learn.
-    fn post_unnoticed(&self, file: ObjectId) -> u64 {
-        let mut state = self.state();
-        let header = EntryHeader {
-            seq: state.log.len() as u64 + 1,
-            kind: Kind::Message as i32,
-            holds: holds::FILE,
-            ..EntryHeader::default()
-        };
-        let content = Content {
-            attachments: vec![Attachment {
-                object: file.to_bytes(),
-                ..Attachment::default()
-            }],
-            ..Content::default()
-        };
-        state.log.push(SealedEntry {
-            header: header.encode_to_vec().into(),
-            body: content.encode_to_vec().into(),
-            ..SealedEntry::default()
-        });
-        let key = RowKey::SentFile(day_of(state.now_ms), file).to_bytes();
-        let row = Row {
-            key: key.clone(),
-            value: Some(row::Value::SentFile(SentFileValue { seq: header.seq })),
-        };
-        state.rows.insert((group(), key), row);
-        header.seq
-    }
-
-    async fn post(&self, file: ObjectId) -> u64 {
-        let seq = self.post_unnoticed(file);
-        let name = |record: &mut StoredObject| {
-            record.seqs.push(seq);
-            true
-        };
-        self.media.records.change(&file, name).await.unwrap();
-        seq
-    }
-
-    /// Recalls a message. The owner of its file does not learn of it.
-    fn recall(&self, seq: u64) {
-        let mut state = self.state();
-        state.log[seq as usize - 1] = state.log[seq as usize - 1].erased();
-        drop(state);
-        // A recall is an entry too.
-        self.post_texts(1);
-    }
-
-    /// Commits entries without files. Returns the seq of the last.
-    fn post_texts(&self, count: u64) -> u64 {
-        let mut state = self.state();
-        for _ in 0..count {
-            let header = EntryHeader {
-                seq: state.log.len() as u64 + 1,
-                ..EntryHeader::default()
-            };
-            state.log.push(SealedEntry {
-                header: header.encode_to_vec().into(),
-                ..SealedEntry::default()
-            });
-        }
-        state.log.len() as u64
-    }
-
-    fn set_awaited(&self, log: GroupId, file: ObjectId, is_awaited: bool) {
-        let key = (log, RowKey::AwaitedFile(file).to_bytes());
-        match is_awaited {
-            true => self.state().rows.insert(key, Row::default()),
-            false => self.state().rows.remove(&key),
-        };
-    }
-
-    async fn search(&self) {
-        let now_ms = self.state().now_ms;
-        self.media.delete_unused(now_ms).await;
-    }
-
-    /// As if the last answer of the log had expired.
-    async fn read(&self, file: ObjectId) -> Result<(), Code> {
-        self.media.log_answers.invalidate(&file).await;
-        let record = self.media.record_in(group(), &file).await;
-        record.map(drop).map_err(|fault| fault.code)
-    }
-
-    /// Waits until the owner has dealt with all that it was told.
-    async fn wait_for_news(&self) {
-        drop(self.media.telling.acquire_many(NEWS_MAX as u32).await);
-    }
-
-    async fn is_withdrawn(&self, file: ObjectId) -> bool {
-        self.media.records.read(&file).await.unwrap().withdrawn_ms > 0
-    }
-
-    fn path(&self, file: ObjectId) -> PathBuf {
-        self.store.join(object_name(&file))
-    }
-}
+use super::node::{DAY_MS, Node, group, reports, uploader};
 
 #[tokio::test]
 async fn a_recall_that_the_record_has_missed_ends_the_file() {
@@ -267,6 +62,36 @@ async fn a_withdrawal_that_the_store_refuses_outlasts_a_restart() {
     node.search().await;
     assert!(!node.path(file).exists());
     assert_eq!(withdrawals.read_dir().unwrap().count(), 0);
+}
+
+/// As when a temporary node goes, and another one finds the unchanged record in the bucket.
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_recalled_file_stays_unreadable_when_its_refused_withdrawal_is_lost() {
+    for (is_noticed, age_ms) in [(true, 0), (false, 0), (false, 2 * DAY_MS)] {
+        let node = Node::start();
+        let file = node.upload(1).await;
+        let seq = match is_noticed {
+            true => node.post(file).await,
+            false => node.post_unnoticed(file),
+        };
+        let node = node.restart_with_unwritable_store(file);
+        node.set_awaited(group(), file, true);
+        node.recall(seq);
+        node.media.recalled(vec![seq], vec![file]);
+        node.wait_for_news().await;
+        std::fs::remove_file(node.folder.path().join(format!("withdrawn/{file}"))).unwrap();
+
+        let node = node.restart();
+        node.state().now_ms += age_ms;
+        node.state().silent.insert(group());
+        assert_eq!(node.read(file).await, Err(Code::Unavailable));
+        assert!(node.media.download(group(), file).await.is_err());
+        node.state().silent.clear();
+        assert!(!node.is_withdrawn(file).await);
+        assert_eq!(node.read(file).await, Err(Code::NotFound));
+        node.wait_for_news().await;
+    }
 }
 
 #[tokio::test]
