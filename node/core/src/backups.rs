@@ -6,6 +6,7 @@ mod cleanup;
 mod last_round;
 pub mod settings;
 mod states;
+mod waiting_folders;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
@@ -381,7 +382,7 @@ impl Backups {
                     compared.clear();
                 }
                 let owners = BTreeSet::from_iter(self.owners_of_files());
-                waiting.extend(owners.difference(&compared).map(NodeId::to_string));
+                waiting_folders::follow_owners(&mut waiting, &compared, &owners);
                 compared = owners;
                 if accepts_loss {
                     result = self.accept_losses(repository, media.objects()).await;
