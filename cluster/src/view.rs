@@ -255,7 +255,8 @@ impl ClusterView {
         let lasting = placement.nodes().filter(|(_, node)| !node.temporary);
         let mut denied_by = self.denied_by.lock();
         denied_by.insert(peer);
-        // The placement on this node still contains this node. A temporary one needs only half.
+        // The placement on this node still contains this node. A temporary one needs only half:
+        // it has no vote, and nodes with votes have copies of the messages that it has accepted.
         let others = lasting.count().saturating_sub(1);
         if denied_by.len() * 2 > others {
             self.denied.cancel();

@@ -95,6 +95,37 @@ fn a_region_is_found_in_other_capitals() {
     assert_eq!([other("eu"), other("us"), other("ap")], [None, None, None]);
 }
 
+#[test]
+fn only_enough_permanent_nodes_can_tell_a_node_that_it_was_removed() {
+    // The nodes after the `permanent` ones are temporary.
+    let is_removed = |permanent: u32, peers: &[u32], code: Code| {
+        let record = |id: u32| folkmoot_wire::proto::NodeRecord {
+            id,
+            temporary: id > permanent,
+            ..Default::default()
+        };
+        let view = ClusterView::new(MetaState {
+            nodes: (1..=9).map(record).collect(),
+            ..MetaState::default()
+        });
+        let closed = TransportError::Closed {
+            code: code as u32,
+            reason: String::new(),
+        };
+        for peer in peers {
+            view.handle_close(NodeId(*peer), &closed);
+        }
+        view.denied.is_cancelled()
+    };
+    for (permanent, needed) in [(1, 1), (2, 1), (3, 2), (4, 2), (5, 3)] {
+        let peers = &[1, 2, 3][..needed];
+        assert!(is_removed(permanent, peers, Code::Forbidden));
+        assert!(!is_removed(permanent, &peers[1..], Code::Forbidden));
+    }
+    assert!(!is_removed(3, &[1, 1, 4, 5, 6, 7], Code::Forbidden));
+    assert!(!is_removed(3, &[1, 2, 3], Code::Unavailable));
+}
+
 const BIRTH: ShardId = ShardId(1);
 
 fn view() -> ClusterView {

@@ -18,10 +18,11 @@ const POLL: Duration = Duration::from_millis(100);
 /// This file exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
 /// What it deletes. The folder may also have files of the operator, and a certificate worth keeping.
-const DATA: [&str; 12] = [
+const DATA: [&str; 13] = [
     "db",
     "search",
     "media",
+    "withdrawn",
     "ballast",
     "admin.key",
     super::shared_config::BUCKET_FILE,
