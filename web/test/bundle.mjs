@@ -11,7 +11,7 @@ export const dist = join(here, "../dist");
 export const fakeDemo = () => bundled(join(here, "fake_demo.ts"));
 /** Imports a module of the app that needs no browser. */
 export const appModule = (name) => bundled(join(here, "../src/app", name));
-export const sdkModule = (name) => bundled(join(sdk, "src", name));
+export const sdkModule = (name, plugins) => bundled(join(sdk, "src", name), plugins);
 export const realNode = () => bundled(join(sdk, "test/support/real_node.ts"));
 
 /** Returns a script for a page, as text. */
@@ -23,11 +23,11 @@ export async function pageScript(name) {
   return outputFiles[0].text;
 }
 
-async function bundled(source) {
+async function bundled(source, plugins = []) {
   // Tests run at the same time, and none may import what another one is still writing.
-  const outfile = join(sdk, ".test-out", `${basename(source, ".ts")}.${process.pid}.mjs`);
+  const outfile = join(sdk, ".test-out", `${basename(source, ".ts")}.${process.pid}.${plugins.length}.mjs`);
   await require("esbuild").build({
-    entryPoints: [source],
+    entryPoints: [source], plugins,
     outfile, bundle: true, format: "esm", platform: "node", target: "node20", logLevel: "warning",
     nodePaths: [join(sdk, "node_modules")], external: ["ws"],
   });

@@ -46,6 +46,8 @@ export class FakeDemo {
   readonly cluster = new FakeCluster();
   readonly replays: Replay[] = [];
   readonly users = new Map<string, string>();
+  /** As `EdgeSettings.refuse`, for all regions. */
+  readonly refuse: EdgeSettings["refuse"] = {};
   #server: Server | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
   #sessions = new Set<() => void>();
@@ -135,6 +137,7 @@ export class FakeDemo {
       const edge = new EdgeSettings();
       edge.region = region;
       edge.node = i + 1;
+      edge.refuse = this.refuse;
       edge.cluster = "harbour-demo";
       edge.delay = [5, 150, 420][i] ?? 0;
       for (const token of [`token-${region}`, appToken(`guest-${region}`)]) edge.users.set(token, this.#user(`guest-${region}`));

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { sdkModule } from "./bundle.mjs";
 import { open } from "./fake_page.mjs";
 import { inOrder, place, said, seqs } from "./panes.mjs";
 
@@ -70,4 +71,16 @@ test("three panes show one conversation without gaps", { timeout: 120_000 }, asy
   }
   assert.equal(await browser.value(`[...document.querySelectorAll(".pane:has(.home)")].map((pane) => pane.id).join()`), "pane-1");
   assert.deepEqual(browser.faults, []);
+});
+
+test("earlier messages that do not load wait for the user's next attempt", { timeout: 120_000 }, async (t) => {
+  const { Code } = await sdkModule("gen/codes.ts");
+  const { demo, browser } = await open(t, () => {}, { lines: 400 });
+  const atTop = (value) => `(() => { document.querySelector("#pane-0 .timeline").scrollTop = 0; return ${value}; })()`;
+  const button = `document.querySelector("#pane-0 button.timeline-loading")`;
+  demo.refuse.history = Array(1_000).fill(Code.Unavailable);
+  await browser.until(atTop(`${button}?.textContent.includes("did not load")`), "the failure");
+  demo.refuse.history = [];
+  await browser.value(`${button}.click()`);
+  await browser.until(atTop(`${seqs(0)}[0] === 1`), "the first message");
 });

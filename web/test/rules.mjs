@@ -1,7 +1,8 @@
 // Decisions of the app that need no browser: accounts, what is unread, and the texts of errors.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { appModule, sdkModule } from "./bundle.mjs";
+import { plainDescriptors } from "../plain_descriptors.mjs";
+import { appModule, require, sdkModule } from "./bundle.mjs";
 
 test("an address changes the account only after a question", async () => {
   const { chooseAccount } = await appModule("account.ts");
@@ -63,4 +64,20 @@ test("a refusal has the operator's words, but not the general English ones of it
   const texts = { errors: { forbidden: "Nein." } };
   assert.equal(forbiddenInWords("keine Werbung", texts), "Nein. Keine Werbung");
   assert.equal(forbiddenInWords("your role in the group does not allow this", texts), "Nein.");
+});
+
+test("a message that is archived is not called gone", async () => {
+  const { knownRefusal } = await appModule("texts/refusals.ts");
+  const texts = { refusals: { archived: "Im Archiv." } };
+  assert.equal(knownRefusal("the target entry does not exist, or its kind does not allow this (the message is archived)", texts), "Im Archiv.");
+  assert.equal(knownRefusal("the target entry does not exist, or its kind does not allow this", texts), undefined);
+});
+
+test("the app's schema skips the rows of nodes, and the SDK's has them", async () => {
+  const { create, fromBinary, toBinary } = require("@bufbuild/protobuf");
+  const name = "gen/folkmoot/v1/entry_pb.ts";
+  const [sdk, app] = [await sdkModule(name), await sdkModule(name, [plainDescriptors])];
+  const read = (kind) => fromBinary(app.RowSchema, toBinary(sdk.RowSchema, create(sdk.RowSchema, { value: { case: kind, value: {} } }))).value.case;
+  assert.deepEqual(["part", "sessions", "sweep", "member", "keyTree"].map(read), [undefined, undefined, undefined, "member", "keyTree"]);
+  assert.ok(sdk.RowSchema.field.part);
 });

@@ -627,7 +627,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       const { sleeps } = this.#background;
       this.#set("connecting");
       let error: FolkmootError;
-      let others: readonly EdgeInfo[] = [];
+      let others: readonly EdgeInfo[];
       try {
         const session = await this.#open(this.#edges.first, await this.#carriers(failures++));
         if (session === undefined) continue;
@@ -637,7 +637,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         [error, others] = [reason, last.others];
         if (Date.now() - since >= SETTLED_MS) attempt = 0;
       } catch (thrown) {
-        error = asError(thrown);
+        [error, others] = [asError(thrown), this.#opening?.others ?? []];
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {

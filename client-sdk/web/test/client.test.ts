@@ -208,6 +208,15 @@ test("a client that knows only the cluster's name measures the nodes, and goes w
   w.close();
 });
 
+test("a client that knows only a node without clients goes where its refusal points", async () => {
+  const { w, connect } = twoNodes();
+  w.edge.closing = create(ClosingSchema, { code: Code.Busy, edges: { edges: [{ node: 3, address: "dead" }, b] } });
+  const client = connect();
+  await until(() => client.welcome?.region === "us", "a session");
+  assert.deepEqual(w.network.dialled, ["ws://a", "ws://dead", "ws://b"]);
+  w.close();
+});
+
 test("the client goes to a recommended node without a pause, and not back at once", async () => {
   const { w, other, connect } = twoNodes();
   w.edge.edges = create(EdgesSchema, { edges: [b, a] });

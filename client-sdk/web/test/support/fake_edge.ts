@@ -2,7 +2,7 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../../src/errors.ts";
 import {
-  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, GroupInfoSchema, LogSliceSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Edges, type History, type Resume, type Send, type ServerFrame,
+  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, GroupInfoSchema, LogSliceSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type History, type Resume, type Send, type ServerFrame,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
@@ -45,6 +45,8 @@ export class EdgeSettings {
   pageDelay = 0;
   /** The nodes that this one recommends. */
   edges: Edges | undefined;
+  /** Answers each Hello, as on a node without clients. */
+  closing: Closing | undefined;
   /** Round trips that clients reported, by node. */
   roundTrips = new Map<number, number>();
   requests: string[] = [];
@@ -106,6 +108,10 @@ export class FakeSession {
     if (refuse !== undefined) throw FolkmootError.of(refuse, 1);
     switch (request.case) {
       case "hello": {
+        if (settings.closing !== undefined) {
+          this.push({ case: "closing", value: settings.closing });
+          return void setTimeout(this.#hangUp);
+        }
         const user = settings.users.get(request.value.token);
         if (user === undefined) throw FolkmootError.of(Code.TokenSignature);
         this.#user = user;

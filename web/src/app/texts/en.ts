@@ -110,6 +110,7 @@ export const en = {
   newMessages: "New",
   loading: "Loading…",
   jumpToDate: "Go to a date",
+  earlierFailed: "Earlier messages did not load. Try again",
   loadEarlier: "Load earlier messages",
   replyList: "Replies",
   repliedInThread: "Replied in a thread",
@@ -369,6 +370,7 @@ export const en = {
   refusals: {
     word: "This contains a word that is not allowed here.",
     message: "This message is not allowed here.",
+    archived: "This message is archived. You cannot edit it, pin it or react to it.",
     unchecked: "The server cannot check messages at the moment.",
     newSends: (count: number) => `New accounts can send ${count} messages a minute.`,
     newBegins: (count: number) => `New accounts can begin ${count} groups or direct chats a day.`,

@@ -1,4 +1,4 @@
-/** The refusals of moderation have no codes of their own, which released SDKs would not know. Their messages tell them apart. */
+/** The refusals of moderation and of the archive have no codes of their own, which released SDKs would not know. Their messages tell them apart. */
 import type { Texts } from "./en.ts";
 
 /** The user's words for such a message of the server; undefined for any other. */
@@ -8,6 +8,7 @@ export function knownRefusal(message: string, t: Texts): string | undefined {
   if (message.startsWith("new accounts can add")) return t.refusals.newAdds;
   if (message === "this contains a word that is not allowed here") return t.refusals.word;
   if (message === "this message is not allowed here") return t.refusals.message;
+  if (message.includes("the message is archived")) return t.refusals.archived;
   if (message === "a moderator has frozen this group") return t.frozen;
   return message === "the message cannot be checked now" ? t.refusals.unchecked : undefined;
 }

@@ -8,23 +8,32 @@ const PAGE = 200;
 /** After so many entries without a row, the user decides whether to go on. */
 const WITHOUT_ROWS_MOST = 5_000;
 const RETRY_MS = 2_000;
+/** After so many failures in a row, the user decides too. A slow archive usually answers the second request. */
+const FAILURES_MOST = 2;
 
 /** `resume` is there while the timeline waits for the user. */
-export function useOlder(group: Group, isWanted: boolean): { isLoading: boolean; resume: (() => void) | undefined } {
+export function useOlder(
+  group: Group,
+  isWanted: boolean,
+): { isLoading: boolean; hasFailed: boolean; resume: (() => void) | undefined } {
   const { client } = useChat();
   const [isLoading, setLoading] = useState(false);
   /** The first seq when the user last asked to go on. */
   const [resumedAt, setResumedAt] = useState(Infinity);
   const first = group.entries[0]?.seq;
+  const [failures, setFailures] = useState(0);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a page, a new connection and a return to the top each begin a new count
+  useEffect(() => setFailures(0), [group, first, client.state, isWanted]);
+  const hasFailed = failures >= FAILURES_MOST;
   const isMissing = isWanted && first !== undefined && !group.complete;
   const firstRow = isMissing ? (group.view.messages.find(fillsTimeline)?.seq ?? (group.tip?.seq ?? 0) + 1) : 0;
-  const isPaused = isMissing && Math.min(firstRow, resumedAt) - first >= WITHOUT_ROWS_MOST;
+  const isPaused = isMissing && (hasFailed || Math.min(firstRow, resumedAt) - first >= WITHOUT_ROWS_MOST);
   const mayLoad = isMissing && !isPaused && !isLoading;
   useEffect(() => {
     if (!mayLoad) return;
     setLoading(true);
     void (async () => {
-      const hasMore = await group.loadOlder(PAGE).catch(() => false);
+      const hasMore = await group.loadOlder(PAGE).catch(() => setFailures((count) => count + 1));
       // It has failed, or the store has no more and there is no connection.
       if (!hasMore && !group.complete) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       setLoading(false);
@@ -32,6 +41,7 @@ export function useOlder(group: Group, isWanted: boolean): { isLoading: boolean;
   }, [group, mayLoad]);
   return {
     isLoading: isLoading && !group.complete && client.state === "online",
-    resume: isPaused && !isLoading ? () => setResumedAt(first) : undefined,
+    hasFailed,
+    resume: isPaused && !isLoading ? () => (hasFailed ? setFailures(0) : setResumedAt(first)) : undefined,
   };
 }

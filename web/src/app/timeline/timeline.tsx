@@ -13,7 +13,7 @@ import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { t } from "../preferences.ts";
+import { reason, t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
 import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group } from "../sdk.ts";
@@ -198,7 +198,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     const isFar = (group.entries[0]?.seq ?? 0) - seq > FAR_BACK;
     if (isFar && !isReplay && client.state === "online") return go({ group: group.id, panel: `around-${seq}` });
     for (let pages = 0; (group.entries[0]?.seq ?? 0) > seq && pages < JUMP_PAGES; pages++) {
-      if (!(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
+      try {
+        if (!(await group.loadOlder(LARGE_PAGE))) break;
+      } catch (error) {
+        return tell(t.somethingFailed(reason(error)));
+      }
     }
     // The rows follow the view a moment later.
     const loaded = group.view.get(seq);
@@ -251,7 +255,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           {isNewGroup && <Welcome group={group} />}
         </RowList>
         <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
-        {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{t.loadEarlier}</button>
+        {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
           : all.length === 0 ? !group.complete && !waits && <Outlines />
           : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}
       </div>

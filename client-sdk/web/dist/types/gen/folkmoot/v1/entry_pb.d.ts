@@ -1,5 +1,6 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
+import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
 import type { PushValue } from "./push_pb.js";
@@ -1162,6 +1163,13 @@ export type Head = Message<"folkmoot.v1.Head"> & {
      * @generated from field: folkmoot.v1.Floor start = 12;
      */
     start?: Floor;
+    /**
+     * The last entry that was moved into the archive. No store has the entries up to it, but readers get
+     * those above the floor from the home. From apply version 16 on.
+     *
+     * @generated from field: folkmoot.v1.Floor archived = 220;
+     */
+    archived?: Floor;
 };
 /**
  * Describes the message folkmoot.v1.Head.
@@ -3002,6 +3010,24 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: KeyTreeValue;
         case: "keyTree";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.PartValue part = 220;
+         */
+        value: PartValue;
+        case: "part";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.LinksValue links = 221;
+         */
+        value: LinksValue;
+        case: "links";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.StalePartValue stale_part = 222;
+         */
+        value: StalePartValue;
+        case: "stalePart";
     } | {
         case: undefined;
         value?: undefined;

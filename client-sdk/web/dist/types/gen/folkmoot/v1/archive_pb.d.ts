@@ -1,0 +1,155 @@
+import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import type { Message } from "@bufbuild/protobuf";
+/**
+ * Describes the file folkmoot/v1/archive.proto.
+ */
+export declare const file_folkmoot_v1_archive: GenFile;
+/**
+ * Consecutive entries in one object. The key of the row has the seq of the last one.
+ *
+ * @generated from message folkmoot.v1.PartValue
+ */
+export type PartValue = Message<"folkmoot.v1.PartValue"> & {
+    /**
+     * timestamp of the home when the part got this object
+     *
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * random, 16 bytes: no name is used twice
+     *
+     * @generated from field: bytes object = 2;
+     */
+    object: Uint8Array;
+    /**
+     * BLAKE3 of the object
+     *
+     * @generated from field: bytes hash = 3;
+     */
+    hash: Uint8Array;
+    /**
+     * of the object, in bytes
+     *
+     * @generated from field: uint32 size = 4;
+     */
+    size: number;
+    /**
+     * These three: of the last entry.
+     *
+     * @generated from field: uint64 count = 5;
+     */
+    count: bigint;
+    /**
+     * @generated from field: uint64 at_all = 6;
+     */
+    atAll: bigint;
+    /**
+     * @generated from field: bytes chain = 7;
+     */
+    chain: Uint8Array;
+    /**
+     * For each entry: four times the milliseconds since the entry before it (the first: since 1970),
+     * plus 1 if it is countable, plus 2 if it mentions all.
+     *
+     * @generated from field: repeated uint64 steps = 8;
+     */
+    steps: bigint[];
+    /**
+     * the messages that have a row of links for this part
+     *
+     * @generated from field: repeated uint64 targets = 9;
+     */
+    targets: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.PartValue.
+ * Use `create(PartValueSchema)` to create a new message.
+ */
+export declare const PartValueSchema: GenMessage<PartValue>;
+/**
+ * The entries of one part that refer to one message. The key of the row has both seqs.
+ *
+ * @generated from message folkmoot.v1.LinksValue
+ */
+export type LinksValue = Message<"folkmoot.v1.LinksValue"> & {
+    /**
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * in its thread, unless they are recalled
+     *
+     * @generated from field: repeated uint64 replies = 2;
+     */
+    replies: bigint[];
+    /**
+     * the last users who have replied, the latest first
+     *
+     * @generated from field: repeated folkmoot.v1.Replier repliers = 3;
+     */
+    repliers: Replier[];
+    /**
+     * the latest one; 0: none
+     *
+     * @generated from field: uint64 edit = 4;
+     */
+    edit: bigint;
+    /**
+     * the same
+     *
+     * @generated from field: uint64 recall = 5;
+     */
+    recall: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.LinksValue.
+ * Use `create(LinksValueSchema)` to create a new message.
+ */
+export declare const LinksValueSchema: GenMessage<LinksValue>;
+/**
+ * @generated from message folkmoot.v1.Replier
+ */
+export type Replier = Message<"folkmoot.v1.Replier"> & {
+    /**
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * @generated from field: bytes user = 2;
+     */
+    user: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.Replier.
+ * Use `create(ReplierSchema)` to create a new message.
+ */
+export declare const ReplierSchema: GenMessage<Replier>;
+/**
+ * What the object of a part still has, and readers must not get. The key is that of the part.
+ *
+ * @generated from message folkmoot.v1.StalePartValue
+ */
+export type StalePartValue = Message<"folkmoot.v1.StalePartValue"> & {
+    /**
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * these messages and their edits lose their texts
+     *
+     * @generated from field: repeated uint64 recalled = 2;
+     */
+    recalled: bigint[];
+    /**
+     * these entries and their edits become blank
+     *
+     * @generated from field: repeated uint64 forgotten = 3;
+     */
+    forgotten: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.StalePartValue.
+ * Use `create(StalePartValueSchema)` to create a new message.
+ */
+export declare const StalePartValueSchema: GenMessage<StalePartValue>;

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-2NJJ3HLA.js";import"./part-DGVKXB5H.js";import"./part-3MSYEVN2.js";import"./part-AW5B3JDP.js";import"./part-EWC47PEY.js";import"./part-ALEBXD2K.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-52LBMQJB.js";import"./part-QSNQ3Z5P.js";import"./part-ZEP2JDDB.js";import"./part-TLAQRDVR.js";import"./part-G7KUQH46.js";import"./part-JPLDUABS.js";import"./part-ONPCDTTG.js";import"./part-SW4UICWT.js";import"./part-NHDLJHLJ.js";import"./part-BRBSXUH7.js";import"./part-URHH5B6A.js";import"./part-ALEBXD2K.js";export{o as Forward};

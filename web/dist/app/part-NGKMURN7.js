@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-FZXYJPGZ.js";import"./part-GXAMQE6P.js";import"./part-QWBQQ2ZE.js";import"./part-UT4B3DGH.js";import"./part-ALEBXD2K.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-WKGBTJPG.js";import"./part-FICKJWES.js";import"./part-G7KUQH46.js";import"./part-JPLDUABS.js";import"./part-ONPCDTTG.js";import"./part-SW4UICWT.js";import"./part-NHDLJHLJ.js";import"./part-BRBSXUH7.js";import"./part-URHH5B6A.js";import"./part-ALEBXD2K.js";export{m as Departure,o as banInWords,r as useBan};
