@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 
 use folkmoot_crdt::hlc::Hlc;
 
+use crate::ObjectId;
 use crate::entry::EntryError;
+use crate::entry::files::named_by;
 use crate::limits::threads::REPLIERS;
 use crate::proto::{
-    AddPart, EntryHeader, Floor, Head, Kind, LinksValue, PartValue, Replier, SealedEntry,
-    StalePartValue,
+    AddPart, EntryFiles, EntryHeader, Floor, Head, Kind, LinksValue, PartValue, Replier,
+    SealedEntry, StalePartValue,
 };
 
 /// The detail with which apply asks for `HoldCheck.archived_headers`.
@@ -81,8 +83,9 @@ impl Part {
         })
     }
 
-    /// Forgets the positions up to this entry.
+    /// Forgets the positions and files up to this entry.
     pub fn begin_after(&mut self, seq: u64) {
+        self.value.files.retain(|files| files.message > seq);
         let length = seq.min(self.last).saturating_sub(self.after()) as usize;
         let dropped: Vec<u64> = self.value.steps.drain(..length).collect();
         if let Some(first) = self.value.steps.first_mut() {
@@ -119,7 +122,9 @@ impl AddPart {
         let headers = entries.iter().map(SealedEntry::decode_header);
         let headers = headers.collect::<Result<Vec<_>, _>>()?;
         let mut links = BTreeMap::<u64, LinksValue>::new();
+        let mut files = Vec::new();
         for (header, entry) in headers.iter().zip(entries) {
+            files.extend(EntryFiles::of(header, entry));
             match (header.kind(), header.thread_root()) {
                 (Kind::Edit, _) => links.entry(header.target).or_default().edit = header.seq,
                 (Kind::Recall, _) => links.entry(header.target).or_default().recall = header.seq,
@@ -139,11 +144,28 @@ impl AddPart {
                 chain: end.chain,
                 steps: steps_of(&headers),
                 targets: links.keys().copied().collect(),
+                files,
                 ..PartValue::default()
             }),
             links: links.into_values().collect(),
             read_to: 0,
         })
+    }
+}
+
+impl EntryFiles {
+    fn of(header: &EntryHeader, entry: &SealedEntry) -> Option<Self> {
+        let files = named_by(header, &entry.body);
+        (!entry.is_erased() && !files.is_empty()).then(|| Self {
+            message: entry.edited_message().unwrap_or(header.seq),
+            ids: files.iter().flat_map(ObjectId::to_bytes).collect(),
+        })
+    }
+
+    /// The ids of the files.
+    pub fn objects(&self) -> impl Iterator<Item = ObjectId> {
+        let ids = self.ids.chunks(ObjectId::LEN);
+        ids.filter_map(|id| ObjectId::from_slice(id).ok())
     }
 }
 
@@ -160,6 +182,13 @@ impl LinksValue {
 }
 
 impl StalePartValue {
+    /// Takes the files of its messages out of `PartValue.files`.
+    pub fn drop_files(&self, files: &mut Vec<EntryFiles>) {
+        files.retain(|EntryFiles { message, .. }| {
+            !self.recalled.contains(message) && !self.forgotten.contains(message)
+        });
+    }
+
     /// An entry of the object as readers may get it.
     #[must_use]
     pub fn current(&self, seq: u64, entry: &SealedEntry) -> SealedEntry {

@@ -322,9 +322,7 @@ pub async fn restore(
         let notes: BTreeSet<String> = notes.into_iter().map(|note| note.name).collect();
         copies.retain(|name, copy| {
             let note = format!("{DELETION_NOTES}/{}", name.trim_end_matches(RECORD));
-            // The note may be younger than `at_ms`, when an archived message still had the file.
-            let is_noted = notes.contains(&note) && !named.has_archive;
-            let is_deleted = copy.is_deleted_at(at_ms) || is_noted;
+            let is_deleted = copy.is_deleted_at(at_ms) || notes.contains(&note);
             let is_gone = copy.given_up.is_some() && !copy.is_complete();
             (named.needs(name) || !is_deleted) && handled.insert(name.clone()) && !is_gone
         });

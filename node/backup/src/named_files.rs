@@ -6,20 +6,17 @@ use bytes::Bytes;
 use folkmoot_ports::media::{RECORD, files_of, files_of_row, object_name};
 use folkmoot_storage::value::decode_value;
 use folkmoot_storage::{Direction, Read, Table, keys};
-use folkmoot_wire::proto::Head;
+use folkmoot_wire::proto::Row;
+use folkmoot_wire::proto::row::Value;
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, ObjectId};
 
 /// Entries or rows that are read at once.
 const PAGE: usize = 256;
 
-/// The files that a store names.
+/// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
 #[derive(Debug, Default)]
-pub struct NamedFiles {
-    /// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
-    files: BTreeMap<ObjectId, (GroupId, Option<u64>)>,
-    /// Archived entries may name further files.
-    pub(crate) has_archive: bool,
-}
+pub struct NamedFiles(BTreeMap<ObjectId, (GroupId, Option<u64>)>);
 
 impl NamedFiles {
     /// Reads all entries and rows of a store. A damaged one shows no file to anybody, and must not
@@ -29,12 +26,33 @@ impl NamedFiles {
     /// When the store fails.
     pub fn of(store: &dyn Read) -> anyhow::Result<Self> {
         let mut named = BTreeMap::new();
+        let mut archived = BTreeMap::new();
         each(store, Table::Rows, |key, value| {
-            for file in decode_value(value).map(files_of_row).unwrap_or_default() {
+            let row: Row = decode_value(value).unwrap_or_default();
+            match (keys::rows::parse(key), &row.value) {
+                (Ok((group, RowKey::Part(last))), Some(Value::Part(part)))
+                    if !part.files.is_empty() =>
+                {
+                    archived.insert((group, last), part.files.clone());
+                }
+                // These keys follow those of the group's parts.
+                (Ok((group, RowKey::StalePart(last))), Some(Value::StalePart(stale))) => {
+                    let files = archived.entry((group, last));
+                    files.and_modify(|files| stale.drop_files(files));
+                }
+                _ => {}
+            }
+            for file in files_of_row(row) {
                 named.insert(file, (keys::rows::parse(key)?.0, None));
             }
             Ok(())
         })?;
+        for ((group, _), entries) in archived {
+            for entry in entries {
+                let place = (group, Some(entry.message));
+                named.extend(entry.objects().map(|file| (file, place)));
+            }
+        }
         each(store, Table::Log, |key, value| {
             for file in files_of(&decode_value(value).unwrap_or_default()) {
                 let (group, seq) = keys::log::parse(key)?;
@@ -42,32 +60,24 @@ impl NamedFiles {
             }
             Ok(())
         })?;
-        let mut has_archive = false;
-        each(store, Table::Heads, |_, value| {
-            has_archive |= decode_value::<Head>(value).is_ok_and(|head| head.has_archive());
-            Ok(())
-        })?;
-        Ok(Self {
-            files: named,
-            has_archive,
-        })
+        Ok(Self(named))
     }
 
     /// Whether the object with this name is one of the files, or its record.
     pub(crate) fn needs(&self, object: &str) -> bool {
         let id = object.trim_end_matches(RECORD).rsplit('/').next();
         let file = id.and_then(|id| id.parse::<ObjectId>().ok());
-        file.is_some_and(|file| self.files.contains_key(&file))
+        file.is_some_and(|file| self.0.contains_key(&file))
     }
 
     /// Forgets the files that were no longer named at a `later` time.
     pub fn keep_those_in(&mut self, later: &Self) {
-        self.files.retain(|file, _| later.files.contains_key(file));
+        self.0.retain(|file, _| later.0.contains_key(file));
     }
 
     /// The names of the files and of their records.
     pub(crate) fn objects(&self) -> Vec<String> {
-        let names = self.files.keys().map(object_name);
+        let names = self.0.keys().map(object_name);
         names
             .flat_map(|name| [format!("{name}{RECORD}"), name])
             .collect()
@@ -76,7 +86,7 @@ impl NamedFiles {
     /// Describes each file for whose bytes or record `is_meant` holds. It gets the name of an object.
     pub(crate) fn describe(&self, is_meant: impl Fn(&str) -> bool) -> Vec<String> {
         let mut lines = Vec::new();
-        for (file, (group, seq)) in &self.files {
+        for (file, (group, seq)) in &self.0 {
             let name = object_name(file);
             if is_meant(&name) || is_meant(&format!("{name}{RECORD}")) {
                 lines.push(match seq {

@@ -86,6 +86,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         let answer = api
             .get_with(&path, &[("reason", views::text(args, "reason"))])
             .await?;
+        let archived = answer["archived"].as_u64().unwrap_or(0);
+        if !at.is_empty() && after < archived {
+            note!("the entries up to {archived} are in the archive: leave out --at to read them");
+        }
         let lines: Vec<EntryLine> = serde_json::from_value(answer["entries"].clone())?;
         for line in &lines {
             print(api.json, line)?;

@@ -48,3 +48,17 @@ async fn a_view_that_begins_again_shows_the_reactions_to_its_new_messages() {
         2
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_view_opens_without_the_archive_and_reads_it_on_request() {
+    let edge = Edge::start(LATENCY);
+    let client = connect(&edge).await;
+    for text in ["one", "two", "three"] {
+        edge.say(text);
+    }
+    edge.state().archived = 2;
+    let mut view = client.group(group()).view().await.expect("a view");
+    assert!(view.get(3).is_some() && view.get(2).is_none());
+    assert!(!view.load_older(10).await.expect("the archive"));
+    assert!(view.get(1).is_some());
+}

@@ -55,6 +55,8 @@ export class FakeLog {
   readonly byClientMsgId = new Map<string, number>();
   readonly genesis: Uint8Array;
   floor = 0;
+  /** The last entry in the archive. */
+  archived = 0;
   /** Only members can open the group. */
   hidden = false;
   #hlc = 1_300_000_000_000n << 16n;
@@ -74,6 +76,7 @@ export class FakeLog {
     const seq = this.entries.length;
     return create(HeadSchema, {
       seq: BigInt(seq), hlc: this.#hlc, chain: this.chain(seq), count: BigInt(this.counts.at(-1) ?? 0),
+      ...(this.archived > 0 ? { archived: { seq: BigInt(this.archived), chain: this.chain(this.archived) } } : {}),
       ...(this.floor > 0 ? { floor: { seq: BigInt(this.floor), chain: this.chain(this.floor) } } : {}),
     });
   }

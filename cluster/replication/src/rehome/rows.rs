@@ -4,14 +4,16 @@
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};
-use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::Row;
+use folkmoot_wire::{GroupId, limits};
 use prost::Message;
 
 /// Rows in one command.
 const PAGE: usize = 256;
 /// The same for an encrypted conversation, where the copies of one key can have 40 KiB.
 const ENCRYPTED_PAGE: usize = 32;
+/// A command ends with the row that reaches this size. The row of a part can list many files.
+const PAGE_BYTES: usize = limits::BATCH_BYTES / 2;
 /// Pages to compare at once.
 const AT_ONCE: usize = 32;
 
@@ -83,7 +85,8 @@ impl Rows {
         if self.first_pass_done {
             return Ok(Next::All);
         }
-        let rows = page(read, group, &self.after, page_size(group))?;
+        let mut rows = page(read, group, &self.after, page_size(group))?;
+        let is_full = fit(&mut rows, page_size(group));
         let Some(last) = rows.last().map(|row| row.key.clone()) else {
             self.first_pass_done = true;
             self.after = Bytes::new();
@@ -92,7 +95,7 @@ impl Rows {
         let page = Page {
             after: self.after.clone(),
             hash: hash(&rows),
-            is_last: rows.len() < page_size(group),
+            is_last: !is_full,
         };
         self.in_flight = Some((Some(page), last));
         Ok(Next::Send(rows))
@@ -115,7 +118,7 @@ impl Rows {
                 .sent
                 .get(self.at)
                 .is_some_and(|page| page.after == self.after && page.hash == hash(&rows));
-            rows.truncate(page_size(group));
+            fit(&mut rows, page_size(group));
             match rows.last().map(|row| row.key.clone()) {
                 Some(last) if !as_sent => {
                     self.in_flight = Some((None, last));
@@ -140,6 +143,18 @@ fn page_size(group: &GroupId) -> usize {
     }
 }
 
+/// Keeps the rows for one command. Returns whether they fill it.
+fn fit(rows: &mut Vec<Row>, most: usize) -> bool {
+    let mut bytes = 0;
+    let full_at = rows.iter().take(most).position(|row| {
+        bytes += row.encoded_len();
+        bytes >= PAGE_BYTES
+    });
+    let most = full_at.map_or(most, |last| last + 1);
+    rows.truncate(most);
+    rows.len() == most
+}
+
 fn page(
     read: &dyn Read,
     group: &GroupId,
@@ -158,4 +173,25 @@ fn hash(rows: &[Row]) -> [u8; 32] {
         hasher.update(&bytes);
     }
     *hasher.finalize().as_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{PAGE_BYTES, Row, fit};
+
+    #[test]
+    fn large_rows_fill_a_command_early() {
+        for (size, most, expected) in [
+            (1, 9, (false, 5)),
+            (1, 4, (true, 4)),
+            (PAGE_BYTES / 2, 9, (true, 2)),
+        ] {
+            let row = Row {
+                key: vec![0_u8; size].into(),
+                ..Row::default()
+            };
+            let mut rows = vec![row; 5];
+            assert_eq!((fit(&mut rows, most), rows.len()), expected);
+        }
+    }
 }

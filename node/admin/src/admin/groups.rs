@@ -284,6 +284,7 @@ pub(super) async fn log(
     Ok(Json(json!({
         "group": group.to_string(),
         "head": head.seq,
+        "archived": head.has_archive().then(|| head.seq_before_stored()),
         "entries": entries,
     })))
 }
@@ -309,10 +310,7 @@ pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> R
 async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<LogSlice, Fault> {
     let node = &admin.running.node;
     let at = find_node(admin, &query.node)?;
-    if !query.node.is_empty() {
-        copies::find_home(admin, group).await;
-    }
-    if at == NodeId(admin.running.identity.node) {
+    if query.node.is_empty() {
         let range = LogRange {
             after: query.after,
             before: 0,
@@ -321,16 +319,12 @@ async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<Log
             backward: false,
             reader: None,
         };
-        let page = match query.node.is_empty() {
-            true => node.cluster.cluster_port.stored_log(group, range).await,
-            false => node
-                .cluster
-                .reads
-                .log(&node.cluster.view.place_of(&group), range),
-        };
+        let page = node.cluster.cluster_port.stored_log(group, range).await;
         return page.map(LogSlice::from);
     }
-    let request = node_request::Request::FetchLog(FetchLog {
+    copies::find_home(admin, group).await;
+    // The copy of a node begins after the archive.
+    let fetch = FetchLog {
         group: group.to_bytes(),
         after: query.after,
         before: 0,
@@ -343,7 +337,12 @@ async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<Log
             .home_of(&group)
             .map_or(0, |shard| shard.id.0),
         ..FetchLog::default()
-    });
+    };
+    if at == NodeId(admin.running.identity.node) {
+        let place = node.cluster.view.place_of(&group);
+        return node.cluster.reads.fetch_log(&place, &fetch);
+    }
+    let request = node_request::Request::FetchLog(fetch);
     match node
         .cluster
         .peers

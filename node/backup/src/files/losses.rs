@@ -69,17 +69,13 @@ pub async fn accept_lacking_copies(
 /// the mark away again. Returns the number of files.
 ///
 /// # Errors
-/// When messages are archived. When the repository fails: a repetition continues.
+/// When the repository fails. A repetition continues.
 pub async fn prune(
     repository: &Repository,
     named: &NamedFiles,
     at_ms: u64,
     now_ms: u64,
 ) -> anyhow::Result<usize> {
-    anyhow::ensure!(
-        !named.has_archive,
-        "no file was pruned: the backup does not know which files the archived messages need"
-    );
     let mut count = 0;
     for (name, copy) in copies(repository.storage.list(FILES).await?) {
         // A message may still come for a younger upload.

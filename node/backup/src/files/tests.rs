@@ -1,11 +1,13 @@
 use folkmoot_ports::media::object_name;
 use folkmoot_storage::value::encode_value;
 use folkmoot_storage::{Batch, MemStore, Store, Table, keys};
+use folkmoot_wire::archive::Part;
 use folkmoot_wire::proto::{
-    Attachment, Content, EntryHeader, Head, Kind, PersonValue, Row, SealedEntry, row,
+    AddPart, Attachment, Content, EntryHeader, Kind, PersonValue, Row, SealedEntry, StalePartValue,
+    row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{GroupId, NodeId, ObjectId, RegionId, Slot, UserId};
+use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, UserId};
 use prost::Message;
 
 use super::*;
@@ -62,42 +64,83 @@ impl Saved {
     }
 }
 
-/// A group that has moved to another region, with one file in a message and one in a row.
-fn naming(in_message: ObjectId, in_row: ObjectId) -> NamedFiles {
-    let group = UserId::new(RegionId(1), Slot(1), [1; 11]).self_group();
+/// A message with these files, or an edit of the message `target`.
+fn entry(seq: u64, target: u64, files: &[ObjectId]) -> SealedEntry {
+    let kind = if target > 0 {
+        Kind::Edit
+    } else {
+        Kind::Message
+    };
     let header = EntryHeader {
-        kind: Kind::Message as i32,
+        seq,
+        target,
+        kind: kind as i32,
         ..EntryHeader::default()
     };
-    let attachments = vec![Attachment {
-        object: in_message.to_bytes(),
+    let attachment = |file: &ObjectId| Attachment {
+        object: file.to_bytes(),
         ..Attachment::default()
-    }];
+    };
     let content = Content {
-        attachments,
+        attachments: files.iter().map(attachment).collect(),
         ..Content::default()
     };
-    let entry = SealedEntry {
+    SealedEntry {
         header: header.encode_to_vec().into(),
         body: content.encode_to_vec().into(),
         ..SealedEntry::default()
-    };
+    }
+}
+
+/// The files of a group that has moved to another region, and stores its entry 7 and these rows.
+fn named_in(entry: &SealedEntry, rows: Vec<(RowKey, row::Value)>) -> NamedFiles {
+    let group = UserId::new(RegionId(1), Slot(1), [1; 11]).self_group();
+    let moved = |key: Bytes| Bytes::from(keys::migrated::stored_key(RegionId(2), &key).to_vec());
+    let (store, mut batch) = (MemStore::new(), Batch::new());
+    let key = moved(keys::log::key(&group, 7));
+    batch.put(Table::Log, key, encode_value(entry));
+    for (key, value) in rows {
+        let row = Row {
+            value: Some(value),
+            ..Row::default()
+        };
+        let key = moved(keys::rows::key(&group, &key));
+        batch.put(Table::Rows, key, encode_value(&row));
+    }
+    store.write(batch).unwrap();
+    NamedFiles::of(&store).unwrap()
+}
+
+/// A group with one file in a message and one in a row.
+fn naming(in_message: ObjectId, in_row: ObjectId) -> NamedFiles {
     let person = PersonValue {
         picture: in_row.to_bytes(),
         ..PersonValue::default()
     };
-    let row = Row {
-        value: Some(row::Value::Person(person)),
-        ..Row::default()
+    let rows = vec![(RowKey::Person, row::Value::Person(person))];
+    named_in(&entry(7, 0, &[in_message]), rows)
+}
+
+/// A group whose archive has the photo in message 4 and in its edit, and file 3 in message 5.
+fn archived(floor: u64, recalled: &[u64], forgotten: &[u64]) -> NamedFiles {
+    let entries = [
+        entry(4, 0, &[file(2), file(1)]),
+        entry(5, 0, &[file(3)]),
+        entry(6, 4, &[file(2), file(1)]),
+    ];
+    let value = AddPart::of(&entries).unwrap().part.unwrap();
+    let mut part = Part { last: 6, value };
+    part.begin_after(floor);
+    let stale = StalePartValue {
+        changed: 1,
+        recalled: recalled.to_vec(),
+        forgotten: forgotten.to_vec(),
     };
-    let moved = |key: Bytes| Bytes::from(keys::migrated::stored_key(RegionId(2), &key).to_vec());
-    let (store, mut batch) = (MemStore::new(), Batch::new());
-    let key = moved(keys::log::key(&group, 7));
-    batch.put(Table::Log, key, encode_value(&entry));
-    let key = moved(keys::rows::key(&group, &RowKey::Person));
-    batch.put(Table::Rows, key, encode_value(&row));
-    store.write(batch).unwrap();
-    NamedFiles::of(&store).unwrap()
+    let rows = vec![
+        (RowKey::Part(6), row::Value::Part(part.value)),
+        (RowKey::StalePart(6), row::Value::StalePart(stale)),
+    ];
+    named_in(&entry(7, 0, &[]), rows)
 }
 
 #[tokio::test]
@@ -240,18 +283,26 @@ async fn the_copy_of_a_removed_node_goes_when_nothing_names_it() {
 }
 
 #[tokio::test]
-async fn files_that_archived_messages_may_name_are_kept_and_restored() {
-    let mut head = Head::default();
-    head.archived.get_or_insert_default().seq = 1;
-    let (store, mut batch) = (MemStore::new(), Batch::new());
-    let key = keys::heads::key(&GroupId::new(RegionId(1), Slot(2), [3; 11]));
-    batch.put(Table::Heads, key, encode_value(&head));
-    store.write(batch).unwrap();
-    let (saved, named) = (Saved::new().await, NamedFiles::of(&store).unwrap());
-    let pruned = losses::prune(&saved.reader.repository, &named, 0, 0).await;
-    assert!(pruned.is_err());
-    saved.delete_photo().await;
-    saved.save_on(2).await;
-    assert_eq!(saved.restore_to(3, &named).await.count, 0);
-    assert_eq!(saved.restore_to(1, &named).await.count, 2);
+async fn an_archived_message_keeps_its_files_until_it_is_recalled_erased_or_cut() {
+    for (named, is_kept) in [
+        (archived(3, &[], &[]), true),
+        (archived(3, &[4], &[]), false),
+        (archived(3, &[], &[4]), false),
+        (archived(4, &[], &[]), false),
+    ] {
+        assert!(named.needs(&object_name(&file(3))));
+        let saved = Saved::new().await;
+        let repository = &saved.reader.repository;
+        // Objects have the time of the real clock.
+        let ms = repository.storage.list(FILES).await.unwrap()[0].changed_ms + 2 * DAY_MS;
+        let pruned = losses::prune(repository, &named, ms, ms).await;
+        assert_eq!(pruned.unwrap(), usize::from(!is_kept));
+        // On day 1 the copy has no mark, so only the note keeps it out.
+        saved.delete_photo().await;
+        let objects = if is_kept { 2 } else { 0 };
+        assert_eq!(saved.restore_to(1, &named).await.count, objects);
+        let erased = losses::erase_deleted(repository, 1, ms + KEPT_MS).await;
+        erased.unwrap();
+        assert_eq!(repository.storage.list(FILES).await.unwrap().len(), objects);
+    }
 }

@@ -12,9 +12,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_client::proto::server_frame::Body;
 use folkmoot_client::proto::{
-    AccessLost, Activated, Closing, Covers, Deliver, EdgeInfo, Edges, EntryHeader, Error, Gap,
-    GroupSummary, Groups, Head, Hello, History, LastMessage, LogSlice, MessageResponses, Resume,
-    RoundTrip, SealedEntry, Send, Sent, ServerFrame, Settled, Tentative, Welcome,
+    AccessLost, Activated, Closing, Covers, Deliver, EdgeInfo, Edges, EntryHeader, Error, Floor,
+    Gap, GroupSummary, Groups, Head, Hello, History, LastMessage, LogSlice, MessageResponses,
+    Resume, RoundTrip, SealedEntry, Send, Sent, ServerFrame, Settled, Tentative, Welcome,
 };
 use folkmoot_client::{
     Backoff, Client, ClientBuilder, ClientMsgId, Code, Fault, GroupId, MemoryStore, UserId,
@@ -94,6 +94,8 @@ pub struct State {
     pub first: Option<Body>,
     /// The maximum number of entries in a page.
     pub page: usize,
+    /// The last entry in the archive. The newest page ends there.
+    pub archived: u64,
     /// The edges that the edge recommends.
     pub recommended: Option<Edges>,
     /// How often clients asked for their conversations.
@@ -253,6 +255,13 @@ impl Edge {
                 .last()
                 .map(|e| e.chain.clone())
                 .unwrap_or_default(),
+            archived: (state.archived > 0).then(|| {
+                Box::new(Floor {
+                    seq: state.archived,
+                    chain: state.log[state.archived as usize - 1].chain.clone(),
+                    ..Floor::default()
+                })
+            }),
             ..Head::default()
         }
     }
@@ -311,9 +320,13 @@ impl Edge {
             let busy = Fault::from(Code::Busy).retry_after(retry_after);
             return Body::Error((&busy).into());
         }
-        let after = history.after.min(head.seq);
+        let (after, last) = match history.backward {
+            true if (1..=state.archived + 1).contains(&history.before) => (0, history.before - 1),
+            true => (history.after.max(state.archived).min(head.seq), head.seq),
+            false => (history.after.min(head.seq), head.seq),
+        };
         let limit = u64::from(history.limit).min(state.page as u64);
-        let to = head.seq.min(after + limit);
+        let to = last.min(after + limit);
         let entries = state.log[after as usize..to as usize].to_vec();
         drop(state);
         Body::Log(LogSlice {
