@@ -211,3 +211,6 @@ impl EntryHeader {
         (is_message && (1..self.seq).contains(&self.thread)).then_some(self.thread)
     }
 }
+
+#[cfg(test)]
+mod tests;

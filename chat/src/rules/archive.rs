@@ -99,3 +99,6 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     group.put(RowKey::Part(part.last), value)?;
     done()
 }
+
+#[cfg(test)]
+mod tests;

@@ -239,3 +239,6 @@ impl Archive {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;
