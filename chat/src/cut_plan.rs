@@ -240,7 +240,7 @@ impl<'a> Planner<'a> {
     }
 
     /// The last expired entry, if it is within the first part of the archive, and that part was
-    /// written at least `pause_ms` ago.
+    /// written at least `pause_ms` ago or needs a new object anyway.
     ///
     /// # Errors
     /// When the store fails.
@@ -250,11 +250,17 @@ impl<'a> Planner<'a> {
             return Ok(None);
         }
         let part = archive::part_with(self.read, &self.group, floor + 1)?;
-        let is_due =
-            |changed| Hlc::from_u64(changed).millis().saturating_add(pause_ms) <= self.now_ms;
-        let Some(part) = part.filter(|part| is_due(part.value.changed)) else {
+        let Some(part) = part else {
             return Ok(None);
         };
+        let due_ms = Hlc::from_u64(part.value.changed)
+            .millis()
+            .saturating_add(pause_ms);
+        if due_ms > self.now_ms
+            && self.first_key(RowKind::StalePart)? != Some(RowKey::StalePart(part.last))
+        {
+            return Ok(None);
+        }
         let last = self.last_expired(part.last, self.now_ms)?;
         Ok((floor < last && last < part.last).then_some(last))
     }

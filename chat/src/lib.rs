@@ -42,7 +42,7 @@ pub use rules::erasure::is_swept;
 pub use rules::holds::has_held_member;
 pub use rules::invites::{invitation, is_valid, may_invite};
 pub use rules::members::departure;
-pub use rules::posting::{begins_thread, may_post, may_set, needs_home};
+pub use rules::posting::{may_post, may_set, needs_home};
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
 pub use shard::directory::{PUSH_TOKEN_REALM, check_token_age, directory_place};

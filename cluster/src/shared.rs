@@ -69,6 +69,9 @@ impl Shared {
         place: Place,
         fetch: &FetchMessages,
     ) -> Result<Messages, Fault> {
+        if !fetch.as_voter {
+            return self.reads.messages(&place, fetch);
+        }
         let read = |archived: &mut _| self.reads.all_messages(&place, fetch, archived);
         self.archive.read(place.group, read).await
     }

@@ -19,7 +19,8 @@ pub const NEEDS_HEADERS: &str = "the message is in the archive, which does not a
 /// The bits of a step, below its time.
 const COUNTABLE: u64 = 1;
 const MENTIONS_ALL: u64 = 2;
-const TIME_SHIFT: u32 = 2;
+const BEGINS_THREAD: u64 = 4;
+const TIME_SHIFT: u32 = 3;
 
 impl Head {
     /// The last entry that no store has, because it is deleted or archived; 0 if there is none.
@@ -68,6 +69,14 @@ impl Part {
         }
     }
 
+    /// As [`EntryHeader::can_begin_thread`].
+    #[must_use]
+    pub fn can_begin_thread(&self, seq: u64) -> bool {
+        let at = seq.checked_sub(self.after() + 1);
+        let step = at.and_then(|at| self.value.steps.get(at as usize));
+        step.is_some_and(|step| step & BEGINS_THREAD != 0)
+    }
+
     /// A header with only the seq, the millisecond and the running counts of an entry.
     #[must_use]
     pub fn position(&self, seq: u64) -> Option<EntryHeader> {
@@ -109,6 +118,7 @@ fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
         (now.0.saturating_sub(ms) << TIME_SHIFT)
             + u64::from(header.count > count) * COUNTABLE
             + u64::from(header.at_all > at_all) * MENTIONS_ALL
+            + u64::from(header.can_begin_thread()) * BEGINS_THREAD
     };
     headers.iter().map(step).collect()
 }
@@ -204,6 +214,12 @@ impl StalePartValue {
 }
 
 impl EntryHeader {
+    /// Whether this is a message that is no reply itself.
+    #[must_use]
+    pub fn can_begin_thread(&self) -> bool {
+        matches!(self.kind(), Kind::Message | Kind::Action) && self.thread == 0
+    }
+
     /// The first message of the thread in which this entry is a reply.
     #[must_use]
     pub fn thread_root(&self) -> Option<u64> {

@@ -97,7 +97,10 @@ fn are_copied(group: &mut Group, messages: &[u64], copied_to: u64) -> Result<boo
         return Ok(true);
     };
     let last = group.last_seq()?;
-    if !(*newest..=last).contains(&copied_to) || last - copied_to > ENTRIES_SINCE_COPY {
+    if !(*newest..=last).contains(&copied_to)
+        || last - copied_to > ENTRIES_SINCE_COPY
+        || group.is_archived(copied_to + 1)?
+    {
         return Ok(false);
     }
     for seq in copied_to + 1..=last {

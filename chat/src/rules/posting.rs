@@ -13,16 +13,10 @@ use crate::state::group::Group;
 use crate::state::request::Request;
 
 /// Whether a member with this role may post. `answers`: in a thread whose first message the member
-/// can see, and for which [`begins_thread`] holds.
+/// can see, and for which [`EntryHeader::can_begin_thread`] holds.
 #[must_use]
 pub fn may_post(group: &GroupValue, role: i32, answers: bool) -> bool {
     !group.frozen && (role >= Role::Admin as i32 || answers || !rules(group).admins_post)
-}
-
-/// Whether members can answer to this entry in a thread.
-#[must_use]
-pub fn begins_thread(entry: &EntryHeader) -> bool {
-    matches!(entry.kind(), Kind::Message | Kind::Action) && entry.thread == 0
 }
 
 /// Checks whether a member with this role may change these settings.
@@ -107,12 +101,9 @@ pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) ->
         return Ok(freeze::check_entry(&actor.group, request)?);
     }
     // The thread must exist. Otherwise a member could post by answering to nothing.
-    let root = match request.append.thread {
-        0 => None,
-        seq => group.visible_message(request.sender, seq)?,
-    };
+    let root = group.thread_root(request.sender, request.append.thread)?;
     let is_for_group = request.append.also_in_group && group.supports(version::APPLY_THREADS);
-    let answers = root.as_ref().is_some_and(begins_thread) && !is_for_group;
+    let answers = root.is_some() && !is_for_group;
     if !may_post(&actor.group, role, answers) {
         let detail = "only admins post in this group: answer in a thread";
         return refuse(Code::Forbidden, detail);

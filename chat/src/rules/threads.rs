@@ -14,7 +14,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, UserId, safeguard, version};
 
-use super::posting::begins_thread;
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
@@ -49,7 +48,7 @@ pub(super) fn commit_message(
     if (append.thread == 0 && append.reply_to == 0) || !group.supports(version::APPLY_THREADS) {
         return group.commit(request, nick);
     }
-    let root = seen_message(group, request.sender, append.thread)?.filter(begins_thread);
+    let root = group.thread_root(request.sender, append.thread)?;
     let quoted = seen_message(group, request.sender, append.reply_to)?;
     let other_author = |message: &EntryHeader| author(message).filter(|by| *by != request.sender);
     let is_for_group = append.also_in_group || append.mentions_all;
@@ -210,13 +209,16 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
         // A repeated or overtaken attempt.
         Some(thread) if thread.decided >= mark.hlc => return Ok(()),
         Some(_) => {}
-        None if begins_thread(&group.target(user, mark.root)?) => {
+        None if group.thread_root(user, mark.root)?.is_some() => {
             // Each reply with `in_thread` leaves this row.
             if group.raw_row(RowKey::Followers(mark.root))?.is_none() {
                 note_last_reply(group, mark.root, mark.root)?;
             }
         }
-        None => return refuse(Code::TargetNotFound, "a reply begins no thread"),
+        None => {
+            group.target(user, mark.root)?;
+            return refuse(Code::TargetNotFound, "a reply begins no thread");
+        }
     }
     let start = match mark.read {
         0 => group.last_seq()?,

@@ -6,6 +6,7 @@ mod parts;
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_consensus::Sequencer;
 use folkmoot_ports::restored;
 use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::limits::retention::SCAN_EVERY_MS;
@@ -70,7 +71,7 @@ impl Archiver {
     fn setting(&self) -> Option<ArchiveSetting> {
         let placement = self.shared.view.placement();
         let state = Some(placement.state()).filter(|state| !restored::is_paused(state))?;
-        state.retention.as_ref()?.archive.clone()
+        state.retention.as_ref()?.archive
     }
 
     async fn wait_for_other_setting(&self, known: Option<ArchiveSetting>) {

@@ -32,7 +32,7 @@ const WAITING: usize = 64;
 /// Shorter than the deadline of the node that has asked.
 const READER_WAIT: Duration = Duration::from_secs(3);
 const BUCKET_WAIT: Duration = Duration::from_secs(30);
-const RETRY_MS: u32 = 1_000;
+const RETRY_MS: u64 = 1_000;
 /// How often a request loads, if parts get new objects meanwhile.
 const ROUNDS: usize = 3;
 const CACHE_BYTES: u64 = 64 << 20;

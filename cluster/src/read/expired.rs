@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use folkmoot_storage::{Place, archive};
+use folkmoot_storage::{Place, archive, log};
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
@@ -11,11 +11,14 @@ use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     EntryHeader, ExpiryCheck, Floor, GroupPush, GroupValue, Head, SealedEntry, row,
 };
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::Page;
+
+/// Rows of late imports that a page reads. If all have expired, so may any archived message.
+const IMPORTS: usize = 1_000;
 
 /// The entries of a copy that readers do not get.
 #[derive(Debug, Default)]
@@ -175,11 +178,13 @@ impl LocalReads {
     ) -> Result<(), Fault> {
         let mut expired = BTreeSet::new();
         if hidden.is_limited {
+            let mut archived = BTreeSet::new();
             let edited = page.entries().filter_map(SealedEntry::edited_message);
-            for message in edited
-                .filter(|seq| *seq >= first && !head.is_archived(*seq))
-                .collect::<BTreeSet<_>>()
-            {
+            for message in edited.filter(|seq| *seq >= first).collect::<BTreeSet<_>>() {
+                if head.is_archived(message) {
+                    archived.insert(message);
+                    continue;
+                }
                 if message <= head.seq_before_first() {
                     let detail = format!("the copy on this node starts after entry {message}");
                     return Err(Fault::new(Code::NotHere, detail));
@@ -190,6 +195,7 @@ impl LocalReads {
                     expired.insert(message);
                 }
             }
+            expired.extend(self.expired_imports(place, hidden, archived)?);
         }
         let edits_expired = |entry: &SealedEntry| {
             !expired.is_empty()
@@ -199,6 +205,40 @@ impl LocalReads {
             entry.edits_before(first) || hidden.has_import(entry) || edits_expired(entry)
         });
         Ok(())
+    }
+
+    /// Those of these archived messages that have expired by their own time. Until its recall, each
+    /// has a row with that time.
+    fn expired_imports(
+        &self,
+        place: &Place,
+        hidden: &Hidden,
+        mut messages: BTreeSet<u64>,
+    ) -> Result<BTreeSet<u64>, Fault> {
+        let mut expired = BTreeSet::new();
+        let Some((period, now_ms)) = hidden.imports.filter(|_| !messages.is_empty()) else {
+            return Ok(expired);
+        };
+        let read = place.keyspace(&*self.store);
+        let rows = log::read_rows_of(&read, &place.group, RowKind::LateImport, &[], IMPORTS);
+        let rows = rows.map_err(storage)?;
+        let has_expired = |said_ms| {
+            period
+                .said_expires_at(said_ms)
+                .is_some_and(|ms| ms <= now_ms)
+        };
+        for (key, _) in &rows {
+            match key {
+                RowKey::LateImport(said_ms, seq) if has_expired(*said_ms) => {
+                    expired.extend(messages.take(seq))
+                }
+                _ => return Ok(expired),
+            }
+        }
+        if rows.len() == IMPORTS {
+            expired.append(&mut messages);
+        }
+        Ok(expired)
     }
 
     /// New entries for the sessions of this node, without the texts that edit an expired message:

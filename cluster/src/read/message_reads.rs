@@ -43,7 +43,9 @@ impl LocalReads {
             true => head.seq,
             false => hidden.last(),
         };
-        let visible_from = fetch.visible_from.max(last_hidden + 1);
+        let visible_from = fetch
+            .visible_from
+            .max(last_hidden.max(head.floor_seq()) + 1);
         let (mut snapshot, mut is_whole) = (None, true);
         let found = messages_from(&*self.store, (place, &head), wanted, visible_from, |seq| {
             let read = snapshot.get_or_insert_with(|| self.store.snapshot());

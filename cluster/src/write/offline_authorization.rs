@@ -4,7 +4,7 @@
 //! so far. Only the home can refuse a message for good, so a sender without permission gets an
 //! error that allows a retry.
 
-use folkmoot_chat::{begins_thread, check_encrypted, may_post, may_set, must_wait};
+use folkmoot_chat::{check_encrypted, may_post, may_set, must_wait};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::tentative::{PendingMembership, Tentative};
 use folkmoot_wire::proto::{
@@ -133,7 +133,7 @@ impl StoreAndForward {
         let place = self.parts.read_router.view.place_of(&message.group);
         let found = self.parts.read_router.reads.messages(&place, &fetch)?;
         let root = found.entries.first().map(|entry| entry.decode_header());
-        Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
+        Ok(matches!(root, Some(Ok(root)) if root.can_begin_thread()))
     }
 
     fn pending_membership(

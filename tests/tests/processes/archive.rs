@@ -190,8 +190,11 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
             group.download(&file.object).await.expect("the photo");
             let edited = group.message(root).await.expect("an answer");
             assert_eq!(edited.expect("a message").text.as_deref(), Some("tea?"));
-            let thread = group.thread(root, None).await.expect("a page").messages;
-            let texts: Vec<_> = thread.into_iter().filter_map(|one| one.text).collect();
+            let stored = group.thread(root, None).await.expect("a page");
+            let archived = group.thread(root, Some(last)).await.expect("a page");
+            assert!(stored.more && !archived.more);
+            let thread = archived.messages.into_iter().chain(stored.messages);
+            let texts: Vec<_> = thread.filter_map(|one| one.text).collect();
             assert_eq!(texts, ["green", "black", "white"]);
             assert_eq!(group.settings().await.expect("a member").pins, [first]);
             let reactors = group.reactors(first, Default::default()).await;

@@ -28,6 +28,7 @@ fn age(row: &Row) -> (u64, u64) {
         Some(Value::Listed(listed)) => (listed.source_seq, listed.source_quiet),
         Some(Value::Applicant(applicant)) => (applicant.seq, applicant.quiet),
         Some(Value::Followed(followed)) => (followed.changed, 0),
+        Some(Value::StalePart(stale)) => (stale.changed, 0),
         _ => (0, 0),
     }
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use folkmoot_chat::cut_plan::{CUT_BYTES, Planner};
 use folkmoot_chat::has_held_member;
+use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{StoreError, archive, log};

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_chat::{begins_thread, may_post, must_wait};
+use folkmoot_chat::{may_post, must_wait};
 use folkmoot_ports::bots::{CommandCall, bots_of, serving};
 use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
@@ -142,5 +142,5 @@ async fn has_thread(
         .messages(group, wanted, visible_from);
     let found = found.await?;
     let root = found.entries.first().map(|entry| entry.decode_header());
-    Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
+    Ok(matches!(root, Some(Ok(root)) if root.can_begin_thread()))
 }

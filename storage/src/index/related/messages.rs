@@ -115,7 +115,11 @@ fn all_replies(
         .iter()
         .flat_map(|(_, links)| links.replies.iter().rev());
     let mut earlier = earlier.filter(|seq| before == 0 || **seq < before);
-    seqs.extend(earlier.by_ref().take(limit - seqs.len()));
+    if !seqs.is_empty() {
+        // The newest replies must not depend on the bucket.
+        return Ok((seqs, earlier.next().is_some()));
+    }
+    seqs.extend(earlier.by_ref().take(limit));
     seqs.sort_unstable();
     Ok((seqs, earlier.next().is_some()))
 }
