@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/archive.proto.
  */
 export const file_folkmoot_v1_archive: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSKWAQoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBCJ0CgpMaW5rc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSDwoHcmVwbGllcxgCIAMoBBImCghyZXBsaWVycxgDIAMoCzIULmZvbGttb290LnYxLlJlcGxpZXISDAoEZWRpdBgEIAEoBBIOCgZyZWNhbGwYBSABKAQiJAoHUmVwbGllchILCgNzZXEYASABKAQSDAoEdXNlchgCIAEoDCJGCg5TdGFsZVBhcnRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEhAKCHJlY2FsbGVkGAIgAygEEhEKCWZvcmdvdHRlbhgDIAMoBGIGcHJvdG8z");
+  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSK+AQoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBBImCgVmaWxlcxgKIAMoCzIXLmZvbGttb290LnYxLkVudHJ5RmlsZXMiKgoKRW50cnlGaWxlcxIPCgdtZXNzYWdlGAEgASgEEgsKA2lkcxgCIAEoDCJ0CgpMaW5rc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSDwoHcmVwbGllcxgCIAMoBBImCghyZXBsaWVycxgDIAMoCzIULmZvbGttb290LnYxLlJlcGxpZXISDAoEZWRpdBgEIAEoBBIOCgZyZWNhbGwYBSABKAQiJAoHUmVwbGllchILCgNzZXEYASABKAQSDAoEdXNlchgCIAEoDCJGCg5TdGFsZVBhcnRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEhAKCHJlY2FsbGVkGAIgAygEEhEKCWZvcmdvdHRlbhgDIAMoBGIGcHJvdG8z");
 
 /**
  * Consecutive entries in one object. The key of the row has the seq of the last one.
@@ -67,8 +67,8 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
   chain: Uint8Array;
 
   /**
-   * For each entry: four times the milliseconds since the entry before it (the first: since 1970),
-   * plus 1 if it is countable, plus 2 if it mentions all.
+   * For each entry: eight times the milliseconds since the entry before it (the first: since 1970),
+   * plus 1 if it is countable, 2 if it mentions all, and 4 if it can begin a thread.
    *
    * @generated from field: repeated uint64 steps = 8;
    */
@@ -80,6 +80,13 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
    * @generated from field: repeated uint64 targets = 9;
    */
   targets: bigint[];
+
+  /**
+   * for backups, which do not read the object
+   *
+   * @generated from field: repeated folkmoot.v1.EntryFiles files = 10;
+   */
+  files: EntryFiles[];
 };
 
 /**
@@ -88,6 +95,34 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
  */
 export const PartValueSchema: GenMessage<PartValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_archive, 0);
+
+/**
+ * The uploaded files that one entry names.
+ *
+ * @generated from message folkmoot.v1.EntryFiles
+ */
+export type EntryFiles = Message<"folkmoot.v1.EntryFiles"> & {
+  /**
+   * the seq of the entry; for an edit, that of its message
+   *
+   * @generated from field: uint64 message = 1;
+   */
+  message: bigint;
+
+  /**
+   * object ids of 20 bytes, one after the other
+   *
+   * @generated from field: bytes ids = 2;
+   */
+  ids: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.EntryFiles.
+ * Use `create(EntryFilesSchema)` to create a new message.
+ */
+export const EntryFilesSchema: GenMessage<EntryFiles> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_archive, 1);
 
 /**
  * The entries of one part that refer to one message. The key of the row has both seqs.
@@ -134,7 +169,7 @@ export type LinksValue = Message<"folkmoot.v1.LinksValue"> & {
  * Use `create(LinksValueSchema)` to create a new message.
  */
 export const LinksValueSchema: GenMessage<LinksValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 1);
+  messageDesc(file_folkmoot_v1_archive, 2);
 
 /**
  * @generated from message folkmoot.v1.Replier
@@ -156,7 +191,7 @@ export type Replier = Message<"folkmoot.v1.Replier"> & {
  * Use `create(ReplierSchema)` to create a new message.
  */
 export const ReplierSchema: GenMessage<Replier> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 2);
+  messageDesc(file_folkmoot_v1_archive, 3);
 
 /**
  * What the object of a part still has, and readers must not get. The key is that of the part.
@@ -189,5 +224,5 @@ export type StalePartValue = Message<"folkmoot.v1.StalePartValue"> & {
  * Use `create(StalePartValueSchema)` to create a new message.
  */
 export const StalePartValueSchema: GenMessage<StalePartValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_archive, 3);
+  messageDesc(file_folkmoot_v1_archive, 4);
 

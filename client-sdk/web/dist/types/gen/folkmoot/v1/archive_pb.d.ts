@@ -49,8 +49,8 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      */
     chain: Uint8Array;
     /**
-     * For each entry: four times the milliseconds since the entry before it (the first: since 1970),
-     * plus 1 if it is countable, plus 2 if it mentions all.
+     * For each entry: eight times the milliseconds since the entry before it (the first: since 1970),
+     * plus 1 if it is countable, 2 if it mentions all, and 4 if it can begin a thread.
      *
      * @generated from field: repeated uint64 steps = 8;
      */
@@ -61,12 +61,42 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      * @generated from field: repeated uint64 targets = 9;
      */
     targets: bigint[];
+    /**
+     * for backups, which do not read the object
+     *
+     * @generated from field: repeated folkmoot.v1.EntryFiles files = 10;
+     */
+    files: EntryFiles[];
 };
 /**
  * Describes the message folkmoot.v1.PartValue.
  * Use `create(PartValueSchema)` to create a new message.
  */
 export declare const PartValueSchema: GenMessage<PartValue>;
+/**
+ * The uploaded files that one entry names.
+ *
+ * @generated from message folkmoot.v1.EntryFiles
+ */
+export type EntryFiles = Message<"folkmoot.v1.EntryFiles"> & {
+    /**
+     * the seq of the entry; for an edit, that of its message
+     *
+     * @generated from field: uint64 message = 1;
+     */
+    message: bigint;
+    /**
+     * object ids of 20 bytes, one after the other
+     *
+     * @generated from field: bytes ids = 2;
+     */
+    ids: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.EntryFiles.
+ * Use `create(EntryFilesSchema)` to create a new message.
+ */
+export declare const EntryFilesSchema: GenMessage<EntryFiles>;
 /**
  * The entries of one part that refer to one message. The key of the row has both seqs.
  *
