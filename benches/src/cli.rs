@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 
 use crate::crowd::{FloorOptions, serve_floor};
+use crate::fanout::growth::{self, Many};
 use crate::{
     all, calls, costs, counts, cursors, download, expiry, failover, fanout, groups, idle,
     local_store, members, path, process, push, scale, search_index, split, storm,
@@ -35,6 +36,10 @@ enum What {
     /// Measure the cost of sending one user's messages to many listeners; beside Redis
     /// and NATS, and beside bare loops that write the same bytes
     Fanout(fanout::Options),
+    /// Measure the cost of a delivery to 100,000 listeners in one group; beside 1,000
+    Listeners(growth::Options),
+    /// Measure the cost of a message while 100,000 groups are busy; beside 1,000
+    BusyGroups(growth::Options),
     /// Measure how long the unread counts of a thousand groups take
     Counts(counts::Options),
     /// Measure read marks: how many an edge accepts, and what it sends to the group's
@@ -96,6 +101,8 @@ pub(crate) fn main() -> ExitCode {
         What::Failover(options) => failover::run(&options),
         What::Split(options) => split::run(&options),
         What::Fanout(options) => fanout::run(&options),
+        What::Listeners(options) => growth::run(Many::Listeners, &options),
+        What::BusyGroups(options) => growth::run(Many::Groups, &options),
         What::Counts(options) => counts::run(&options),
         What::Cursors(options) => cursors::run(&options),
         What::Members(options) => members::run(&options),

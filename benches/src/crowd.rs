@@ -27,7 +27,7 @@ pub(crate) use hosts::{Hosts, Which};
 use crate::peer::Tag;
 
 /// If the clients are not all connected by then, the measurement of this host fails.
-const GATHER: Duration = Duration::from_secs(240);
+const GATHER: Duration = Duration::from_mins(20);
 
 /// Waits until all clients are connected, at most for [`GATHER`].
 pub(crate) async fn gathered<T>(all: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {

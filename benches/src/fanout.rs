@@ -1,6 +1,7 @@
 //! `folkmoot-bench fanout`: the cost of sending one user's messages to many listeners;
 //! beside other systems, and beside the minimum cost.
 
+pub(crate) mod growth;
 mod load;
 mod report;
 mod table;
@@ -286,6 +287,7 @@ impl Stage<'_> {
         let slow = listeners.split_off(size.listeners - size.slow);
         let speaker = room.speaker().await.context("connecting the speaker")?;
         let mut crowd = Crowd {
+            receivers: listeners.len(),
             listeners,
             speaker,
             next: 0,

@@ -74,6 +74,8 @@ struct Row {
     /// Memory of the server without connections, in bytes. If membership outlives a
     /// connection, the users are already in their rooms.
     empty: u64,
+    /// Memory of the server with all connections, in bytes.
+    full: u64,
 }
 
 /// Measures and prints.
@@ -91,7 +93,13 @@ fn print(report: &Report) {
         "{} idle connections, each in {} groups: KiB per connection",
         report.connections, report.groups
     );
-    let mut table = titled(&["host", "server", "kernel, both ends", "empty server, MiB"]);
+    let mut table = titled(&[
+        "host",
+        "server",
+        "kernel, both ends",
+        "empty server, MiB",
+        "full server, MiB",
+    ]);
     let kib = |bytes: f64| format!("{:.1}", bytes / 1024.0);
     for row in &report.rows {
         table.add_row([
@@ -99,6 +107,7 @@ fn print(report: &Report) {
             kib(row.server),
             kib(row.slab),
             kib(row.empty as f64 / 1024.0),
+            kib(row.full as f64 / 1024.0),
         ]);
     }
     align(&mut table);
@@ -114,8 +123,8 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
         (None, true) => 200,
         (None, false) => 10_000,
     };
-    if !(1..=25_000).contains(&connections) {
-        bail!("--connections must be between 1 and 25000");
+    if !(1..=1_000_000).contains(&connections) {
+        bail!("--connections must be between 1 and 1000000");
     }
     let folder = run::folder(options.common.data.as_deref())?;
     let mut hosts = options.hosts.hosts(&options.common, &HOSTS)?;
@@ -172,7 +181,8 @@ async fn one(
     let idlers = gathered(room.idlers(options.groups)).await;
     let idlers = idlers.context("connecting")?;
     let after = settled(&mut *room, idlers, settle).await?;
-    room.stop().await?;
+    // A clean stop with very many connections could miss its deadline.
+    drop(room);
     let each = |more: u64, less: u64| (more as f64 - less as f64) / setup.listeners as f64;
     Ok(Row {
         host: host.name(),
@@ -180,6 +190,7 @@ async fn one(
         server: each(after.server, before.server),
         slab: each(after.slab, before.slab),
         empty: before.server,
+        full: after.server,
     })
 }
 

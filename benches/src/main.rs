@@ -6,7 +6,7 @@
 //! | [`all`] | every figure that has a target |
 //! | [`path`] | commits and deliveries |
 //! | [`failover`], [`split`] | pauses when a leader dies or a shard is split |
-//! | [`fanout`], [`idle`] | many listeners, idle connections |
+//! | [`fanout`], [`idle`] | many listeners, many busy groups, idle connections |
 //! | [`counts`], [`cursors`], [`members`] | unread counts, read marks, large groups |
 //! | [`groups`] | the memory of nodes beside very many groups |
 //! | [`expiry`] | commits while gigabytes of messages expire |

@@ -105,6 +105,15 @@ fn all_listeners_receive_all_messages() {
     }
 }
 
+/// A run fails if a delivery is lost.
+#[test]
+fn many_listeners_and_busy_groups_are_compared_with_a_thousand() {
+    for command in ["listeners", "busy-groups"] {
+        let report = report(&[command, "--count=1000", "--rate=1000", "--seconds=1"]);
+        assert!(report["ratio"].as_f64() > Some(0.0), "{report}");
+    }
+}
+
 #[test]
 fn idle_connections_stay_and_are_measured() {
     let args = [

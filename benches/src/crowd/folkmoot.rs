@@ -2,6 +2,7 @@
 //! as possible. Each client is a user of its own, a member of the group, and has it
 //! active.
 
+mod busy;
 mod client;
 mod joins;
 mod known;
@@ -11,19 +12,26 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use async_trait::async_trait;
 use folkmoot_client::{Client, GroupId, NewGroup};
 use folkmoot_transport::{Dial, Fingerprint, QuicConfig, QuicEndpoint, Trust, WsDialer, WsOptions};
+use folkmoot_wire::limits;
 use futures_util::stream::{self, StreamExt, TryStreamExt};
+use rustix::process::{Resource, getrlimit};
 
 use super::{AT_ONCE, Floor, Host, Kind, Listener, ON_ONE_SOCKET, Product, Room, Setup, Speaker};
 use crate::peer::{self, Cluster, Peer};
 pub(crate) use client::Session;
-use client::{Ear, Mouth};
+use client::{Ear, Mouth, Parked};
 pub(crate) use joins::{Adder, Joins};
 pub(crate) use known::Known;
 pub(crate) use marks::{Answers, Marker, Marks, Said};
+
+/// The most sockets for QUIC, and the most local addresses for WebSocket.
+const SOCKETS_MAX: usize = 2_048;
+/// Room for the sessions and the open files that are not those of listeners.
+const SPARE: usize = 500;
 
 /// Carrier of the clients' connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,11 +57,12 @@ impl Folkmoot {
         }
     }
 
-    fn flags(&self) -> Vec<String> {
-        match self.gathers {
-            true => Vec::new(),
-            false => vec!["--window-ms=0".to_owned()],
-        }
+    fn flags(&self, listeners: usize) -> Vec<String> {
+        let window = (!self.gathers).then(|| "--window-ms=0".to_owned());
+        // Only if needed, because older versions refuse the flag.
+        let sessions = listeners + SPARE;
+        let sessions = (sessions > limits::SESSIONS_MAX).then(|| format!("--sessions={sessions}"));
+        window.into_iter().chain(sessions).collect()
     }
 }
 
@@ -113,9 +122,12 @@ impl Host for Folkmoot {
 impl Folkmoot {
     /// Starts a node with one group.
     async fn run(&self, setup: &Setup) -> anyhow::Result<Running> {
+        if self.over == Over::WebSocket {
+            check_open_files(setup.listeners)?;
+        }
         let product = peer::Folkmoot::new(self.program.clone())?;
         let servers = peer::Setup::of_one(setup.folder.clone(), setup.core);
-        let cluster = Cluster::start(&product, &servers, self.flags()).await?;
+        let cluster = Cluster::start(&product, &servers, self.flags(setup.listeners)).await?;
         let founder = peer::publisher(&[&cluster.nodes[0]], 0).await?;
         let group = make(&founder).await?;
         let fingerprint: Fingerprint = cluster.nodes[0].fingerprint.parse()?;
@@ -132,12 +144,22 @@ impl Folkmoot {
     }
 }
 
+fn check_open_files(connections: usize) -> anyhow::Result<()> {
+    let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
+    let needed = (connections + SPARE) as u64;
+    ensure!(
+        needed <= limit,
+        "{connections} WebSocket connections need {needed} open files, and the limit is {limit}: raise it (`ulimit -Hn`), or measure QUIC"
+    );
+    Ok(())
+}
+
 async fn make(founder: &Client) -> anyhow::Result<GroupId> {
     let group = NewGroup {
         name: "bench".to_owned(),
         nick: "founder".to_owned(),
         open: true,
-        member_cap: folkmoot_wire::limits::MEMBER_CAP_MAX,
+        member_cap: limits::MEMBER_CAP_MAX,
         ..NewGroup::default()
     };
     Ok(founder.create_group(group).await?.id())
@@ -161,11 +183,39 @@ impl Dialer {
         })
     }
 
+    /// One of [`SOCKETS_MAX`] sockets of a large crowd. It has the keepalive of a phone, and
+    /// its own local address if each connection takes a port.
+    fn shared_socket(&self, number: usize) -> anyhow::Result<Arc<dyn Dial>> {
+        Ok(match self.over {
+            Over::Quic => {
+                let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+                let mut config = QuicConfig::client(self.trust.clone(), any);
+                config.options.keep_alive = limits::PHONE_KEEP_ALIVE;
+                // One slow handshake must not end a run of minutes.
+                config.options.dial_deadline = limits::HEARTBEAT;
+                QuicEndpoint::bind(config)?
+            }
+            Over::WebSocket => {
+                let options = WsOptions {
+                    keep_alive: limits::PHONE_KEEP_ALIVE,
+                    ..WsOptions::default()
+                };
+                let source = Ipv4Addr::LOCALHOST.to_bits() + u32::try_from(number)?;
+                Arc::new(WsDialer::new(&self.trust, options)?.with_source(source.into()))
+            }
+        })
+    }
+
     /// Sockets for this many connections; [`ON_ONE_SOCKET`] consecutive ones share a
-    /// socket.
+    /// socket. After [`SOCKETS_MAX`], the sockets repeat.
     pub(crate) fn sockets(&self, connections: usize) -> anyhow::Result<Vec<Arc<dyn Dial>>> {
         let count = connections.div_ceil(ON_ONE_SOCKET);
-        (0..count).map(|_| self.socket()).collect()
+        if count <= SOCKETS_MAX {
+            return (0..count).map(|_| self.socket()).collect();
+        }
+        let shared = (0..SOCKETS_MAX).map(|number| self.shared_socket(number));
+        let shared = shared.collect::<anyhow::Result<Vec<_>>>()?;
+        Ok(shared.into_iter().cycle().take(count).collect())
     }
 }
 
@@ -199,10 +249,10 @@ impl Running {
             .with_context(|| format!("{subject} at {}", node.listen))
     }
 
-    async fn member(&self, dial: &dyn Dial, number: usize) -> anyhow::Result<Session> {
+    async fn member(&self, dial: &dyn Dial, number: usize) -> anyhow::Result<Parked> {
         let mut session = self.session(dial, &format!("listener-{number}")).await?;
         session.join(self.group, &format!("l{number}")).await?;
-        Ok(session)
+        Ok(Ear::of(session).park())
     }
 
     /// Adds a user to all groups, and disconnects.
@@ -220,31 +270,32 @@ impl Running {
         Ok(())
     }
 
-    async fn idle(&self, dial: &dyn Dial, number: usize) -> anyhow::Result<Box<dyn Listener>> {
+    async fn idle(&self, dial: &dyn Dial, number: usize) -> anyhow::Result<Parked> {
         let session = self.session(dial, &idler(number)).await?;
-        Ok(Box::new(Ear::of(session)))
+        Ok(Ear::of(session).park())
     }
 
     /// All listeners, each a member.
-    async fn members(&self) -> anyhow::Result<Vec<Session>> {
+    async fn members(&self) -> anyhow::Result<Vec<Parked>> {
         let sockets = self.dial.sockets(self.listeners)?;
         let sockets = &sockets;
         stream::iter(0..self.listeners)
             .map(|number| self.member(&*sockets[number / ON_ONE_SOCKET], number))
-            .buffered(AT_ONCE)
+            .buffer_unordered(AT_ONCE)
             .try_collect()
             .await
     }
 
     /// Makes the group active for all members, after all have joined: so nobody
     /// receives the other joins.
-    async fn activate(&self, members: Vec<Session>) -> anyhow::Result<Vec<Session>> {
-        let activate = |mut session: Session| async move {
-            session.activate(self.group).await?;
-            anyhow::Ok(session)
+    async fn activate(&self, members: Vec<Parked>) -> anyhow::Result<Vec<Ear>> {
+        let activate = |member: Parked| async move {
+            let mut ear = member.resume().await?;
+            ear.session.activate(self.group).await?;
+            anyhow::Ok(ear.park())
         };
         let all = stream::iter(members).map(activate);
-        all.buffered(AT_ONCE).try_collect().await
+        Parked::resume_all(all.buffer_unordered(AT_ONCE).try_collect().await?).await
     }
 }
 
@@ -256,11 +307,13 @@ impl Room for Running {
 
     async fn listeners(&mut self) -> anyhow::Result<Vec<Box<dyn Listener>>> {
         let active = self.activate(self.members().await?).await?;
-        let ear = |session| Box::new(Ear::of(session)) as Box<dyn Listener>;
-        Ok(active.into_iter().map(ear).collect())
+        Ok(active.into_iter().map(Ear::boxed).collect())
     }
 
     async fn enter(&mut self, rooms: usize) -> anyhow::Result<()> {
+        if rooms == 0 {
+            return Ok(());
+        }
         let mut groups = Vec::new();
         for _ in 0..rooms {
             groups.push(make(&self.founder).await?);
@@ -277,11 +330,11 @@ impl Room for Running {
     async fn idlers(&mut self, _rooms: usize) -> anyhow::Result<Vec<Box<dyn Listener>>> {
         let sockets = self.dial.sockets(self.listeners)?;
         let (this, sockets) = (&*self, &sockets);
-        stream::iter(0..this.listeners)
+        let idlers = stream::iter(0..this.listeners)
             .map(|number| this.idle(&*sockets[number / ON_ONE_SOCKET], number))
-            .buffered(AT_ONCE)
-            .try_collect()
-            .await
+            .buffer_unordered(AT_ONCE);
+        let idlers = Parked::resume_all(idlers.try_collect().await?).await?;
+        Ok(idlers.into_iter().map(Ear::boxed).collect())
     }
 
     async fn speaker(&mut self) -> anyhow::Result<Box<dyn Speaker>> {

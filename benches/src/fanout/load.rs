@@ -43,6 +43,8 @@ pub(super) enum Pace {
 pub(super) struct Crowd {
     pub(super) listeners: Vec<Box<dyn Listener>>,
     pub(super) speaker: Box<dyn Speaker>,
+    /// How many of the listeners receive each message.
+    pub(super) receivers: usize,
     /// The number of the next message.
     pub(super) next: Tag,
 }
@@ -163,7 +165,7 @@ pub(super) async fn run(
     let start = Instant::now() + RUN_UP;
     let begin = start + plan.warmup;
     let hall = Arc::new(Hall {
-        listeners: u32::try_from(crowd.listeners.len())?,
+        listeners: u32::try_from(crowd.receivers)?,
         first: crowd.next,
         begin,
         end: begin + plan.time,
@@ -235,12 +237,16 @@ async fn listen(
     hall: Arc<Hall>,
     over: CancellationToken,
 ) -> anyhow::Result<Box<dyn Listener>> {
-    let mut heard = Vec::new();
+    let (mut heard, mut last) = (Vec::new(), None);
     loop {
         tokio::select! {
             biased;
             done = listener.hear(&mut heard) => done.context("a listener")?,
             () = over.cancelled() => return Ok(listener),
+        }
+        // Otherwise a duplicate at one listener could hide a loss at another.
+        if hall.listeners > 1 && heard.iter().any(|tag| last.replace(*tag) >= Some(*tag)) {
+            bail!("a listener received a message twice or out of order");
         }
         hall.hear(&heard)?;
         heard.clear();

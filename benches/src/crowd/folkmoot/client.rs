@@ -14,11 +14,13 @@ use folkmoot_wire::ClientMsgId;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activate, Activated, ClientFrame, Content, Hello, JoinBody, Kind, Ping, Resume, SealedEntry,
-    Send, ServerFrame,
+    Activate, Activated, ClientFrame, Content, CreateGroup, Hello, JoinBody, Kind, Ping, Resume,
+    SealedEntry, Send, ServerFrame,
 };
+use futures_util::future::try_join_all;
 use prost::Message;
 use tokio::sync::{Semaphore, oneshot};
+use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
 use super::known::Known;
@@ -59,13 +61,16 @@ impl Numbers {
         self.frame(Request::Send(send))
     }
 
+    fn message_id(&self) -> Bytes {
+        ClientMsgId::new(Hlc::from_u64(self.stamp), self.next).to_bytes()
+    }
+
     /// Creates an entry. All entries come from one device and use the numbers of their
     /// requests.
     pub(super) fn entry(&self, group: GroupId, kind: Kind, body: Vec<u8>) -> Send {
-        let id = ClientMsgId::new(Hlc::from_u64(self.stamp), self.next);
         Send {
             group: group.to_bytes(),
-            client_msg_id: id.to_bytes(),
+            client_msg_id: self.message_id(),
             kind: kind as i32,
             body: body.into(),
             ..Send::default()
@@ -153,6 +158,21 @@ impl Session {
         }
     }
 
+    /// Creates an open group.
+    pub(super) async fn create(&mut self) -> anyhow::Result<GroupId> {
+        let create = self.numbers.frame(Request::CreateGroup(CreateGroup {
+            client_msg_id: self.numbers.message_id(),
+            name: "bench".to_owned(),
+            nick: "owner".to_owned(),
+            open: true,
+            ..CreateGroup::default()
+        }));
+        match self.ask(create).await? {
+            Body::GroupCreated(created) => Ok(GroupId::from_slice(&created.group)?),
+            other => bail!("unexpected answer to a new group: {other:?}"),
+        }
+    }
+
     /// Returns the seq of the entry; 0: the join wrote no entry.
     pub(crate) async fn join(&mut self, group: GroupId, nick: &str) -> anyhow::Result<u64> {
         let body = JoinBody {
@@ -191,7 +211,7 @@ impl Session {
 
 /// A listener.
 pub(super) struct Ear {
-    session: Session,
+    pub(super) session: Session,
     heartbeat: Instant,
 }
 
@@ -203,10 +223,49 @@ impl Ear {
         }
     }
 
+    pub(super) fn boxed(self) -> Box<dyn Listener> {
+        Box::new(self)
+    }
+
+    /// Keeps the session alive while others connect, which can take minutes.
+    pub(super) fn park(mut self) -> Parked {
+        let (stop, stopped) = oneshot::channel();
+        let task = tokio::spawn(async move {
+            let mut heard = Vec::new();
+            tokio::select! {
+                biased;
+                early = self.hear(&mut heard) => {
+                    early?;
+                    bail!("received a message before the first was sent")
+                }
+                _ = stopped => Ok(self),
+            }
+        });
+        Parked { stop, task }
+    }
+
     async fn beat(&mut self) -> anyhow::Result<()> {
         self.heartbeat = Instant::now() + folkmoot_wire::limits::HEARTBEAT;
         self.session.begin(Request::Ping(Ping {})).await?;
         Ok(())
+    }
+}
+
+/// A listener that waits for the measurement.
+pub(super) struct Parked {
+    /// Dropping it ends the task.
+    stop: oneshot::Sender<()>,
+    task: JoinHandle<anyhow::Result<Ear>>,
+}
+
+impl Parked {
+    pub(super) fn resume(self) -> impl Future<Output = anyhow::Result<Ear>> {
+        drop(self.stop);
+        async move { self.task.await? }
+    }
+
+    pub(super) async fn resume_all(all: Vec<Self>) -> anyhow::Result<Vec<Ear>> {
+        try_join_all(all.into_iter().map(Self::resume)).await
     }
 }
 
@@ -266,7 +325,8 @@ pub(super) struct Mouth {
     _connection: Arc<dyn Connection>,
     tx: Box<dyn FrameSend>,
     numbers: Numbers,
-    group: GroupId,
+    /// The group of the next message.
+    pub(super) group: GroupId,
     payloads: Payloads,
     /// Free places for open requests.
     room: Arc<Semaphore>,

@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use prost::Message;
 use tokio::time::Instant;
 
-use super::client::{Mouth, Numbers, Session};
+use super::client::{Ear, Mouth, Numbers, Session};
 use super::{Folkmoot, Running};
 use crate::crowd::{Room, Setup, Speaker};
 use crate::peer::Tag;
@@ -56,8 +56,8 @@ impl Marks {
         let members = self.running.members().await?;
         let active = self.running.activate(members).await?;
         let group = self.running.group;
-        let reader = |session| {
-            let (asker, answers) = split(session);
+        let reader = |ear: Ear| {
+            let (asker, answers) = split(ear.session);
             let marker = Marker {
                 asker,
                 group,

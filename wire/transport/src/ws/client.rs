@@ -1,6 +1,6 @@
 //! The client side.
 
-use std::net::{Ipv6Addr, SocketAddr};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -9,7 +9,7 @@ use folkmoot_wire::version::WS_PATH;
 use folkmoot_wire::{Code, NodeId};
 use futures_util::{SinkExt, StreamExt, future::ready};
 use rustls::ClientConfig;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio_tungstenite::tungstenite::error::CapacityError;
 use tokio_tungstenite::tungstenite::protocol::{CloseFrame, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
@@ -31,6 +31,7 @@ const READ_BUFFER: usize = 8 * 1024;
 pub struct WsDialer {
     tls: Option<Arc<ClientConfig>>,
     options: WsOptions,
+    source: Option<Ipv4Addr>,
 }
 
 impl WsDialer {
@@ -42,13 +43,34 @@ impl WsDialer {
         Ok(Self {
             tls: Some(Arc::new(tls::web_client(trust)?)),
             options,
+            source: None,
         })
     }
 
     /// Connects with plain `ws`: for tests, and behind a proxy that terminates TLS.
     #[must_use]
     pub fn plain(options: WsOptions) -> Self {
-        Self { tls: None, options }
+        Self {
+            tls: None,
+            options,
+            source: None,
+        }
+    }
+
+    /// Connects from this local address. One address has ports for about 28,000 connections to an edge.
+    #[must_use]
+    pub fn with_source(mut self, source: Ipv4Addr) -> Self {
+        self.source = Some(source);
+        self
+    }
+
+    async fn tcp(&self, addr: SocketAddr) -> std::io::Result<TcpStream> {
+        let Some(source) = self.source else {
+            return TcpStream::connect(addr).await;
+        };
+        let socket = TcpSocket::new_v4()?;
+        socket.bind((source, 0).into())?;
+        socket.connect(addr).await
     }
 
     async fn connect(&self, addr: SocketAddr, name: &str) -> Result<Arc<dyn Connection>> {
@@ -56,7 +78,7 @@ impl WsDialer {
             addr,
             reason: error.to_string(),
         };
-        let tcp = TcpStream::connect(addr).await.map_err(unreachable)?;
+        let tcp = self.tcp(addr).await.map_err(unreachable)?;
         tcp.set_nodelay(true).map_err(unreachable)?;
         super::keep_dialled_alive(&tcp, self.options.keep_alive).map_err(unreachable)?;
         let host = match name.parse::<Ipv6Addr>() {
