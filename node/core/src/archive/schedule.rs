@@ -124,7 +124,8 @@ async fn restorable_ms(state: &MetaState) -> anyhow::Result<u64> {
     };
     let repository = settings.open().await?;
     let periods = Catalog::read(&repository.storage).await?.periods();
-    Ok(periods.first().map_or(u64::MAX, |(from, _)| *from))
+    // Without a period, `--accept-loss` may still restore some shards, at any age.
+    Ok(periods.first().map_or(0, |(from, _)| *from))
 }
 
 #[cfg(test)]
