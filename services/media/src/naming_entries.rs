@@ -16,8 +16,8 @@ use crate::Media;
 const PAGE: u32 = 500;
 /// Bytes in one page.
 const PAGE_BYTES: usize = 512 * 1024;
-/// Pages that one search reads of a group. The next one continues there.
-const PAGES: usize = 200;
+/// Entries that one search reads of a group. The next one continues there.
+const ENTRIES: u32 = 100_000;
 /// How long a search waits for a copy of the log that is behind the home...
 const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
 /// ...and how often.
@@ -115,12 +115,12 @@ impl Media {
             searched: after,
             ..NamingEntries::default()
         };
-        let (mut pages, mut tries) = (0, 0);
-        while found.searched < last && pages < PAGES {
+        let (mut read, mut tries) = (0, 0);
+        while found.searched < last && read < ENTRIES {
             let range = LogRange {
                 after: found.searched,
                 before: 0,
-                limit: PAGE,
+                limit: PAGE.min(ENTRIES - read),
                 max_bytes: PAGE_BYTES,
                 backward: false,
                 reader: None,
@@ -131,10 +131,12 @@ impl Media {
             found.searched = found.searched.max(floor);
             for entry in page.entries() {
                 found.add(entry, wanted)?;
+                read += 1;
             }
             if found.searched > range.after {
-                pages += 1;
-            } else if tries < CATCH_UP_TRIES {
+                continue;
+            }
+            if tries < CATCH_UP_TRIES {
                 tries += 1;
                 tokio::time::sleep(CATCH_UP_PAUSE).await;
             } else {

@@ -1,5 +1,7 @@
 //! The files of archived messages.
 
+use std::collections::BTreeSet;
+
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::{PartValue, Row, StalePartValue, row};
 use folkmoot_wire::row::RowKey;
@@ -126,6 +128,26 @@ async fn short_answers_keep_no_recalled_or_expired_file_readable() {
     assert_eq!(node.read(recalled).await, Err(Code::NotFound));
     node.state().expired = 9;
     assert_eq!(node.read(expired).await, Err(Code::NotFound));
+}
+
+#[tokio::test]
+async fn a_search_reads_the_same_number_of_entries_in_short_pages() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let wanted = BTreeSet::from([file]);
+    // Entries that are cut do not count.
+    node.state().floor = 7;
+    let end = node.post_texts(100_007);
+    let last = node.post_unnoticed(file);
+    for has_short_pages in [false, true] {
+        node.state().has_short_pages = has_short_pages;
+        let search = |after| node.media.naming_entries(group(), after, &wanted);
+        let first = search(0).await.unwrap();
+        assert_eq!((first.searched, first.is_complete), (end, false));
+        let second = search(end).await.unwrap();
+        assert!(second.is_complete);
+        assert_eq!(second.seqs[&file], [last]);
+    }
 }
 
 #[tokio::test]
