@@ -101,6 +101,7 @@ fn an_archive_loses_nothing_and_keeps_no_recalled_text() {
     for state in [
         State::PartAdded,
         State::PartReplaced,
+        State::ReplacedUnused,
         State::ArchivedRecalled,
         State::ArchiveRead,
         State::BucketFailed,

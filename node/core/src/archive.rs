@@ -5,4 +5,4 @@ pub mod bucket;
 mod collector;
 pub mod same_bucket;
 pub(crate) mod schedule;
-mod usage;
+pub mod usage;

@@ -103,6 +103,20 @@ impl Bucket {
         self.contents.lock().slow_puts.remove(group)
     }
 
+    /// All objects of a group, also those that no row names.
+    #[must_use]
+    pub fn names(&self, group: GroupId) -> Vec<PartName> {
+        let (contents, mut names) = (self.contents.lock(), Vec::new());
+        for (&(_, last), objects) in contents.parts.range((group, 0)..=(group, u64::MAX)) {
+            names.extend(objects.iter().map(|it| PartName {
+                group,
+                last,
+                object: it.name.clone(),
+            }));
+        }
+        names
+    }
+
     /// The entries of a part.
     ///
     /// # Errors

@@ -170,6 +170,7 @@ states! {
     PartAdded = "archive: entries moved into a part";
     /// It lost texts that were recalled, or entries that had expired.
     PartReplaced = "archive: a part got a new object";
+    ReplacedUnused = "archive: a replaced object was called unused";
     ArchivedRecalled = "archive: an archived entry was recalled";
     ArchiveRead = "archive: a reader got an archived page";
     BucketFailed = "archive: a call of the bucket failed or hung";

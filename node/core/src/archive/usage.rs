@@ -8,8 +8,9 @@ use folkmoot_wire::archive::Part;
 use folkmoot_wire::proto::{Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 
+/// What the collector asks before it marks or deletes an object.
 #[async_trait]
-pub(super) trait Usage: Sync {
+pub trait Usage: Sync {
     /// Whether the row of its part names this object; `None`: there is no sure answer.
     async fn is_used(&self, name: &PartName) -> Option<bool>;
 }

@@ -2,6 +2,7 @@
 //! bucket returns, and no text that was recalled. This file has the checks of a running history.
 
 mod healed;
+mod usage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -55,6 +55,9 @@ impl Archive {
             attempts += 1;
             sleep(AGAIN).await;
         }
+        if let Err(error) = self.check_usage(world).await {
+            self.findings.under(PARTS).add(format!("{error:#}"));
+        }
     }
 
     fn check_stored(&self, world: &World, unhindered: &[GroupId]) -> anyhow::Result<()> {
