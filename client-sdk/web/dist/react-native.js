@@ -6315,6 +6315,13 @@ async function readThread(session, group, thread, { before = 0, limit = 0 }) {
   const answer = await session.request({ case: "getMessages", value }, "messages");
   return { messages: messagesOf(answer), more: answer.more };
 }
+async function readShownReplies(session, group, thread, wanted, shownOf) {
+  const { messages, more } = await readThread(session, group, thread, wanted);
+  const shown2 = shownOf(messages);
+  const before = messages[0]?.seq ?? Infinity;
+  const isSkipped = more && shown2.length === 0 && before < (wanted.before || Infinity);
+  return isSkipped ? readShownReplies(session, group, thread, { ...wanted, before }, shownOf) : { messages: shown2, more };
+}
 async function readSeqAt(session, group, time) {
   const value = create(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });
   return Number((await session.request({ case: "getMessages", value }, "messages")).seqAtTime) || void 0;
@@ -16003,10 +16010,10 @@ var Group = class extends Emitter {
    * in the view have reactions.
    */
   async thread(root, wanted = {}) {
-    const { messages, more } = await readThread(this.#need(), this.#bytes, root, wanted);
-    const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
-    const own = this.#own.get(this.id);
-    return { messages: latest.filter((message) => !message.recalled && !isHidden2(own, message.seq)), more };
+    return readShownReplies(this.#need(), this.#bytes, root, wanted, (messages) => {
+      const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
+      return latest.filter((message) => !message.recalled && !isHidden2(this.#own.get(this.id), message.seq));
+    });
   }
   /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
   async message(seq) {

@@ -18,7 +18,7 @@ import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
-import { readMessages, readSeqAt, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
+import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
@@ -411,10 +411,10 @@ export class Group extends Emitter<GroupEvents> {
    * in the view have reactions.
    */
   async thread(root: number, wanted: ThreadQuery = {}): Promise<ThreadPage> {
-    const { messages, more } = await readThread(this.#need(), this.#bytes, root, wanted);
-    const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
-    const own = this.#own.get(this.id);
-    return { messages: latest.filter((message) => !message.recalled && !isHidden(own, message.seq)), more };
+    return readShownReplies(this.#need(), this.#bytes, root, wanted, (messages) => {
+      const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
+      return latest.filter((message) => !message.recalled && !isHidden(this.#own.get(this.id), message.seq));
+    });
   }
 
   /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */

@@ -35,6 +35,18 @@ export async function readThread(
   return { messages: messagesOf(answer), more: answer.more };
 }
 
+/** Skips the pages of which `shownOf` leaves nothing: they would not tell the caller where to continue. */
+export async function readShownReplies(
+  session: Session, group: Uint8Array, thread: number, wanted: ThreadQuery,
+  shownOf: (messages: readonly Message[]) => readonly Message[],
+): Promise<ThreadPage> {
+  const { messages, more } = await readThread(session, group, thread, wanted);
+  const shown = shownOf(messages);
+  const before = messages[0]?.seq ?? Infinity;
+  const isSkipped = more && shown.length === 0 && before < (wanted.before || Infinity);
+  return isSkipped ? readShownReplies(session, group, thread, { ...wanted, before }, shownOf) : { messages: shown, more };
+}
+
 /** The first entry at or after a time, or else the newest one. */
 export async function readSeqAt(session: Session, group: Uint8Array, time: number): Promise<number | undefined> {
   const value = create(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });

@@ -17,6 +17,8 @@ export interface ThreadPage {
 /** The messages of an answer with their latest edits and recalls. */
 export declare function messagesOf({ entries, changes }: Pick<Messages, "entries" | "changes">): readonly Message[];
 export declare function readThread(session: Session, group: Uint8Array, thread: number, { before, limit }: ThreadQuery): Promise<ThreadPage>;
+/** Skips the pages of which `shownOf` leaves nothing: they would not tell the caller where to continue. */
+export declare function readShownReplies(session: Session, group: Uint8Array, thread: number, wanted: ThreadQuery, shownOf: (messages: readonly Message[]) => readonly Message[]): Promise<ThreadPage>;
 /** The first entry at or after a time, or else the newest one. */
 export declare function readSeqAt(session: Session, group: Uint8Array, time: number): Promise<number | undefined>;
 /** At most 100 messages, oldest first. Those that the user cannot see are missing. */

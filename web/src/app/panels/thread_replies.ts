@@ -5,8 +5,8 @@ import { useEvents } from "../hooks.ts";
 import type { Group, Message } from "../sdk.ts";
 
 const PAGE = 100;
-/** Pages that are loaded at once to reach a reply. */
-const PAGES_MOST = 50;
+/** Replies that are loaded at once to reach a reply. Pages from the archive can be short. */
+const REPLIES_MOST = 5_000;
 const RETRY_MS = 3_000;
 
 interface Fetched {
@@ -67,11 +67,12 @@ export function useReplies(group: Group, root: number, from: number): Replies {
   useEffect(() => {
     if (!isLoading) return;
     let isWanted = true;
+    const known = isCurrent ? fetched.messages : [];
+    let [messages, hasMore] = [known, true];
     const load = async (): Promise<Fetched> => {
       // Outdated replies are fetched again as far as the user has come.
       const start = Math.min(from, fetched?.messages[0]?.seq ?? Infinity);
-      let [messages, hasMore] = [isCurrent ? fetched.messages : [], true];
-      for (let pages = 0; isWanted && hasMore && pages < PAGES_MOST; pages++) {
+      while (isWanted && hasMore && messages.length - known.length < REPLIES_MOST) {
         const before = messages[0]?.seq;
         const page = await group.thread(root, { limit: PAGE, ...(before && { before }) });
         [messages, hasMore] = [[...page.messages, ...messages], page.more && page.messages.length > 0];
@@ -81,7 +82,12 @@ export function useReplies(group: Group, root: number, from: number): Replies {
     };
     load().then(
       (loaded) => isWanted && setFetched(loaded),
-      () => isWanted && setFailed(true),
+      () => {
+        if (!isWanted) return;
+        setFailed(true);
+        // The newer pages show, and the next attempt continues before them.
+        if (messages !== known) setFetched({ messages, hasMore, from: messages[0]?.seq ?? Infinity, version });
+      },
     );
     return () => {
       isWanted = false;

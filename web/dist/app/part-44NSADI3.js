@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-MVITC2JM.js";import"./part-C6RRPYTC.js";import"./part-ODFPK6MY.js";import"./part-EZXYZLPJ.js";import"./part-N62CFRZY.js";import"./part-OCJIGIQA.js";import"./part-LFXPOXYU.js";import"./part-FFD655NY.js";import"./part-JE5TOBJS.js";import"./part-7TDMUSDX.js";export{m as Departure,o as banInWords,r as useBan};

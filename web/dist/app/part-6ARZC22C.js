@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-MQYY7TMX.js";import"./part-JPNEFXJV.js";import"./part-XERDOGTN.js";import"./part-NJI7JGLE.js";import"./part-7TDMUSDX.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7CGTTJIC.js";import"./part-2W4RYGIX.js";import"./part-3MSYEVN2.js";import"./part-VUPFAXWT.js";import"./part-MZZJUCES.js";import"./part-7TDMUSDX.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-TI4EPZD5.js";import"./part-AQSIFHEC.js";import"./part-44WZCZEI.js";import"./part-IMAGNBCG.js";import"./part-ODFPK6MY.js";import"./part-EZXYZLPJ.js";import"./part-N62CFRZY.js";import"./part-OCJIGIQA.js";import"./part-LFXPOXYU.js";import"./part-FFD655NY.js";import"./part-JE5TOBJS.js";import"./part-7TDMUSDX.js";export{o as Forward};

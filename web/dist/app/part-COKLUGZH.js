@@ -1,1 +1,0 @@
-import{a as o}from"./part-WLDL6BZQ.js";import"./part-ODFPK6MY.js";import"./part-EZXYZLPJ.js";import"./part-N62CFRZY.js";import"./part-OCJIGIQA.js";import"./part-LFXPOXYU.js";import"./part-FFD655NY.js";import"./part-JE5TOBJS.js";import"./part-7TDMUSDX.js";export{o as notebookOf};
