@@ -4,13 +4,14 @@ use std::ops::RangeInclusive;
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Direction, Read, StoreError, Table, archive, keys, log};
+use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::retention::{
     CUT_ENTRIES, CUT_ROWS, CUT_TIMERS, HOOK_WAIT_MS, SCAN_EVERY_MS, SHORT_PERIOD_MS,
 };
 use folkmoot_wire::proto::cut_log::Step;
-use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, Kind, RetentionLimits, row};
+use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, RetentionLimits, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, safeguard};
 
@@ -152,27 +153,73 @@ impl<'a> Planner<'a> {
         if !self.value.imported && self.group.class() != Class::Direct {
             return Ok((0, 0));
         }
+        let (late_messages, late) = self.late_imports(last)?;
+        Ok((self.imported_up_to(last)? + late_messages, late))
+    }
+
+    fn imported_up_to(&self, last: u64) -> Result<u64, StoreError> {
+        let (mut after, mut messages) = (self.head.floor_seq(), 0);
+        while after < last
+            && let Some(part) = self.part_with(after + 1)?
+        {
+            let seqs = after + 1..=part.last.min(last);
+            messages += seqs.filter(|seq| part.is_imported_message(*seq)).count() as u64;
+            after = part.last;
+        }
+        after = self.head.seq_before_stored();
+        while after < last {
+            let page = log::read_entries(self.read, &self.group, after, last + 1, PAGE.0, PAGE.1)?;
+            after = page.last().map_or(last, |(seq, _)| *seq);
+            let headers = page.iter().filter_map(|(_, it)| it.decode_header().ok());
+            messages += headers.filter(EntryHeader::is_imported_message).count() as u64;
+        }
+        Ok(messages)
+    }
+
+    /// The messages, and all entries, after `last` that `Step::LateImports` would recall.
+    fn late_imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
         let is_past = |ms: Option<u64>| ms.is_some_and(|ms| ms <= self.now_ms);
-        let end = match is_past(self.late_import_expires_at()?) {
-            true => self.head.seq,
-            false => last,
-        };
-        let (mut after, mut messages, mut late) = (self.head.seq_before_stored(), 0, 0);
-        while after < end {
-            let page = log::read_entries(self.read, &self.group, after, end + 1, PAGE.0, PAGE.1)?;
-            after = page.last().map_or(end, |(seq, _)| *seq);
-            for (seq, entry) in page {
-                let header = entry.decode_header().unwrap_or_default();
-                let has_expired =
-                    !entry.is_erased() && is_past(self.period.text_expires_at(&header));
-                let is_imported = header.said_ms > 0 && expiry::message_of(&header) == Some(seq);
-                if is_imported && (seq <= last || has_expired) {
-                    messages += u64::from(header.kind() != Kind::Notice);
-                    late += u64::from(seq > last);
+        let (mut messages, mut entries) = (0, 0);
+        let (mut after, mut part) = (RowKey::LateImport(0, 0), Part::default());
+        loop {
+            let from = after.to_bytes();
+            let rows =
+                log::read_rows_of(self.read, &self.group, RowKind::LateImport, &from, PAGE.0)?;
+            if rows.is_empty() {
+                return Ok((messages, entries));
+            }
+            for (key, _) in rows {
+                after = key;
+                let seq = match key {
+                    RowKey::LateImport(ms, seq) if is_past(self.period.said_expires_at(ms)) => seq,
+                    _ => return Ok((messages, entries)),
+                };
+                if seq <= last || self.is_recalled(seq)? {
+                    continue;
                 }
+                if !(part.after() + 1..=part.last).contains(&seq) {
+                    part = self.part_with(seq)?.unwrap_or_default();
+                }
+                entries += 1;
+                messages += u64::from(match self.head.is_archived(seq) {
+                    true => part.is_imported_message(seq),
+                    false => self.header(seq)?.is_some_and(|it| it.is_imported_message()),
+                });
             }
         }
-        Ok((messages, late))
+    }
+
+    fn is_recalled(&self, seq: u64) -> Result<bool, StoreError> {
+        let found = log::read_row(self.read, &self.group, &RowKey::Reactions(seq))?;
+        let value = found.and_then(|row| row.value);
+        Ok(matches!(value, Some(row::Value::Reactions(message)) if message.closed))
+    }
+
+    fn part_with(&self, seq: u64) -> Result<Option<Part>, StoreError> {
+        match self.head.is_archived(seq) {
+            true => archive::part_with(self.read, &self.group, seq),
+            false => Ok(None),
+        }
     }
 
     /// The next step. `first_owed` returns the first entry that a consumer of events lacks.
@@ -310,8 +357,7 @@ impl<'a> Planner<'a> {
             }
             last -= 1;
         }
-        if self.head.is_archived(last)
-            && let Some(part) = archive::part_with(self.read, &self.group, last)?
+        if let Some(part) = self.part_with(last)?
             && part.last > last
         {
             // The rest needs a new object, for which cuts and timers must not wait.

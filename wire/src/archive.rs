@@ -20,7 +20,8 @@ pub const NEEDS_HEADERS: &str = "the message is in the archive, which does not a
 const COUNTABLE: u64 = 1;
 const MENTIONS_ALL: u64 = 2;
 const BEGINS_THREAD: u64 = 4;
-const TIME_SHIFT: u32 = 3;
+const IMPORTED: u64 = 8;
+const TIME_SHIFT: u32 = 4;
 
 impl Head {
     /// The last entry that no store has, because it is deleted or archived; 0 if there is none.
@@ -72,9 +73,19 @@ impl Part {
     /// As [`EntryHeader::can_begin_thread`].
     #[must_use]
     pub fn can_begin_thread(&self, seq: u64) -> bool {
+        self.has_bit(seq, BEGINS_THREAD)
+    }
+
+    /// As [`EntryHeader::is_imported_message`].
+    #[must_use]
+    pub fn is_imported_message(&self, seq: u64) -> bool {
+        self.has_bit(seq, IMPORTED)
+    }
+
+    fn has_bit(&self, seq: u64, bit: u64) -> bool {
         let at = seq.checked_sub(self.after() + 1);
         let step = at.and_then(|at| self.value.steps.get(at as usize));
-        step.is_some_and(|step| step & BEGINS_THREAD != 0)
+        step.is_some_and(|step| step & bit != 0)
     }
 
     /// A header with only the seq, the millisecond and the running counts of an entry.
@@ -119,6 +130,7 @@ fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
             + u64::from(header.count > count) * COUNTABLE
             + u64::from(header.at_all > at_all) * MENTIONS_ALL
             + u64::from(header.can_begin_thread()) * BEGINS_THREAD
+            + u64::from(header.is_imported_message()) * IMPORTED
     };
     headers.iter().map(step).collect()
 }
@@ -214,6 +226,12 @@ impl StalePartValue {
 }
 
 impl EntryHeader {
+    /// Whether this is a message from an import, which the running count leaves out.
+    #[must_use]
+    pub fn is_imported_message(&self) -> bool {
+        matches!(self.kind(), Kind::Message | Kind::Action) && self.said_ms > 0
+    }
+
     /// Whether this is a message that is no reply itself.
     #[must_use]
     pub fn can_begin_thread(&self) -> bool {

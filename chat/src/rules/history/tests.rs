@@ -1,8 +1,8 @@
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
-    AddHistory, Append, CutLog, Kind, MemberAuthority, MemberStatus, PastEntry, PastMember,
-    PastResponse, RetentionLimits, command, row,
+    AddHistory, AddPart, Append, CutLog, Kind, MemberAuthority, MemberStatus, PastEntry,
+    PastMember, PastResponse, RetentionLimits, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
@@ -187,4 +187,47 @@ fn a_message_behind_newer_entries_is_counted_and_expires_by_its_own_time() {
     assert_eq!(home.row(group(1), RowKey::LateImport(recent_ms, 4)), None);
     assert_eq!(home.head(group(1)).seq, 5);
     check_laws(&*home.store);
+}
+
+#[test]
+fn the_trial_of_a_limit_counts_the_same_after_archiving() {
+    let mut home = imported_group();
+    home.raise(version::APPLY_ARCHIVE);
+    // Entry 6 is live, so 7 to 11 are late. 3 and 8 are notices, and 9 is recalled.
+    for seq in 2..=11 {
+        if seq == 6 {
+            assert_eq!(home.say(group(1), user(1)), Got::Seq(6));
+            continue;
+        }
+        let mut history = message(seq - 1, LONG_AGO_MS + seq);
+        if matches!(seq, 3 | 8) {
+            history.entries[0].append = Some(append(user(9), Kind::Notice, START_MS, 1));
+        }
+        assert_eq!(add(&mut home, history), Got::Done);
+    }
+    assert_eq!(home.on(group(1), Kind::Recall, user(1), 9), Got::Seq(12));
+    let limits = RetentionLimits {
+        keep_ms: 86_400_000,
+        ..RetentionLimits::default()
+    };
+    let counts = |home: &Home| {
+        [2, 4, 7, 10, 11, 2 * START_MS].map(|ms| {
+            let (head, now_ms) = (home.head(group(1)), LONG_AGO_MS + ms + limits.keep_ms);
+            let planner = Planner::new(&*home.store, group(1), &head, limits, now_ms);
+            let expired = planner.expect("reads").expired().expect("reads");
+            (expired.entries, expired.messages)
+        })
+    };
+    let expected = [(2, 1), (4, 2), (6, 4), (8, 5), (9, 6), (11, 8)];
+    assert_eq!(counts(&home), expected);
+    for seqs in [1..=3, 4..=7, 8..=10] {
+        let entry = |seq| log::read_entry(&*home.store, &group(1), seq).expect("reads");
+        let part = AddPart::of(&Vec::from_iter(seqs.filter_map(entry))).expect("headers");
+        let op = command::Op::AddPart(AddPart {
+            read_to: 12,
+            ..part
+        });
+        assert_eq!(got(&home.quiet(Some(group(1)), op)), Got::Done);
+        assert_eq!(counts(&home), expected);
+    }
 }
