@@ -211,7 +211,7 @@ groups:
           summary: "Reports of word lists and the check wait for room in the queue"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
-        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
+        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|archive_failing|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -13,7 +13,7 @@ pub struct PartName {
     pub object: Bytes,
 }
 
-/// The caller limits the time and checks the bytes. Errors are only for the log of the node.
+/// The caller limits the time and checks the bytes. Errors are only for operators.
 #[async_trait]
 pub trait ArchiveBucket: Send + Sync + 'static {
     /// Stores an object.
@@ -57,5 +57,6 @@ pub struct ArchiveCounts {
     pub failed_writes: u64,
     /// Objects that it loaded for readers.
     pub read: u64,
+    /// Loads that failed, and readers that could not wait for one.
     pub failed_reads: u64,
 }

@@ -35,6 +35,12 @@ impl Cluster {
         self.shared.archive.counts()
     }
 
+    /// Why this node cannot read or write the archive now. Only for operators.
+    #[must_use]
+    pub fn archive_failures(&self) -> Vec<String> {
+        self.shared.archive.failures()
+    }
+
     /// The id of this node.
     #[must_use]
     pub fn me(&self) -> NodeId {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::archive::{ArchiveBucket, ArchiveCounts, PartName, PartSizes};
 use folkmoot_wire::archive::Part;
+use folkmoot_wire::limits::retention::SCAN_EVERY_MS;
 use folkmoot_wire::proto::{LogSlice, PartValue};
 use folkmoot_wire::{Code, Fault, GroupId, safeguard, without};
 use futures_util::{StreamExt, stream};
@@ -38,7 +39,14 @@ const ROUNDS: usize = 3;
 const CACHE_BYTES: u64 = 64 << 20;
 /// What an entry takes in memory beside its bytes.
 const ENTRY_BYTES: usize = 256;
+/// How long operators see a failure that no further attempt follows.
+const READ_FAILURE_SHOWN: Duration = Duration::from_secs(600);
+/// Longer than the pause between two attempts of a leader.
+const WRITE_FAILURE_SHOWN: Duration = Duration::from_millis(SCAN_EVERY_MS + 600_000);
+const CROWDED: &str = "too many readers wait for the bucket";
 
+/// Why the last attempt has failed, and until when operators see that.
+type LastFailure = Mutex<Option<(String, Instant)>>;
 type Loaded = Option<Arc<LogSlice>>;
 
 /// The bucket, for all shards of this node.
@@ -53,6 +61,8 @@ pub(crate) struct Archive {
     /// For each part that a leader has in memory.
     pub(crate) writers: Semaphore,
     counts: Mutex<ArchiveCounts>,
+    read_failure: LastFailure,
+    write_failure: LastFailure,
 }
 
 /// For readers, who must learn nothing about the bucket.
@@ -100,11 +110,35 @@ impl Archive {
             readers: Semaphore::new(WAITING),
             writers: Semaphore::new(AT_ONCE),
             counts: Mutex::default(),
+            read_failure: Mutex::default(),
+            write_failure: Mutex::default(),
         }
     }
 
     pub(crate) fn counts(&self) -> ArchiveCounts {
         *self.counts.lock()
+    }
+
+    /// Why the last read and the last write have failed, if that was recent.
+    pub(crate) fn failures(&self) -> Vec<String> {
+        let last = [&self.read_failure, &self.write_failure].map(|it| it.lock().clone());
+        let recent = last
+            .into_iter()
+            .flatten()
+            .filter(|(_, until)| Instant::now() < *until);
+        recent.map(|(why, _)| why).collect()
+    }
+
+    fn note_failed_read(&self, why: &str) {
+        self.counts.lock().failed_reads += 1;
+        let until = Instant::now() + READ_FAILURE_SHOWN;
+        *self.read_failure.lock() = Some((format!("cannot read: {why}"), until));
+    }
+
+    fn note_failed_write(&self, why: &str) {
+        self.counts.lock().failed_writes += 1;
+        let until = Instant::now() + WRITE_FAILURE_SHOWN;
+        *self.write_failure.lock() = Some((format!("cannot write: {why}"), until));
     }
 
     /// Runs `read` until it has the archived entries that it wants. Only for voters: another copy can
@@ -122,7 +156,10 @@ impl Archive {
             }
             let deadline = *deadline.get_or_insert_with(|| Instant::now() + READER_WAIT);
             let loaded = Box::pin(timeout_at(deadline, self.load_missing(group, &mut entries)));
-            loaded.await.ok().flatten().ok_or_else(unavailable)?;
+            let loaded = loaded
+                .await
+                .inspect_err(|_| self.note_failed_read("the bucket is too slow"));
+            loaded.ok().flatten().ok_or_else(unavailable)?;
         }
         Err(unavailable())
     }
@@ -132,7 +169,8 @@ impl Archive {
         group: GroupId,
         entries: &mut ArchivedEntries,
     ) -> Option<()> {
-        let _place = self.readers.try_acquire().ok()?;
+        let place = self.readers.try_acquire();
+        let _place = place.inspect_err(|_| self.note_failed_read(CROWDED)).ok()?;
         let mut loads = Vec::new();
         for (part, seqs) in std::mem::take(&mut entries.missing).into_values() {
             loads.push(async move { (self.load(group, &part).await, part, seqs) });
@@ -153,6 +191,7 @@ impl Archive {
                 return Some(cached);
             }
             if loads.len() >= WAITING && !loads.contains_key(&name) {
+                self.note_failed_read(CROWDED);
                 return None;
             }
             let begin = || {
@@ -186,7 +225,11 @@ impl Archive {
     /// The entries of a part, from the bucket.
     pub(crate) async fn get(&self, group: GroupId, part: &Part) -> Result<LogSlice, Fault> {
         let object = self.download(group, part).await;
-        object.inspect_err(|_| self.counts.lock().failed_reads += 1)
+        match &object {
+            Ok(_) => *self.read_failure.lock() = None,
+            Err(fault) => self.note_failed_read(&fault.detail),
+        }
+        object
     }
 
     fn bucket(&self) -> Result<&dyn ArchiveBucket, Fault> {
@@ -215,9 +258,12 @@ impl Archive {
         random.fill(&mut id);
         part.value.object = Bytes::copy_from_slice(&id);
         let written = self.upload(group, &mut part, slice).await;
-        match written {
-            Ok(()) => self.counts.lock().written += 1,
-            Err(_) => self.counts.lock().failed_writes += 1,
+        match &written {
+            Ok(()) => {
+                self.counts.lock().written += 1;
+                *self.write_failure.lock() = None;
+            }
+            Err(fault) => self.note_failed_write(&fault.detail),
         }
         written.map(|()| part.value)
     }

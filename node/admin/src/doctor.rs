@@ -57,6 +57,7 @@ pub(crate) fn of_finding(finding: &Finding, me: Option<u32>) -> Check {
         Area::Disk => "disk",
         Area::Certificate => "certificate",
         Area::Backup => "backup",
+        Area::Archive => "archive",
         Area::Connections => "connections",
         Area::Setup => "setup",
     };

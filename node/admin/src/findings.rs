@@ -1,6 +1,7 @@
 //! The one list of what needs an operator. `status`, `doctor`, `/readyz`, the console and the metric
 //! `folkmoot_findings` all show it. The rules are functions of a [`Survey`].
 
+mod archive;
 mod backup;
 mod certificates;
 mod connections;
@@ -34,6 +35,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(nodes::of_versions(survey));
     findings.extend(nodes::of_ca_key(survey));
     findings.extend(backup::of(survey));
+    findings.extend(archive::of(survey));
     findings.extend(connections::of(survey));
     findings.extend(keys::of(survey));
     findings.extend(setup::of(survey));

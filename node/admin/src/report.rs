@@ -245,6 +245,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             checked_age_ms: backup.checked_age_ms,
             is_replaced: running.backups.is_replaced(),
         },
+        archive_failures: cluster.archive_failures(),
         certificate: Some(Certificate {
             source: certificate.source.to_owned(),
             left_ms: certificate.ends.saturating_sub(now).as_millis() as u64,

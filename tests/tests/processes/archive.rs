@@ -160,6 +160,8 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
             let failures = || sum(voters, "folkmoot_archive_failures_total", &["write"]);
             let earlier = failures();
             until("a failed write", || (failures() > earlier).then_some(()));
+            let warns = || has(&node.ask(&["status"]).stdout, "the archive fails");
+            until("a warning", || warns().then_some(()));
             anns.send("still here").await.expect("said");
             assert!(takes_reactions(&anns, root).await, "{fault:?}");
         }

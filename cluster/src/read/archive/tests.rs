@@ -340,3 +340,48 @@ async fn wrong_bytes_reach_no_reader_and_confirm_no_write() {
     let counts = voter.archive.counts();
     assert_eq!((counts.failed_reads, counts.failed_writes), (1, 1));
 }
+
+#[tokio::test(start_paused = true)]
+async fn each_reader_that_cannot_wait_is_a_failure() {
+    let voter = Voter::with(PARTS).await;
+    *voter.bucket.delay.lock() = READER_WAIT * 2;
+    for page in join_all((0..WAITING + 2).map(|_| voter.page(ALL, 0))).await {
+        assert_eq!(page, Err(Code::Unavailable));
+    }
+    assert_eq!(
+        voter.archive.failures(),
+        ["cannot read: the bucket is too slow"]
+    );
+    sleep(READER_WAIT * 2).await;
+    assert!(voter.archive.failures().is_empty());
+    assert_eq!(voter.archive.counts().failed_reads, WAITING as u64 + 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_failure_ends_with_a_success_or_without_further_attempts() {
+    let voter = Voter::with(PARTS).await;
+    let (slice, random) = (LogSlice::default(), SeededRandom::new(2));
+    let part = |last| {
+        (
+            group(),
+            Part {
+                last,
+                ..Part::default()
+            },
+        )
+    };
+    voter.bucket.objects.lock().insert(4, Bytes::new());
+    assert_eq!(voter.page(ALL, 0).await, Err(Code::Unavailable));
+    assert!(voter.archive.put(part(4), &slice, &random).await.is_err());
+    let both =
+        ["read", "write"].map(|it| format!("cannot {it}: the bucket answered with wrong bytes"));
+    assert_eq!(voter.archive.failures(), both);
+    sleep(READ_FAILURE_SHOWN).await;
+    assert_eq!(voter.archive.failures(), both[1..]);
+    let slice = LogSlice {
+        entries: entries(),
+        ..slice
+    };
+    voter.archive.put(part(12), &slice, &random).await.unwrap();
+    assert!(voter.archive.failures().is_empty());
+}

@@ -38,6 +38,7 @@ pub(crate) enum Area {
     Disk,
     Certificate,
     Backup,
+    Archive,
     Connections,
     Setup,
 }

@@ -236,3 +236,23 @@ fn doctor_calls_only_an_outage_and_a_fault_of_its_own_node_bad() {
     assert_eq!(states(1), ["critical", "bad"]);
     assert_eq!(states(2), ["bad", "bad"]);
 }
+
+#[test]
+fn a_failing_archive_is_a_warning_but_not_in_readyz() {
+    assert!(only_finding(NodeReport::default()).is_none());
+    let report = NodeReport {
+        archive_failures: vec!["cannot read: s3://acme refuses".to_owned()],
+        ..NodeReport::default()
+    };
+    let found = only_finding(report).unwrap();
+    assert_eq!(
+        (found.kind, found.severity),
+        ("archive_failing", Severity::Warning)
+    );
+    assert_eq!(found.line(), "the archive fails");
+    assert_eq!(found.readyz, None);
+    assert_eq!(
+        found.detail.unwrap(),
+        "node eu-2 cannot read: s3://acme refuses"
+    );
+}

@@ -59,6 +59,7 @@ pub(crate) struct NodeReport {
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,
     pub backup: BackupPart,
+    pub archive_failures: Vec<String>,
     pub certificate: Option<Certificate>,
 }
 
