@@ -80,7 +80,26 @@ test("earlier messages that do not load wait for the user's next attempt", { tim
   const button = `document.querySelector("#pane-0 button.timeline-loading")`;
   demo.refuse.history = Array(1_000).fill(Code.Unavailable);
   await browser.until(atTop(`${button}?.textContent.includes("did not load")`), "the failure");
+  await browser.view(390, 844, false);
+  const listTop = `document.querySelector("#pane-0 .timeline").getBoundingClientRect().top`;
+  await browser.until(atTop(`${button}?.offsetHeight > 0 && ${button}.getBoundingClientRect().bottom <= ${listTop}`), "the button above all messages");
   demo.refuse.history = [];
   await browser.value(`${button}.click()`);
   await browser.until(atTop(`${seqs(0)}[0] === 1`), "the first message");
+});
+
+test("a quote whose message does not load tries again", { timeout: 120_000 }, async (t) => {
+  const { Code } = await sdkModule("gen/codes.ts");
+  const { demo, browser } = await open(t, (demo) => {
+    const { log } = demo.replays[0];
+    const say = (text, replyTo) => log.append({ sender: [...demo.users.values()][0], nick: "guest", text, replyTo }, Date.now());
+    const old = say("long ago");
+    for (let n = 0; n < 600; n++) say(`later ${n}`);
+    say("an answer", old);
+    demo.refuse.getMessages = Array(3).fill(Code.Unavailable);
+  });
+  for (const pane of [0, 1, 2]) {
+    await browser.until(`document.querySelector("#pane-${pane} .quote-text")?.textContent === "long ago"`, "the quoted text");
+  }
+  assert.deepEqual(demo.refuse.getMessages, []);
 });

@@ -21,6 +21,7 @@ export interface Said {
   target?: number;
   /** Seq of the first message of the thread. */
   thread?: number;
+  replyTo?: number;
 }
 
 export interface Own {
@@ -103,7 +104,7 @@ export class FakeLog {
       count: BigInt(count), clientMsgId: said.clientMsgId ?? new Uint8Array(),
       mentions: (said.mentions ?? []).map(userIdBytes),
       subject: said.subject === undefined ? new Uint8Array() : userIdBytes(said.subject),
-      target: BigInt(said.target ?? 0), thread: BigInt(said.thread ?? 0),
+      target: BigInt(said.target ?? 0), thread: BigInt(said.thread ?? 0), replyTo: BigInt(said.replyTo ?? 0),
     }));
     const salt = new Uint8Array(16).fill(seq);
     this.entries.push(seal(this.chain(seq - 1), header, salt, body));
