@@ -14,6 +14,7 @@ mod queue;
 pub(crate) mod recipient;
 #[cfg(test)]
 mod tests;
+pub(crate) mod turns;
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,6 +41,8 @@ pub struct Outbound {
     queue: Mutex<OutboundQueue>,
     /// Wakes the writer: there may be frames, or the queue was closed.
     filled: Notify,
+    /// The writer has a [`turns::Turn`].
+    waits_for_turn: AtomicBool,
     /// Further replies may follow at this very moment.
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
@@ -57,6 +60,7 @@ impl Outbound {
         Self {
             queue: Mutex::new(OutboundQueue::new(limits, split)),
             filled: Notify::new(),
+            waits_for_turn: AtomicBool::new(false),
             more: AtomicBool::new(false),
             room: Notify::new(),
             failure: OnceLock::new(),
@@ -101,10 +105,12 @@ impl Outbound {
         }
     }
 
-    /// Runs `write`, and wakes the writer.
+    /// Runs `write`, and wakes the writer unless it waits for its turn.
     fn write<T>(&self, write: impl FnOnce(&mut OutboundQueue) -> T) -> T {
         let done = write(&mut self.queue.lock());
-        self.filled.notify_one();
+        if !self.waits_for_turn.load(Ordering::SeqCst) {
+            self.wake();
+        }
         done
     }
 

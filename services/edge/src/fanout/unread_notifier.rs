@@ -15,6 +15,7 @@ use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
 use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
+use crate::outbound::turns::{CROWD, Turn};
 use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
@@ -212,7 +213,11 @@ impl Fanout {
         }
         // Only now, so that each client gets all its bumps in one write.
         for recipient in bumped.values() {
-            recipient.outbound.wake();
+            if bumped.len() <= CROWD {
+                recipient.outbound.wake();
+            } else if let Some(turn) = Turn::of(&recipient.outbound) {
+                let _ = self.turns.send(turn);
+            }
         }
         lookups
     }
