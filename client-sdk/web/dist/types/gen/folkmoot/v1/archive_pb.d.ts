@@ -49,8 +49,8 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      */
     chain: Uint8Array;
     /**
-     * For each entry: eight times the milliseconds since the entry before it (the first: since 1970),
-     * plus 1 if it is countable, 2 if it mentions all, and 4 if it can begin a thread.
+     * For each entry: 16 times the milliseconds since the entry before it (the first: since 1970),
+     * plus 1 if it is countable, 2 if it mentions all, 4 if it can begin a thread, and 8 if it is an imported message.
      *
      * @generated from field: repeated uint64 steps = 8;
      */
