@@ -2,10 +2,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Code } from "../src/errors.ts";
-import { BOB, GROUP, eventually, range, watch, world } from "./support/harness.ts";
+import { BOB, eventually, GROUP, range, watch, world } from "./support/harness.ts";
 
 for (const { name, archived, refusals, resets } of [
-  { name: "new messages do not wait for an archive that fails", archived: 100, refusals: [Code.Unavailable], resets: 1 },
+  {
+    name: "new messages do not wait for an archive that fails",
+    archived: 100,
+    refusals: [Code.Unavailable],
+    resets: 1,
+  },
   { name: "missed messages come from an archive that answers", archived: 100, refusals: [], resets: 0 },
   { name: "a failed page after the archive keeps the timeline", archived: 8, refusals: [Code.Unavailable], resets: 0 },
 ]) {
