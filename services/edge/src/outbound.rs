@@ -14,7 +14,6 @@ mod queue;
 pub(crate) mod recipient;
 #[cfg(test)]
 mod tests;
-pub(crate) mod turns;
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -41,8 +40,6 @@ pub struct Outbound {
     queue: Mutex<OutboundQueue>,
     /// Wakes the writer: there may be frames, or the queue was closed.
     filled: Notify,
-    /// The writer has a [`turns::Turn`].
-    waits_for_turn: AtomicBool,
     /// Further replies may follow at this very moment.
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
@@ -60,7 +57,6 @@ impl Outbound {
         Self {
             queue: Mutex::new(OutboundQueue::new(limits, split)),
             filled: Notify::new(),
-            waits_for_turn: AtomicBool::new(false),
             more: AtomicBool::new(false),
             room: Notify::new(),
             failure: OnceLock::new(),
@@ -105,12 +101,10 @@ impl Outbound {
         }
     }
 
-    /// Runs `write`, and wakes the writer unless it waits for its turn.
+    /// Runs `write`, and wakes the writer.
     fn write<T>(&self, write: impl FnOnce(&mut OutboundQueue) -> T) -> T {
         let done = write(&mut self.queue.lock());
-        if !self.waits_for_turn.load(Ordering::SeqCst) {
-            self.wake();
-        }
+        self.filled.notify_one();
         done
     }
 

@@ -15,7 +15,6 @@ use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
 use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
-use crate::outbound::turns::{CROWD, Turn};
 use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
@@ -213,11 +212,7 @@ impl Fanout {
         }
         // Only now, so that each client gets all its bumps in one write.
         for recipient in bumped.values() {
-            if bumped.len() <= CROWD {
-                recipient.outbound.wake();
-            } else if let Some(turn) = Turn::of(&recipient.outbound) {
-                let _ = self.turns.send(turn);
-            }
+            recipient.outbound.wake();
         }
         lookups
     }
