@@ -200,6 +200,8 @@ pub async fn from_elsewhere(person: &mut Person, group: GroupId) {
     };
     if let Ok(Some((seq, told))) = timeout(PATIENCE, comes).await
         && seq > 0
+        // While the bucket fails, the edge leaves this check to the client.
+        && !told.head.as_ref().is_some_and(|head| head.is_archived(seq) && head.is_archived(seq + 1))
     {
         person.findings.under("timelines").check(!told.resumed, || {
             format!("a place that is in no history of {group} was taken for one, at seq {seq}")
