@@ -1,4 +1,4 @@
-//! Moves old entries into the bucket, at a shard's leader, and writes parts anew that have recalled or
+//! A shard's leader moves old entries into the bucket, and rewrites parts that contain recalled or
 //! expired ones. A cluster that never had an archive does no work for this.
 
 mod parts;

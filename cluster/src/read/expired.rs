@@ -17,7 +17,8 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::Page;
 
-/// Rows of late imports that a page reads. If all have expired, so may any archived message.
+/// A page reads at most this many rows of late imports. If all have expired, it hides every edit of
+/// an archived message.
 const IMPORTS: usize = 1_000;
 
 /// The entries of a copy that readers do not get.

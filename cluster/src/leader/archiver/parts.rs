@@ -166,7 +166,7 @@ impl GroupParts<'_> {
         self.cuts.blocking.on_store(read).await.map_err(storage)?
     }
 
-    /// Writes the part with the entry `seq` anew. With `cut`, it begins after that entry.
+    /// Rewrites the part with the entry `seq`. With `cut`, it begins after that entry.
     async fn replace(&self, seq: u64, cut: Option<CutLog>) -> Result<(), Failure> {
         let _turn = self.shared.archive.writers.acquire().await;
         let place = self.shard.place(self.group);

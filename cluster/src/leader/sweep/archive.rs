@@ -1,4 +1,4 @@
-//! An erasure ends only when the parts of the archive have been written anew.
+//! An erasure ends only when the leaders have rewritten its parts of the archive.
 
 use bytes::Bytes;
 use folkmoot_ports::{ClusterPort, restored};

@@ -16,7 +16,7 @@ impl Node {
             .insert((group(), key.clone()), Row { key, value });
     }
 
-    /// Writes a part, or writes it anew.
+    /// Writes or rewrites a part.
     fn archive(&self, after: u64, last: u64, changed: u64) {
         let part = PartValue {
             changed,
