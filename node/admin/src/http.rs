@@ -1,6 +1,6 @@
 //! The HTTP servers for clients: HTTPS on the port number of QUIC, and HTTP without TLS for this
 //! machine. Browsers refuse many functions on pages whose certificate they do not trust.
-//! [`routes`] says what both serve. Nodes of the same region connect to the HTTPS port too, and
+//! [`routes()`] says what both serve. Nodes of the same region connect to the HTTPS port too, and
 //! so do calls without UDP.
 
 mod api;
@@ -21,8 +21,8 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::ConnectInfo;
 use axum::middleware::AddExtension;
-use axum_server::Handle;
 use axum_server::accept::{Accept, NoDelayAcceptor};
+use axum_server::{Address, Handle, Server};
 use folkmoot_node_core::boot::{NodeForwarder, Running};
 use folkmoot_transport::tls::TlsAcceptor;
 use folkmoot_transport::{NodeAcceptor, ws};
@@ -35,7 +35,9 @@ use tokio::task::JoinHandle;
 use crate::admin::{self, Admin};
 use crate::app::{self, App, Pages, Reach};
 use connection_gate::ConnectionGate;
+pub use connection_gate::Socket;
 use relay::RelayAcceptor;
+pub use routes::routes;
 
 /// The running HTTP servers.
 pub struct Servers(Vec<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>);
@@ -53,7 +55,7 @@ pub fn serve(
     admin: &Arc<Admin>,
     pages: Pages,
 ) -> anyhow::Result<Servers> {
-    let routes = routes::routes(running, pages);
+    let routes = routes(running, pages);
     let with_app = |reach| match app {
         Some(app) => routes.clone().merge(app::routes(app, reach, pages)),
         None => routes.clone(),
@@ -90,17 +92,27 @@ where
 {
     ws::keep_alive(&listener)?;
     let handle = Handle::new();
-    let gate = ConnectionGate::before(acceptor, running.node.edge.handshakes());
-    let mut server = axum_server::from_tcp(listener)?
-        .acceptor(RelayAcceptor { gate, calls })
-        .handle(handle.clone());
+    let server = axum_server::from_tcp(listener)?.handle(handle.clone());
+    let server = with_limits(server, acceptor, calls, running);
+    let service = routes.into_make_service_with_connect_info::<SocketAddr>();
+    Ok((handle, tokio::spawn(server.serve(service))))
+}
+
+/// Gives a server the node's limits for connections, which may be any [`Socket`]. Those that pass
+/// go to `acceptor`, and then to `calls` if they belong to a call.
+pub fn with_limits<At: Address, A>(
+    mut server: Server<At>,
+    acceptor: A,
+    calls: Option<Arc<NodeForwarder>>,
+    running: &Running,
+) -> Server<At, RelayAcceptor<ConnectionGate<A>>> {
     server
         .http_builder()
         .http1()
         .timer(TokioTimer::new())
         .header_read_timeout(limits::HTTP_IDLE);
-    let service = routes.into_make_service_with_connect_info::<SocketAddr>();
-    Ok((handle, tokio::spawn(server.serve(service))))
+    let gate = ConnectionGate::before(acceptor, running.node.edge.handshakes());
+    server.acceptor(RelayAcceptor { gate, calls })
 }
 
 impl Servers {

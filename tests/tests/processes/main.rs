@@ -38,6 +38,7 @@ mod invites;
 mod lease;
 mod leaving;
 mod log;
+mod many_sessions;
 mod media;
 mod meetings;
 mod moderating;

@@ -7,14 +7,17 @@
 #[cfg(test)]
 mod tests;
 
+use std::future::poll_fn;
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 
 use axum_server::accept::Accept;
 use folkmoot_transport::Origins;
 use folkmoot_wire::limits;
 use futures_util::future::{BoxFuture, FutureExt};
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
@@ -23,9 +26,32 @@ use super::first_byte_timeout::FirstByteTimeout;
 use super::idle_connections::IdleConnections;
 use folkmoot_edge::Admission;
 
+/// What the gate needs to know about a new connection.
+pub trait Socket: Send + 'static {
+    /// The address of the client.
+    ///
+    /// # Errors
+    /// When the client has disconnected.
+    fn remote(&self) -> io::Result<SocketAddr>;
+
+    /// Ready when a byte has arrived or the connection has ended. The byte stays unread.
+    fn poll_first_byte(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>>;
+}
+
+impl Socket for TcpStream {
+    fn remote(&self) -> io::Result<SocketAddr> {
+        self.peer_addr()
+    }
+
+    fn poll_first_byte(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        // A peek is reliable: `readable` can report data that is not there.
+        self.poll_peek(cx, &mut ReadBuf::new(&mut [0])).map_ok(drop)
+    }
+}
+
 /// An acceptor that limits how many connections reach the acceptor `inner`.
 #[derive(Clone)]
-pub(super) struct ConnectionGate<A> {
+pub struct ConnectionGate<A> {
     inner: A,
     handshakes: Arc<Admission>,
     /// Permits for connections that have not sent a byte yet.
@@ -54,19 +80,20 @@ impl<A> ConnectionGate<A> {
     }
 }
 
-impl<A, S> Accept<TcpStream, S> for ConnectionGate<A>
+impl<A, I, S> Accept<I, S> for ConnectionGate<A>
 where
-    A: Accept<TcpStream, S> + Clone + Send + 'static,
+    A: Accept<I, S> + Clone + Send + 'static,
     A::Future: Send,
     A::Stream: AsyncRead + AsyncWrite + Unpin + Send,
     A::Service: Send,
+    I: Socket,
     S: Send + 'static,
 {
     type Stream = FirstByteTimeout<A::Stream>;
     type Service = A::Service;
     type Future = BoxFuture<'static, io::Result<(Self::Stream, A::Service)>>;
 
-    fn accept(&self, stream: TcpStream, service: S) -> Self::Future {
+    fn accept(&self, mut stream: I, service: S) -> Self::Future {
         let Self {
             inner,
             handshakes,
@@ -76,16 +103,16 @@ where
             idle,
         } = self.clone();
         async move {
-            let from = stream.peer_addr()?.ip();
+            let from = stream.remote()?.ip();
             let most = limits::SILENT_SOCKETS / SILENT_PART;
             let (Ok(permit), Some(silent_origin)) =
                 (silent.try_acquire_owned(), silent_origins.enter(from, most))
             else {
                 return Err(refused("too many connections that send nothing"));
             };
-            // Wait for the first byte, so that a silent connection takes no handshake
-            // place. `peek` is reliable: `readable` can report data that is not there.
-            timeout(limits::HANDSHAKE_WAIT, stream.peek(&mut [0])).await??;
+            // Wait for the first byte, so that a silent connection takes no handshake place.
+            let first_byte = poll_fn(|cx| stream.poll_first_byte(cx));
+            timeout(limits::HANDSHAKE_WAIT, first_byte).await??;
             drop((permit, silent_origin));
             // The limit of an address is a part of the running handshakes, not of the
             // waiting ones too. Otherwise an address that stops in the middle of its

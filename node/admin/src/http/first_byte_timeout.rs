@@ -27,7 +27,7 @@ const WEBSOCKET: &[u8] = b"HTTP/1.1 101";
 
 /// Reading fails if the first head does not arrive in time. Reading and writing fail when
 /// a newer connection takes the place of this one among the idle connections.
-pub(super) struct FirstByteTimeout<S> {
+pub struct FirstByteTimeout<S> {
     inner: S,
     /// The first bytes that the client sent.
     first_bytes: [u8; HTTP2.len()],

@@ -10,23 +10,24 @@ use axum_server::accept::Accept;
 use folkmoot_node_core::boot::NodeForwarder;
 use futures_util::future::{BoxFuture, FutureExt};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
 
+use super::connection_gate::Socket;
 use super::first_byte_timeout::FirstByteTimeout;
 
 /// An acceptor behind the gate, whose limits hold until the first byte has arrived.
 #[derive(Clone)]
-pub(super) struct RelayAcceptor<A> {
+pub struct RelayAcceptor<A> {
     pub(super) gate: A,
     /// `None`: all connections are HTTP.
     pub(super) calls: Option<Arc<NodeForwarder>>,
 }
 
-impl<A, T, S> Accept<TcpStream, S> for RelayAcceptor<A>
+impl<A, I, T, S> Accept<I, S> for RelayAcceptor<A>
 where
-    A: Accept<TcpStream, S, Stream = FirstByteTimeout<T>> + Clone + Send + 'static,
+    A: Accept<I, S, Stream = FirstByteTimeout<T>> + Clone + Send + 'static,
     A::Future: Send,
     A::Service: Send,
+    I: Socket,
     T: AsyncRead + AsyncWrite + Unpin + Send,
     S: Send + 'static,
 {
@@ -34,10 +35,10 @@ where
     type Service = A::Service;
     type Future = BoxFuture<'static, io::Result<(Self::Stream, A::Service)>>;
 
-    fn accept(&self, socket: TcpStream, service: S) -> Self::Future {
+    fn accept(&self, socket: I, service: S) -> Self::Future {
         let Self { gate, calls } = self.clone();
         async move {
-            let from = socket.peer_addr()?;
+            let from = socket.remote()?;
             let (mut stream, service) = gate.accept(socket, service).await?;
             let Some(calls) = calls else {
                 return Ok((
@@ -63,7 +64,7 @@ where
 }
 
 /// A stream whose first byte was read, and is read again.
-pub(super) struct PutBack<S> {
+pub struct PutBack<S> {
     first: Option<u8>,
     stream: S,
 }

@@ -25,7 +25,7 @@ use crate::app::{Pages, console_routes};
 const EDGES_MAX: usize = 100;
 
 /// The routes for clients. To serve more, merge another router here.
-pub(super) fn routes(running: &Running, pages: Pages) -> Router {
+pub fn routes(running: &Running, pages: Pages) -> Router {
     Router::new()
         .merge(sessions(running))
         .merge(http_sessions::routes(Arc::clone(&running.node)))
