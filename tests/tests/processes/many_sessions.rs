@@ -32,6 +32,7 @@ use folkmoot_wire::{Code, limits, version};
 use futures_util::future::BoxFuture;
 use futures_util::{StreamExt, stream};
 use prost::Message;
+use rustls::client::Resumption;
 use rustls::pki_types::ServerName;
 use tokio::io::{
     AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, duplex,
@@ -171,7 +172,8 @@ fn serve(running: &Running) -> Dialer {
     let routes = http::routes(running, Pages::default());
     tokio::spawn(server.serve(routes.into_make_service_with_connect_info::<SocketAddr>()));
     let trust = Trust::Pinned(running.certificate.fingerprint());
-    let config = tls::web_client(&trust).expect("a configuration");
+    let mut config = tls::web_client(&trust).expect("a configuration");
+    config.resumption = Resumption::default();
     let tls = TlsConnector::from(Arc::new(config));
     Dialer { pipes, tls }
 }
