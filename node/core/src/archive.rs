@@ -2,6 +2,7 @@
 //! operator turns the archive on, and deletes the objects that nothing needs any longer.
 
 pub mod bucket;
+pub(crate) mod claims;
 mod collector;
 pub mod same_bucket;
 pub(crate) mod schedule;

@@ -26,8 +26,8 @@ use super::signals::StopSignals;
 use super::views::text;
 use super::{start, table};
 
-/// The whole configuration of a copy, besides its folder and the issuer of its users. It only reads the
-/// archive, and reaches no other system of the real cluster.
+/// The whole configuration of a copy, besides its folder and the issuer of its users. It only reads and
+/// claims the archive, and reaches no other system of the real cluster.
 const OF_A_COPY: [(&str, &str); 8] = [
     ("listen", "127.0.0.1:0"),
     ("gossip", "127.0.0.1:0"),
@@ -218,7 +218,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
             ms => note!("Shard {shard} loses everything after {}", second(ms)),
         }
     }
-    restored_folder::begin(folder)?;
+    let began_ms = restored_folder::begin(folder)?;
     let (config, place) = configure(args, folder, &kit.configuration).await?;
     note!("Uploaded files go to {}", place.name);
     let began = Instant::now();
@@ -237,7 +237,9 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         folder,
         place: &place,
         is_copy,
+        began_ms,
     };
+    let archive_claim = claim_archive(&restore, &config).await;
     let files = restore.run(&mut show).await.map_err(unfinished)?;
     end_progress();
     for problem in &files.problems {
@@ -259,6 +261,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
             "objects_of_files": files.count,
             "lost_files": files.problems,
             "archive_problem": archive_problem,
+            "archive_claim": archive_claim,
         }))?;
     } else if !is_copy {
         out!(
@@ -274,6 +277,25 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         files.problems.len()
     );
     Ok(config)
+}
+
+/// A failure does not stop the restore: the bucket may be a replica that takes no writes.
+async fn claim_archive(restore: &Restore<'_>, config: &Config) -> Option<String> {
+    match restore.claim_archive(config).await {
+        Ok(name) => {
+            let name = name?;
+            note!(
+                "The archive keeps the messages of that time while the restored node runs, and for 35 more days. To end this sooner after a trial, stop the node, and delete {name} in `s3_bucket`"
+            );
+            Some(name)
+        }
+        Err(error) => {
+            note!(
+                "Cannot write a claim into the archive: {error:#}. If the former cluster still runs, it can delete archived messages that this one needs. Stop it, or let this access key write in `s3_bucket`"
+            );
+            None
+        }
+    }
 }
 
 /// Says what follows from an error. A damaged object has [its own advice](with_advice).

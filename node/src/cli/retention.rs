@@ -59,7 +59,7 @@ pub(super) fn command() -> Command {
                 .value_name("TIME")
                 .value_parser(seconds_or_off)
                 .conflicts_with_all(["enforce", "keep", "at-least", "dissolved"])
-                .help("Move messages of this age into `s3_bucket` for good, such as 90d; `off`: no further ones. Holds at once"),
+                .help("Move messages older than this, such as 90d, into `s3_bucket`. They never move back. `off`: stop moving messages. Takes effect without --enforce"),
         )
         .arg(
             Arg::new("enforce")

@@ -237,7 +237,16 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
         for (data, flags, recalled) in [("before", &early[..], 1), ("after", &[][..], 0)] {
             let restored = json(&backup.restore(data, flags));
             assert!(restored["archive_problem"].is_null(), "{restored}");
+            let claim = restored["archive_claim"].as_str();
+            assert_eq!(claim.is_some(), data == "after", "{restored}");
+            if let Some(claim) = claim {
+                bucket.get(claim).await.expect("a claim");
+                bucket.delete(claim).await.expect("deleted");
+            }
             let node = backup.start(data, Running::anywhere(), &[]);
+            if let Some(claim) = claim {
+                people::until("a renewed claim", || async { bucket.get(claim).await.ok() }).await;
+            }
             let group = connect(&node, "ann", Carrier::Quic).await.group(id);
             let entries = scroll(&group, last).await;
             let counts = ["number ", RECALLED, ERASED].map(|text| count(&entries, text));

@@ -4,7 +4,8 @@
 //! | name | content |
 //! |---|---|
 //! | `parts/SLICE/GROUP_LAST_OBJECT` | a part; the slice is the first byte of `OBJECT` |
-//! | `unused/SLICE/GROUP_LAST_OBJECT` | since when no row names that object, in milliseconds since 1970 |
+//! | `unused/SLICE/GROUP_LAST_OBJECT` | since when no row names that object, in milliseconds since 1970; then `/` and when the cluster that says so went live |
+//! | `claims/paused-TIME`, `claims/live-TIME` | a time: a cluster may need the objects that were in use then or later |
 //! | `markers/NUMBER` | the number. `ArchiveSetting.marker` names the one that the right bucket has |
 
 #[cfg(test)]
@@ -71,6 +72,10 @@ impl Bucket {
             object: hex::decode(words.next()?).ok()?.into(),
         };
         (self.name(kind, &part) == name).then_some(part)
+    }
+
+    pub(super) fn claims(&self) -> String {
+        format!("{}/claims", self.root)
     }
 
     fn marker_name(&self, marker: u64) -> String {

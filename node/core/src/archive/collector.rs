@@ -1,19 +1,23 @@
 //! Compares a slice of the bucket with the rows. An unused object gets a mark, and goes when no
-//! restore can need it. Two nodes may do this at the same time.
+//! restore and no other cluster can need it, unless it has lost messages. Two nodes may do this at
+//! the same time.
 
 #[cfg(test)]
 mod tests;
 
 use std::time::Duration;
 
-use folkmoot_backup::calendar::DAY_MS;
+use folkmoot_backup::calendar::{DAY_MS, second};
 use folkmoot_backup::cleanup::KEPT_MS;
-use folkmoot_object_store::ObjectError;
+use folkmoot_cluster::read::part_object;
+use folkmoot_object_store::{Listed, ObjectError};
+use folkmoot_ports::archive::PartName;
 use futures_util::TryStreamExt;
 use tokio::time::sleep;
 
 use super::bucket::{Bucket, PARTS, UNUSED};
-use super::usage::Usage;
+use super::claims::Claim;
+use super::usage::{LastEntry, Usage};
 
 /// Before each question, so a node asks about at most 100 objects a second.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -35,6 +39,10 @@ pub(super) struct Collected {
     pub deleted: u64,
     /// They stay as they are.
     pub unanswered: u64,
+    /// They stay for another cluster.
+    pub claimed: u64,
+    /// They stay, because their groups have lost these messages.
+    pub lost: u64,
 }
 
 pub(super) struct Collector<'a> {
@@ -65,14 +73,56 @@ impl Collector<'_> {
             match (self.usage.is_used(&part).await, marked_ms) {
                 (Some(true), _) | (_, None) => objects.delete(&mark.name).await?,
                 (Some(false), Some(ms)) if ms <= due_ms => {
-                    objects.delete(&bucket.name(PARTS, &part)).await?;
-                    objects.delete(&mark.name).await?;
-                    collected.deleted += 1;
+                    self.delete_unless_needed(&part, ms, collected).await?;
                 }
                 _ => {}
             }
         }
         Ok(())
+    }
+
+    async fn delete_unless_needed(
+        &self,
+        part: &PartName,
+        marked_ms: u64,
+        collected: &mut Collected,
+    ) -> Result<(), ObjectError> {
+        let (bucket, object) = (self.bucket, self.bucket.name(PARTS, part));
+        let Some(entry) = self.usage.last_entry(part).await else {
+            collected.unanswered += 1;
+            return Ok(());
+        };
+        let is_only_copy = self.is_only_copy(&object, entry).await?;
+        // Last, and for each object, because a restore can begin at any time.
+        let own = Claim::Live(self.times.live_since_ms);
+        if let Some(claim) = own.find_other(bucket, marked_ms, self.times.now_ms).await? {
+            if collected.claimed == 0 {
+                warn_of(&claim);
+            }
+            collected.claimed += 1;
+        } else if is_only_copy {
+            tracing::warn!(%object, "the archive keeps messages that their group has lost, as in a restore or a repair. Recalls and erasures do not reach them. To give them up, delete this object in `s3_bucket`");
+            collected.lost += 1;
+        } else {
+            bucket.objects.delete(&object).await?;
+            bucket.objects.delete(&bucket.name(UNUSED, part)).await?;
+            collected.deleted += 1;
+        }
+        Ok(())
+    }
+
+    /// A group that was rolled back uses the same seqs again, so only the chain shows that it has the
+    /// entries of the object.
+    async fn is_only_copy(&self, object: &str, entry: LastEntry) -> Result<bool, ObjectError> {
+        if entry == LastEntry::Deleted {
+            return Ok(false);
+        }
+        let bytes = match self.bucket.objects.get(object).await {
+            Err(ObjectError::NotFound) => return Ok(false),
+            bytes => bytes?,
+        };
+        let last = part_object::decode(&bytes).and_then(|mut slice| slice.entries.pop());
+        Ok(last.is_none_or(|last| entry != LastEntry::Present(last.chain)))
     }
 
     async fn mark_unused(&self, slice: u8, collected: &mut Collected) -> Result<(), ObjectError> {
@@ -88,20 +138,30 @@ impl Collector<'_> {
             let (is_used, mark) = (self.usage.is_used(&part).await, bucket.name(UNUSED, &part));
             collected.unanswered += u64::from(is_used.is_none());
             if is_used == Some(false) && self.marked_ms(&mark).await?.is_none() {
-                bucket.objects.put(&mark, now_ms.to_string()).await?;
+                let content = format!("{now_ms}/{}", self.times.live_since_ms);
+                bucket.objects.put(&mark, content).await?;
                 collected.marked += 1;
             }
         }
         Ok(())
     }
 
-    /// `None`: the mark is missing, damaged, or from before a restore.
+    /// `None`: the mark is missing, damaged, or from another cluster, such as that before a restore.
     async fn marked_ms(&self, mark: &str) -> Result<Option<u64>, ObjectError> {
         let content = match self.bucket.objects.get(mark).await {
             Err(ObjectError::NotFound) => return Ok(None),
             content => content?,
         };
-        let ms = String::from_utf8_lossy(&content).parse::<u64>().ok();
-        Ok(ms.filter(|ms| *ms > self.times.live_since_ms))
+        let text = String::from_utf8_lossy(&content);
+        let own = text.strip_suffix(&format!("/{}", self.times.live_since_ms));
+        Ok(own.and_then(|ms| ms.parse().ok()))
     }
+}
+
+fn warn_of(claim: &Listed) {
+    tracing::warn!(
+        "deleted messages stay in the archive, because another cluster with this id used it at {}: a trial restore, a copy, or the cluster from before a restore. If nobody needs that cluster, stop it, and delete {} in `s3_bucket`",
+        second(claim.changed_ms),
+        claim.name
+    );
 }

@@ -1,5 +1,5 @@
 //! Runs the collector on each of the 256 slices of the bucket once a week. The living nodes with
-//! votes share the slices.
+//! votes share the slices, and renew the claim of their cluster.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
 use super::bucket::{Bucket, setting_of};
+use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
 use crate::backups::settings::{Settings, live_since_ms};
 
@@ -58,10 +59,21 @@ impl Progress {
 /// Runs until it is dropped.
 pub(crate) async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
     loop {
+        renew_claim(&cluster, &bucket).await;
         sleep(LOOK_EVERY).await;
         if let Err(error) = collect_due(&cluster, &bucket, &folder).await {
             tracing::warn!("unused objects stay in the archive until the next attempt: {error:#}");
         }
+    }
+}
+
+async fn renew_claim(cluster: &Cluster, bucket: &Bucket) {
+    let state = Arc::clone(cluster.view.placement().state());
+    if setting_of(&state).is_some()
+        && living_voters(cluster).contains(&cluster.me())
+        && let Err(error) = Claim::of(&state).renew(bucket).await
+    {
+        tracing::warn!(%error, "cannot renew the claim on the archive, which keeps other clusters from deleting there: check `s3_bucket` and its access key");
     }
 }
 

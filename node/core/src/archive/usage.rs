@@ -1,18 +1,37 @@
-//! Asks the home of a group whether it uses an object.
+//! Asks the home of a group whether it uses an object, and what has become of its entries.
+
+#[cfg(test)]
+mod tests;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use folkmoot_cluster::Cluster;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::archive::PartName;
+use folkmoot_ports::{ClusterPort, LogRange};
 use folkmoot_wire::archive::Part;
-use folkmoot_wire::proto::{Row, row};
+use folkmoot_wire::limits;
+use folkmoot_wire::proto::{Head, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
+
+/// What a group has at the seq with which an object ends.
+#[derive(Debug, PartialEq, Eq)]
+pub enum LastEntry {
+    /// The group has deleted it, and all earlier ones.
+    Deleted,
+    /// The group is unknown, or its log ends earlier.
+    Lost,
+    /// A readable entry with this chain.
+    Present(Bytes),
+}
 
 /// What the collector asks before it marks or deletes an object.
 #[async_trait]
 pub trait Usage: Sync {
     /// Whether the row of its part names this object; `None`: there is no sure answer.
     async fn is_used(&self, name: &PartName) -> Option<bool>;
+
+    /// `None`: there is no sure answer.
+    async fn last_entry(&self, name: &PartName) -> Option<LastEntry>;
 }
 
 #[async_trait]
@@ -40,6 +59,40 @@ impl Usage for Cluster {
         let part = part_of(row?)?;
         (part.after() < last && last <= part.last).then_some(part.value.object == name.object)
     }
+
+    async fn last_entry(&self, name: &PartName) -> Option<LastEntry> {
+        let (port, group, last) = (&*self.cluster_port, name.group, name.last);
+        let head = port.confirmed_head(group).await.ok()?;
+        let row = port.row_at_home(group, RowKey::Group).await.ok()?;
+        let value = row.and_then(|row| row.value);
+        let is_dissolved = matches!(value, Some(row::Value::Group(value)) if value.dissolved);
+        if let Some(absent) = why_absent(head.as_ref(), is_dissolved, last) {
+            return Some(absent);
+        }
+        let range = LogRange {
+            after: last - 1,
+            before: last + 1,
+            limit: 1,
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        };
+        let page = port.stored_log(group, range).await.ok()?;
+        let chain = page.entries().next()?.chain.clone();
+        Some(LastEntry::Present(chain))
+    }
+}
+
+/// `None`: the log has this seq. A removed group keeps its head for ever, so one without a head is lost.
+fn why_absent(head: Option<&Head>, is_dissolved: bool, seq: u64) -> Option<LastEntry> {
+    let Some(head) = head else {
+        return Some(LastEntry::Lost);
+    };
+    let is_removed = is_dissolved && head.floor_seq() + 1 >= head.seq;
+    if is_removed || seq <= head.floor_seq() {
+        return Some(LastEntry::Deleted);
+    }
+    (seq > head.seq).then_some(LastEntry::Lost)
 }
 
 fn part_of(row: Row) -> Option<Part> {

@@ -14,7 +14,7 @@ use crate::archive::{same_bucket, schedule};
 use crate::config::{Config, Layers};
 
 /// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
-/// the archive there, and keeps its uploaded files in its folder.
+/// and claims the archive there, and keeps its uploaded files in its folder.
 pub(super) const OF_A_COPY: &str = "archive.toml";
 
 /// `None`: the node has no bucket. `cluster` is the id of the cluster, in hex.
@@ -38,19 +38,22 @@ pub(super) fn open(
     Ok(Some(Arc::new(Bucket::new(objects, cluster))))
 }
 
-/// Lets the node write into the bucket, unless it is a copy. Returns the task of the collector.
+/// Lets the node write parts, unless it is a copy. Returns the task of the collector. A copy is always
+/// paused, so its task only renews its claim.
 pub(super) fn start(
     cluster: &Arc<Cluster>,
     bucket: Option<Arc<Bucket>>,
     folder: &Folder,
 ) -> Option<AbortOnDropHandle<()>> {
     same_bucket::serve(cluster, bucket.clone());
-    let bucket = bucket.filter(|_| !folder.path().join(OF_A_COPY).exists())?;
-    let view = Arc::downgrade(&cluster.view);
-    bucket.allow_writes(move || {
-        let placement = view.upgrade()?.placement();
-        setting_of(placement.state()).map(|setting| setting.marker)
-    });
+    let bucket = bucket?;
+    if !folder.path().join(OF_A_COPY).exists() {
+        let view = Arc::downgrade(&cluster.view);
+        bucket.allow_writes(move || {
+            let placement = view.upgrade()?.placement();
+            setting_of(placement.state()).map(|setting| setting.marker)
+        });
+    }
     let collector = schedule::run(Arc::clone(cluster), bucket, folder.clone());
     Some(AbortOnDropHandle::new(tokio::spawn(collector)))
 }

@@ -29,6 +29,7 @@ use serde_json::json;
 
 use super::{archive, media, repeated_erasures};
 use crate::archive::bucket::setting_of;
+use crate::archive::claims::Claim;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
 
@@ -75,8 +76,9 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
     folder.check_owner()
 }
 
-/// Creates the folder, and deletes what an interrupted restore has left in it.
-pub fn begin(folder: &Folder) -> anyhow::Result<()> {
+/// Creates the folder, and deletes what an interrupted restore has left in it. Returns the time, in
+/// milliseconds since 1970.
+pub fn begin(folder: &Folder) -> anyhow::Result<u64> {
     check_empty(folder)?;
     let path = folder.path();
     let created = folkmoot_ops::private_folder::create(path);
@@ -91,7 +93,8 @@ pub fn begin(folder: &Folder) -> anyhow::Result<()> {
             false => fs::remove_file(file.path())?,
         }
     }
-    folder.write(RESTORING, b"")
+    folder.write(RESTORING, b"")?;
+    Ok(SystemClock.wall_ms())
 }
 
 /// Writes [`CONFIGURATION`].
@@ -167,13 +170,29 @@ pub struct Restore<'a> {
     pub place: &'a PlaceForFiles,
     /// A copy gets no key of the CA, and a gossip key that no other node has.
     pub is_copy: bool,
+    /// From [`begin`].
+    pub began_ms: u64,
 }
 
 impl Restore<'_> {
+    /// Keeps a cluster that still runs from deleting the archived objects of the restored time.
+    /// Returns the name of the claim; `None`: there is no archive or no bucket.
+    pub async fn claim_archive(&self, config: &Config) -> anyhow::Result<Option<String>> {
+        let bucket = archive::open(config, self.folder, &self.reader.repository.cluster)?;
+        let Some(bucket) = bucket.filter(|_| setting_of(&self.plan.meta).is_some()) else {
+            return Ok(None);
+        };
+        let ends = self.plan.short_shards.iter().map(|(_, until_ms)| *until_ms);
+        let from_ms = ends.fold(self.plan.at_ms, u64::min);
+        let claim = Claim::Paused(self.began_ms);
+        claim.write(&bucket, from_ms).await?;
+        Ok(Some(claim.name(&bucket)))
+    }
+
     /// Writes the store, the uploaded files and the keys. `progress` gets the bytes that are done.
     pub async fn run(&self, progress: &mut dyn FnMut(u64)) -> anyhow::Result<RestoredFiles> {
         let (reader, plan, folder) = (self.reader, self.plan, self.folder);
-        let now_ms = SystemClock.wall_ms();
+        let now_ms = self.began_ms;
         let former: Identity = serde_json::from_str(&self.kit.identity)?;
         let (store, replaced) = (folder.store(), NodeId(former.node));
         let restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;

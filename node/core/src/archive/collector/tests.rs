@@ -1,17 +1,23 @@
 use async_trait::async_trait;
 use folkmoot_object_store::Objects;
-use folkmoot_ports::archive::PartName;
+use folkmoot_wire::proto::{LogSlice, SealedEntry};
 use folkmoot_wire::{GroupId, RegionId, Slot};
+use prost::Message;
 
 use super::*;
 
 const SLICE: u8 = 9;
+const CHAIN: &str = "tea";
 
 #[derive(Clone, Copy)]
 enum Home {
     Uses,
     Lacks,
     Silent,
+    Lost,
+    /// Elsewhere, with this chain.
+    HasEntry(&'static str),
+    CannotReadEntry,
 }
 
 #[async_trait]
@@ -19,15 +25,40 @@ impl Usage for Home {
     async fn is_used(&self, _: &PartName) -> Option<bool> {
         match self {
             Self::Uses => Some(true),
-            Self::Lacks => Some(false),
             Self::Silent => None,
+            _ => Some(false),
+        }
+    }
+
+    async fn last_entry(&self, _: &PartName) -> Option<LastEntry> {
+        match *self {
+            Self::Lacks => Some(LastEntry::Deleted),
+            Self::Lost => Some(LastEntry::Lost),
+            Self::HasEntry(chain) => Some(LastEntry::Present(chain.into())),
+            _ => None,
         }
     }
 }
 
+/// A part that ends with [`CHAIN`], as a frame of zstd with one uncompressed block.
+fn object() -> Vec<u8> {
+    let entry = SealedEntry {
+        chain: CHAIN.into(),
+        ..SealedEntry::default()
+    };
+    let slice = LogSlice {
+        entries: vec![SealedEntry::default(), entry],
+        ..LogSlice::default()
+    };
+    let size = slice.encoded_len() as u8;
+    let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0x20, size, (size << 3) | 1, 0, 0];
+    frame.extend(slice.encode_to_vec());
+    frame
+}
+
 /// A bucket with one object, which was written on day 0.
 struct Stored {
-    _folder: tempfile::TempDir,
+    folder: tempfile::TempDir,
     bucket: Bucket,
     part: PartName,
     written_ms: u64,
@@ -45,10 +76,10 @@ impl Stored {
             object: vec![SLICE; 16].into(),
         };
         let name = bucket.name(PARTS, &part);
-        bucket.objects.put(&name, "tea").await.unwrap();
+        bucket.objects.put(&name, object()).await.unwrap();
         let listed = bucket.objects.list("archive").try_next().await.unwrap();
         Self {
-            _folder: folder,
+            folder,
             bucket,
             part,
             written_ms: listed.unwrap().changed_ms,
@@ -75,6 +106,13 @@ impl Stored {
         };
         collector.collect(SLICE).await.unwrap();
         (self.has(PARTS).await, self.has(UNUSED).await)
+    }
+
+    async fn renew(&self, claim: Claim, day: u64) {
+        claim.renew(&self.bucket).await.unwrap();
+        let file = std::fs::File::open(self.folder.path().join(claim.name(&self.bucket)));
+        let time = std::time::UNIX_EPOCH + Duration::from_millis(self.day(day));
+        file.unwrap().set_modified(time).unwrap();
     }
 
     async fn has(&self, kind: &str) -> bool {
@@ -134,4 +172,62 @@ async fn a_damaged_mark_begins_again_and_foreign_objects_stay() {
     for name in &foreign {
         objects.get(name).await.unwrap();
     }
+}
+
+#[tokio::test]
+async fn lost_messages_stay_until_their_group_has_them_or_deletes_them() {
+    for end in [Home::HasEntry(CHAIN), Home::Lacks] {
+        let stored = Stored::new().await;
+        assert_eq!(stored.after(10, Home::Lost).await, MARKED);
+        for home in [Home::Lost, Home::HasEntry("gin"), Home::CannotReadEntry] {
+            assert_eq!(stored.after(400, home).await, MARKED);
+        }
+        assert_eq!(stored.after(400, end).await, GONE);
+    }
+}
+
+#[tokio::test]
+async fn the_mark_goes_when_an_operator_gives_up_lost_messages() {
+    let stored = Stored::new().await;
+    assert_eq!(stored.after(10, Home::Lost).await, MARKED);
+    let name = stored.bucket.name(PARTS, &stored.part);
+    stored.bucket.objects.delete(&name).await.unwrap();
+    assert_eq!(stored.after(45, Home::Lost).await, GONE);
+}
+
+#[tokio::test]
+async fn a_trial_keeps_only_what_was_used_at_its_time_until_its_claim_is_deleted() {
+    for (restored_day, expected) in [(9, MARKED), (12, GONE)] {
+        let (stored, claim) = (Stored::new().await, Claim::Paused(1));
+        let bucket = &stored.bucket;
+        assert_eq!(stored.after(10, Home::Lacks).await, MARKED);
+        claim.write(bucket, stored.day(restored_day)).await.unwrap();
+        stored.renew(claim, 43).await;
+        assert_eq!(stored.after(45, Home::Lacks).await, expected);
+        bucket.objects.delete(&claim.name(bucket)).await.unwrap();
+        assert_eq!(stored.after(46, Home::Lacks).await, GONE);
+    }
+}
+
+#[tokio::test]
+async fn two_live_clusters_delete_nothing_until_35_days_after_one_has_stopped() {
+    for (own, other) in [(0, 7), (7, 0)] {
+        let mut stored = Stored::new().await;
+        stored.live_since_ms = own;
+        stored.renew(Claim::Live(own), 130).await;
+        stored.renew(Claim::Live(other), 100).await;
+        for (day, expected) in [(10, MARKED), (134, MARKED), (136, GONE)] {
+            assert_eq!(stored.after(day, Home::Lacks).await, expected, "{day}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_old_cluster_does_not_trust_a_mark_of_the_restored_one() {
+    let mut stored = Stored::new().await;
+    stored.live_since_ms = stored.day(5);
+    assert_eq!(stored.after(10, Home::Lacks).await, MARKED);
+    stored.live_since_ms = 0;
+    assert_eq!(stored.after(50, Home::Lacks).await, MARKED);
+    assert_eq!(stored.after(85, Home::Lacks).await, GONE);
 }

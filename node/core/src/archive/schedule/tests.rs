@@ -27,7 +27,9 @@ fn a_paused_cluster_collects_nothing() {
         ..Retention::default()
     });
     assert!(has_work(&state));
+    assert_eq!(Claim::of(&state), Claim::Live(0));
     let (key, value) = (PAUSED.to_owned(), "1".to_owned());
     state.settings.push(Setting { key, value });
+    assert_eq!(Claim::of(&state), Claim::Paused(1));
     assert!(!has_work(&state));
 }
