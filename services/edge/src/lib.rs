@@ -94,7 +94,9 @@ impl Edge {
         let fanout::FanoutWork {
             deadlines,
             mut ended,
+            turns,
         } = work;
+        edge.run(outbound::turns::wake_in_turns(turns));
         if let Some(calls) = edge.calls.clone() {
             edge.run(calls.send_traffic());
         }

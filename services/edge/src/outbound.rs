@@ -14,6 +14,7 @@ mod queue;
 pub(crate) mod recipient;
 #[cfg(test)]
 mod tests;
+pub(crate) mod turns;
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,6 +41,10 @@ pub struct Outbound {
     queue: Mutex<OutboundQueue>,
     /// Wakes the writer: there may be frames, or the queue was closed.
     filled: Notify,
+    /// Whether the writer takes turns in a crowd.
+    is_paced: bool,
+    /// The writer has a [`turns::Turn`].
+    waits_for_turn: AtomicBool,
     /// Further replies may follow at this very moment.
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
@@ -57,12 +62,19 @@ impl Outbound {
         Self {
             queue: Mutex::new(OutboundQueue::new(limits, split)),
             filled: Notify::new(),
+            is_paced: false,
+            waits_for_turn: AtomicBool::new(false),
             more: AtomicBool::new(false),
             room: Notify::new(),
             failure: OnceLock::new(),
             failed: Notify::new(),
             shows_encrypted: true,
         }
+    }
+
+    pub(crate) fn paced(mut self, is_paced: bool) -> Self {
+        self.is_paced = is_paced;
+        self
     }
 
     /// With `false`, no push names an encrypted conversation.
@@ -104,7 +116,7 @@ impl Outbound {
     /// Runs `write`, and wakes the writer.
     fn write<T>(&self, write: impl FnOnce(&mut OutboundQueue) -> T) -> T {
         let done = write(&mut self.queue.lock());
-        self.filled.notify_one();
+        self.wake();
         done
     }
 
@@ -130,9 +142,11 @@ impl Outbound {
         }
     }
 
-    /// Wakes the writer.
+    /// Wakes the writer, unless it waits for its turn.
     pub fn wake(&self) {
-        self.filled.notify_one();
+        if !self.waits_for_turn.load(Ordering::SeqCst) {
+            self.filled.notify_one();
+        }
     }
 
     /// Tells the client that the user has lost access. No push of the group follows.

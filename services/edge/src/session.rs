@@ -129,7 +129,8 @@ impl Session {
         connection: Arc<dyn Connection>,
     ) -> Self {
         let has = |feature: &str| greeting.features.iter().any(|f| f == feature);
-        let outbound = Outbound::new(core.options.queue, has(version::STREAMS));
+        let outbound = Outbound::new(core.options.queue, has(version::STREAMS))
+            .paced(connection.kind() == Carrier::Quic);
         let recipient = Arc::new(Recipient {
             id: core.next_session(),
             user: greeting.user,

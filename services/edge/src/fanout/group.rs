@@ -18,6 +18,7 @@ use super::window::Window;
 use crate::frames::keys_changed;
 use crate::options::WindowOptions;
 use crate::outbound::recipient::{Recipient, SessionId};
+use crate::outbound::turns::{CROWD, Turn};
 
 /// The consequences of a push, which `Fanout` carries out.
 #[derive(Default)]
@@ -32,6 +33,8 @@ pub(super) struct PushEffects {
     pub(super) delivered: u64,
     /// The entries in these frames.
     pub(super) entries: Vec<SealedEntry>,
+    /// The writers of a crowd, which still sleep.
+    pub(super) turns: Vec<Turn>,
     /// Sessions that have lost access.
     pub(super) revoked: Vec<Subscriber>,
     /// Whether the access of a suspended session has to be checked.
@@ -334,7 +337,13 @@ impl GroupState {
             group.is_encrypted() && gathered.rows.contains_key(&RowKey::GroupKeys.to_bytes());
         let new_keys = has_new_keys.then(|| keys_changed(&group));
         let mut revoked = Vec::new();
+        let is_crowd = self.active.len() > CROWD;
         for (id, subscriber) in &mut self.active {
+            if is_crowd {
+                effects
+                    .turns
+                    .extend(Turn::of(&subscriber.recipient.outbound));
+            }
             effects.delivered +=
                 subscriber.push_entries(&group, &gathered, revocations, &mut shared);
             if let Some(first) = subscriber.revocation(revocations) {

@@ -15,6 +15,7 @@ use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
 use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
+use crate::outbound::turns::{CROWD, Turn};
 use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
@@ -212,6 +213,11 @@ impl Fanout {
         }
         // Only now, so that each client gets all its bumps in one write.
         for recipient in bumped.values() {
+            if bumped.len() > CROWD
+                && let Some(turn) = Turn::of(&recipient.outbound)
+            {
+                let _ = self.turns.send(turn);
+            }
             recipient.outbound.wake();
         }
         lookups
@@ -271,8 +277,13 @@ impl Fanout {
             }
         } else {
             let mentioned = |passive: &&mut Passive| mentions.include(&passive.recipient.user);
+            let is_crowd = passive.len() > CROWD;
             for passive in passive.values_mut().filter(mentioned) {
+                let turn = is_crowd.then(|| Turn::of(&passive.recipient.outbound));
                 passive.mention(group, head);
+                if let Some(turn) = turn.flatten() {
+                    let _ = self.turns.send(turn);
+                }
             }
         }
     }
