@@ -126,7 +126,7 @@ pub(crate) async fn blocking<T: Send + 'static>(
 impl Reporter {
     fn sample(&self, running: &Running) {
         let cluster = &running.node.cluster;
-        let deliveries = running.node.edge.stats().delivery_times;
+        let deliveries = running.node.edge.delivery_times();
         let free_bytes = running.disk.size_and_free().map(|(_, free)| free);
         let (day, sampled) = &mut *self.figures.lock();
         let mut entries = 0;

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_ports::EdgePort;
 use folkmoot_steering::{Directory, Edge, Host, Load, Location, Steering};
 use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{NodeId, RegionId};
@@ -106,8 +107,8 @@ impl DirectoryKeeper {
     }
 
     fn load(&self, processors: &mut ProcessorLoad) -> Load {
-        let stats = self.node.edge.stats();
-        let sessions = stats.sessions_quic + stats.sessions_websocket;
+        let sessions = self.node.edge.sessions();
+        let sessions = sessions.quic + sessions.websocket;
         Load {
             sessions: u32::try_from(sessions).unwrap_or(u32::MAX),
             sessions_max: u32::try_from(self.sessions).unwrap_or(u32::MAX),

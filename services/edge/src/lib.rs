@@ -295,6 +295,12 @@ impl Edge {
     pub fn stats(&self) -> EdgeStats {
         self.core.stats()
     }
+
+    /// [`EdgeStats::delivery_times`] alone, for which no session is visited.
+    #[must_use]
+    pub fn delivery_times(&self) -> Durations {
+        self.core.timings.read().1
+    }
 }
 
 impl EdgePort for Edge {
