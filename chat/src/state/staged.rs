@@ -52,7 +52,7 @@ impl Staged {
 
     /// Ends a batch, and returns its writes. Reads go on finding them.
     pub(super) fn finish(&mut self) -> Batch {
-        self.earlier.push(self.batch.clone());
+        self.earlier.push(self.batch.share());
         let next = Batch::with_capacity(self.batch.len() * 3 / 2);
         std::mem::replace(&mut self.batch, next)
     }
