@@ -18,6 +18,11 @@ const MIB: usize = 1024 * KIB;
 /// The part of a memtable that its Bloom filter takes: about ten bits for each key.
 const MEMTABLE_BLOOM: f64 = 0.02;
 
+/// The levels of LZ4 for files that a compaction will rewrite, and for the last level, which has
+/// most of the data.
+const LZ4_FAST: i32 = -8;
+const LZ4_DEFAULT: i32 = -1;
+
 /// Keys that are read together are often neighbours: with this option, a search in a
 /// memtable starts where the previous one ended. The binding has no function for the
 /// option, but accepts it by name.
@@ -236,6 +241,8 @@ fn family(spec: &Spec, cache: &Cache) -> Options {
     family.set_max_write_buffer_number(3);
     family.set_level_compaction_dynamic_level_bytes(true);
     family.set_compression_type(spec.compression);
+    family.set_compression_options(0, LZ4_FAST, 0, 0);
+    family.set_bottommost_compression_options(0, LZ4_DEFAULT, 0, 0, true);
     if spec.bloom_bits.is_some() {
         family.set_memtable_whole_key_filtering(true);
         family.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
