@@ -11,7 +11,7 @@ use folkmoot_wire::entry::Chain;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Deliver, Head, History, Kind, LogSlice, SealedEntry};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::{PATIENCE, Raw};
 use crate::sim::person::Person;
@@ -25,6 +25,8 @@ const SOCKET: StreamWindow = StreamWindow {
 const QUIET: Duration = Duration::from_millis(1_500);
 /// Maximum number of frames that it reads afterwards.
 const FRAMES: usize = 400;
+/// Maximum time for them: a lively group is never quiet.
+const READING: Duration = Duration::from_secs(15);
 
 /// Opens all groups at once, reads nothing for a while, and then checks what arrived.
 /// If the home of one group is unreachable, the answers for all groups wait, while
@@ -51,7 +53,8 @@ pub async fn looks_away(person: &mut Person, group: GroupId) {
     // The last answer is the reply; earlier ones came as pushes.
     raw.pushes.push_back(last);
     let mut places = Places::default();
-    for _ in 0..FRAMES {
+    let end = Instant::now() + READING;
+    for _ in (0..FRAMES).take_while(|_| Instant::now() < end) {
         let Ok(Some(push)) = timeout(QUIET, raw.push()).await else {
             return;
         };
