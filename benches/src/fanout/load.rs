@@ -3,6 +3,7 @@
 //! messages may be under way; a message is until the last listener has it.
 
 use std::num::NonZeroU64;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -26,6 +27,8 @@ const DRAIN: Duration = Duration::from_secs(10);
 const LOOK: Duration = Duration::from_millis(20);
 /// From the start to the first message.
 const RUN_UP: Duration = Duration::from_millis(200);
+/// The same for each listener, if that is longer: its task has to start.
+const RUN_UP_EACH: Duration = Duration::from_micros(100);
 /// Messages under way at full speed. Folkmoot queues more entries than this for a
 /// session before it reports a gap.
 const UNDER_WAY: usize = 1_000;
@@ -162,7 +165,7 @@ pub(super) async fn run(
     pids: Vec<u32>,
     cores: Cores,
 ) -> anyhow::Result<Heard> {
-    let start = Instant::now() + RUN_UP;
+    let start = Instant::now() + RUN_UP.max(RUN_UP_EACH * u32::try_from(crowd.listeners.len())?);
     let begin = start + plan.warmup;
     let hall = Arc::new(Hall {
         listeners: u32::try_from(crowd.receivers)?,
@@ -238,11 +241,12 @@ async fn listen(
     over: CancellationToken,
 ) -> anyhow::Result<Box<dyn Listener>> {
     let (mut heard, mut last) = (Vec::new(), None);
+    let mut over = pin!(over.cancelled());
     loop {
         tokio::select! {
             biased;
             done = listener.hear(&mut heard) => done.context("a listener")?,
-            () = over.cancelled() => return Ok(listener),
+            () = &mut over => return Ok(listener),
         }
         // Otherwise a duplicate at one listener could hide a loss at another.
         if hall.listeners > 1 && heard.iter().any(|tag| last.replace(*tag) >= Some(*tag)) {
