@@ -30,8 +30,10 @@ pub(crate) use marks::{Answers, Marker, Marks, Said};
 
 /// The most sockets for QUIC, and the most local addresses for WebSocket.
 const SOCKETS_MAX: usize = 2_048;
-/// Room for the sessions and the open files that are not those of listeners.
+/// Room for the sessions that are not those of listeners.
 const SPARE: usize = 500;
+/// The most open files that a node keeps from its clients.
+const FILES_RESERVED: usize = 2_500;
 
 /// Carrier of the clients' connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -146,7 +148,7 @@ impl Folkmoot {
 
 fn check_open_files(connections: usize) -> anyhow::Result<()> {
     let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
-    let needed = (connections + SPARE) as u64;
+    let needed = (connections + SPARE + FILES_RESERVED) as u64;
     ensure!(
         needed <= limit,
         "{connections} WebSocket connections need {needed} open files, and the limit is {limit}: raise it (`ulimit -Hn`), or measure QUIC"

@@ -45,7 +45,7 @@ pub(crate) async fn examine(
         checks.push(certificate);
     }
     checks.extend(disk);
-    checks.push(machine::open_files());
+    checks.push(machine::open_files(config.sessions().unwrap_or(0)));
     checks.extend(settings::check(running, config, has_admin_login));
     checks
 }

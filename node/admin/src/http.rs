@@ -6,6 +6,7 @@
 mod api;
 mod api_audit;
 mod connection_gate;
+mod file_permits;
 mod first_byte_timeout;
 mod http_sessions;
 mod idle_connections;

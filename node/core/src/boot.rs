@@ -51,8 +51,7 @@ use folkmoot_replication::reconcile::RowSums;
 use folkmoot_sign_in::SignIn;
 use folkmoot_steering::Steering;
 use folkmoot_storage::{
-    CheckpointOptions, CommitOptions, Indexed, RocksOptions, RocksStore, Table, ThreadCommit,
-    WriteBack, keys,
+    CheckpointOptions, CommitOptions, Indexed, RocksStore, Table, ThreadCommit, WriteBack, keys,
 };
 use folkmoot_transport::{EdgeCertificate, NodeTcp, QuicConfig, QuicEndpoint, QuicOptions};
 use folkmoot_webhooks::Hooks;
@@ -71,6 +70,7 @@ use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
 use crate::erasures::Erasures;
+use crate::file_budget::FileBudget;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
 use crate::providers::Providers;
@@ -242,7 +242,7 @@ async fn open(
     let ballast = Ballast::of(folder);
     ballast.drop_if_disk_is_full();
     older_nodes::check(folder, NodeId(identity.node), sockets.at.listen.ip()).await?;
-    let store = RocksStore::open(folder.store(), &RocksOptions::default())
+    let store = RocksStore::open(folder.store(), &FileBudget::current().store_options())
         .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
     let journal = Arc::new(store.open_journal().context("cannot open the journal")?);
     let journal_commit = ThreadCommit::start(journal.clone(), CommitOptions::default())?;

@@ -14,6 +14,7 @@ pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
 pub mod erasures;
+pub mod file_budget;
 mod join_secret;
 mod machine_load;
 mod machine_memory;

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::file_budget::FileBudget;
 use rustix::fs::statvfs;
 use rustix::process::{Resource, getrlimit};
 
@@ -80,15 +81,21 @@ fn synced_write(data: &Path) -> io::Result<Duration> {
     Ok(times[WRITES / 2])
 }
 
-pub(super) fn open_files() -> Check {
+pub(super) fn open_files(sessions: usize) -> Check {
     let Some(limit) = getrlimit(Resource::Nofile).current else {
         return Check::good("files", "the node may open any number of files");
     };
-    let finding = format!("the node may open {limit} files and connections");
-    match limit < OPEN_FILES_MIN {
+    let clients = FileBudget::of(limit).sessions;
+    let finding = format!(
+        "the node may open {limit} files, enough for {clients} clients over TCP; `sessions` is {sessions}"
+    );
+    match limit < OPEN_FILES_MIN || clients < sessions {
         false => Check::good("files", finding),
         true => Check::warning("files", finding)
             .so("each client over TCP takes one, and further clients cannot connect")
-            .next("sudo systemctl edit folkmoot, and set LimitNOFILE=1048576"),
+            .next(format!(
+                "sudo systemctl edit folkmoot, and set LimitNOFILE={}",
+                (2 * sessions).max(1 << 20)
+            )),
     }
 }

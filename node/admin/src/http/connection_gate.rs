@@ -22,12 +22,16 @@ use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
+use super::file_permits::{self, FilePermits};
 use super::first_byte_timeout::FirstByteTimeout;
 use super::idle_connections::IdleConnections;
 use folkmoot_edge::Admission;
 
 /// What the gate needs to know about a new connection.
 pub trait Socket: Send + 'static {
+    /// Whether it counts against the limit of open files.
+    const TAKES_FILE: bool = false;
+
     /// The address of the client.
     ///
     /// # Errors
@@ -39,6 +43,8 @@ pub trait Socket: Send + 'static {
 }
 
 impl Socket for TcpStream {
+    const TAKES_FILE: bool = true;
+
     fn remote(&self) -> io::Result<SocketAddr> {
         self.peer_addr()
     }
@@ -62,6 +68,7 @@ pub struct ConnectionGate<A> {
     handshake_origins: Arc<Origins>,
     /// Connections after their handshake.
     idle: Arc<IdleConnections>,
+    files: Arc<FilePermits>,
 }
 
 /// One address gets at most this fraction (an eighth) of the silent connections.
@@ -76,6 +83,7 @@ impl<A> ConnectionGate<A> {
             silent_origins: Arc::default(),
             handshake_origins: Arc::default(),
             idle: Arc::new(IdleConnections::new(limits::HTTP_SOCKETS)),
+            files: Arc::clone(&*file_permits::OF_PROCESS),
         }
     }
 }
@@ -101,9 +109,16 @@ where
             silent_origins,
             handshake_origins,
             idle,
+            files,
         } = self.clone();
         async move {
             let from = stream.remote()?.ip();
+            // The link of a node ends in `inner`, and so returns its permit after the handshake.
+            let file = I::TAKES_FILE.then(|| files.take());
+            if I::TAKES_FILE && files.are_scarce() {
+                idle.close_oldest();
+            }
+            let file = file.transpose()?;
             let most = limits::SILENT_SOCKETS / SILENT_PART;
             let (Ok(permit), Some(silent_origin)) =
                 (silent.try_acquire_owned(), silent_origins.enter(from, most))
@@ -128,7 +143,7 @@ where
             drop((place, handshake_origin));
             let (stream, service) = accepted?;
             let stream = FirstByteTimeout::new(stream, limits::HANDSHAKE_WAIT, idle.add());
-            Ok((stream, service))
+            Ok((stream.holding(file), service))
         }
         .boxed()
     }

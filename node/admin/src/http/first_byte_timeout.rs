@@ -10,6 +10,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
+use super::file_permits::FilePermit;
 use super::idle_connections::IdleConnection;
 
 /// Line ends in a row that end the head of a request. After it, the time limits of the HTTP
@@ -39,6 +40,8 @@ pub struct FirstByteTimeout<S> {
     deadline: Option<Pin<Box<Sleep>>>,
     /// `None`: the connection is a WebSocket.
     idle: Option<IdleConnection>,
+    /// `None`: the connection takes no file.
+    file: Option<FilePermit>,
 }
 
 impl<S> FirstByteTimeout<S> {
@@ -50,19 +53,36 @@ impl<S> FirstByteTimeout<S> {
             line_ends: 0,
             deadline: Some(Box::pin(sleep(within))),
             idle: Some(idle),
+            file: None,
         }
+    }
+
+    pub(super) fn holding(mut self, file: Option<FilePermit>) -> Self {
+        self.file = file;
+        self
+    }
+
+    /// Fails if the sessions have all the files that they may have.
+    fn begin_session(&mut self) -> io::Result<()> {
+        if let Some(file) = &mut self.file {
+            file.begin_session()?;
+        }
+        self.idle = None;
+        Ok(())
     }
 
     /// The stream without these limits, for a protocol that has its own.
-    pub(super) fn into_inner(self) -> S {
-        self.inner
+    pub(super) fn into_inner(mut self) -> io::Result<(S, Option<FilePermit>)> {
+        self.begin_session()?;
+        Ok((self.inner, self.file))
     }
 
     /// Notices the response that turns this connection into a WebSocket.
-    fn watch_response(&mut self, response: &[u8]) {
+    fn watch_response(&mut self, response: &[u8]) -> io::Result<()> {
         if self.idle.is_some() && response.starts_with(WEBSOCKET) {
-            self.idle = None;
+            self.begin_session()?;
         }
+        Ok(())
     }
 
     /// Fails if a newer connection took the place of this one. Writes check this too,
@@ -123,7 +143,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for FirstByteTimeout<S> {
         buf: &[u8],
     ) -> Poll<io::Result<usize>> {
         let this = self.get_mut();
-        this.watch_response(buf);
+        this.watch_response(buf)?;
         this.check_replaced(cx)?;
         Pin::new(&mut this.inner).poll_write(cx, buf)
     }
@@ -135,7 +155,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for FirstByteTimeout<S> {
     ) -> Poll<io::Result<usize>> {
         let this = self.get_mut();
         if let Some(first) = bufs.first() {
-            this.watch_response(first);
+            this.watch_response(first)?;
         }
         this.check_replaced(cx)?;
         Pin::new(&mut this.inner).poll_write_vectored(cx, bufs)

@@ -38,6 +38,10 @@ impl IdleConnections {
         }
     }
 
+    pub(super) fn close_oldest(&self) {
+        drop(self.open.lock().all.pop_first());
+    }
+
     /// Adds a connection. If this exceeds the limit, the oldest connection must close.
     pub(super) fn add(self: &Arc<Self>) -> IdleConnection {
         let (sender, replaced) = oneshot::channel();

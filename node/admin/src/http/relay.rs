@@ -53,7 +53,7 @@ where
             if first != Some(0) {
                 return Ok((PutBack { first, stream }, service));
             }
-            let stream = stream.into_inner();
+            let (stream, _file) = stream.into_inner()?;
             // In a box, so that the task of each client does not have the size of this future.
             Box::pin(calls.forwarder.relay(PutBack { first, stream }, from)).await;
             // After an error, the HTTP server leaves the connection alone.

@@ -1,5 +1,6 @@
 use std::time::Duration;
 
+use folkmoot_node_core::file_budget::FileBudget;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
@@ -156,4 +157,40 @@ async fn a_started_connection_may_be_slow() {
     server.write_all(b"answer").await.unwrap();
     let mut client = later.await.unwrap();
     assert_eq!(client.read(&mut buf).await.unwrap(), 6);
+}
+
+#[tokio::test]
+async fn sessions_leave_files_for_the_store_and_for_new_connections() {
+    const UPGRADED: &[u8] = b"HTTP/1.1 101 Switching Protocols\r\n";
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let handshakes = Arc::new(Admission::new((2, 3), Duration::from_secs(600)));
+    let mut gate = ConnectionGate::before(WithPermits(Arc::new(Semaphore::new(99))), handshakes);
+    // 8 connections, of which 6 may be sessions.
+    gate.files = FilePermits::new(FileBudget::of(16));
+    let connect = || async {
+        let (mut client, server) = pair(&listener).await;
+        client.write_all(b"hello").await.unwrap();
+        let accepted = gate.accept(server, 0).await;
+        accepted.map(|(server, _)| (client, server))
+    };
+    let (_caller, call) = connect().await.unwrap();
+    let call = call.into_inner().unwrap();
+    let mut sessions = Vec::new();
+    for _ in 0..5 {
+        let (client, mut server) = connect().await.unwrap();
+        server.write_all(UPGRADED).await.unwrap();
+        sessions.push((client, server));
+    }
+
+    let (_first, mut older) = connect().await.unwrap();
+    assert!(older.write_all(UPGRADED).await.is_err());
+    older.write_all(b"HTTP/1.1 200 OK\r\n").await.unwrap();
+    let (_second, _newer) = connect().await.unwrap();
+    let replaced = older.flush().await.unwrap_err();
+    assert_eq!(replaced.kind(), io::ErrorKind::ConnectionAborted);
+    assert!(connect().await.is_err());
+
+    drop((older, call));
+    let (_third, mut next) = connect().await.unwrap();
+    next.write_all(UPGRADED).await.unwrap();
 }

@@ -1,0 +1,79 @@
+//! Keeps the accepted TCP connections within the [`FileBudget`].
+
+use std::io;
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+
+use folkmoot_node_core::file_budget::FileBudget;
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::Instant;
+
+const WARN_EVERY: Duration = Duration::from_secs(60);
+
+/// All ports share the limit of the process.
+pub(super) static OF_PROCESS: LazyLock<Arc<FilePermits>> =
+    LazyLock::new(|| FilePermits::new(FileBudget::current()));
+
+pub(super) struct FilePermits {
+    budget: FileBudget,
+    connections: Arc<Semaphore>,
+    sessions: Arc<Semaphore>,
+    warned: Mutex<Option<Instant>>,
+}
+
+/// Keep it as long as the connection is open.
+pub(super) struct FilePermit {
+    all: Arc<FilePermits>,
+    _connection: OwnedSemaphorePermit,
+    session: Option<OwnedSemaphorePermit>,
+}
+
+impl FilePermits {
+    pub(super) fn new(budget: FileBudget) -> Arc<Self> {
+        Arc::new(Self {
+            budget,
+            connections: Arc::new(Semaphore::new(budget.connections)),
+            sessions: Arc::new(Semaphore::new(budget.sessions)),
+            warned: Mutex::new(None),
+        })
+    }
+
+    pub(super) fn take(self: &Arc<Self>) -> io::Result<FilePermit> {
+        Ok(FilePermit {
+            all: Arc::clone(self),
+            _connection: self.acquire(&self.connections)?,
+            session: None,
+        })
+    }
+
+    /// Whether idle connections must make room for new ones.
+    pub(super) fn are_scarce(&self) -> bool {
+        let spare = self.budget.connections - self.budget.sessions;
+        self.connections.available_permits() < spare / 2
+    }
+
+    fn acquire(&self, from: &Arc<Semaphore>) -> io::Result<OwnedSemaphorePermit> {
+        Arc::clone(from).try_acquire_owned().map_err(|_| {
+            let mut warned = self.warned.lock();
+            if warned.is_none_or(|at| at.elapsed() >= WARN_EVERY) {
+                *warned = Some(Instant::now());
+                tracing::warn!(
+                    clients_max = self.budget.sessions,
+                    "refusing clients over TCP: raise the limit for open files (LimitNOFILE or `ulimit -Hn`), and restart the node"
+                );
+            }
+            io::Error::new(io::ErrorKind::ConnectionRefused, "too many open files")
+        })
+    }
+}
+
+impl FilePermit {
+    /// Counts the connection as a WebSocket or a call, which never makes room for another.
+    pub(super) fn begin_session(&mut self) -> io::Result<()> {
+        if self.session.is_none() {
+            self.session = Some(self.all.acquire(&self.all.sessions)?);
+        }
+        Ok(())
+    }
+}
