@@ -56,6 +56,10 @@ mod stats;
 mod storm;
 mod table;
 
+/// As in the node. It uses huge pages, without which a large crowd is slower than its server.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> std::process::ExitCode {
     cli::main()
 }

@@ -30,6 +30,8 @@ pub(crate) use marks::{Answers, Marker, Marks, Said};
 
 /// The most sockets for QUIC, and the most local addresses for WebSocket.
 const SOCKETS_MAX: usize = 2_048;
+/// The sockets of a crowd that would need more. Each has megabytes of buffers.
+const SOCKETS_SHARED: usize = 512;
 /// Room for the sessions that are not those of listeners.
 const SPARE: usize = 500;
 /// The most open files that a node keeps from its clients.
@@ -185,14 +187,16 @@ impl Dialer {
         })
     }
 
-    /// One of [`SOCKETS_MAX`] sockets of a large crowd. It has the keepalive of a phone, and
-    /// its own local address if each connection takes a port.
+    /// One of the sockets of a large crowd. It has its own local address if each connection takes
+    /// a port.
     fn shared_socket(&self, number: usize) -> anyhow::Result<Arc<dyn Dial>> {
         Ok(match self.over {
             Over::Quic => {
                 let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
                 let mut config = QuicConfig::client(self.trust.clone(), any);
-                config.options.keep_alive = limits::PHONE_KEEP_ALIVE;
+                config.options.is_device = true;
+                // Only heartbeats keep it alive, so it costs the same with and without messages.
+                config.options.keep_alive = limits::EDGE_IDLE - limits::KEEP_ALIVE_ANSWER;
                 // One slow handshake must not end a run of minutes.
                 config.options.dial_deadline = limits::HEARTBEAT;
                 QuicEndpoint::bind(config)?
@@ -209,13 +213,13 @@ impl Dialer {
     }
 
     /// Sockets for this many connections; [`ON_ONE_SOCKET`] consecutive ones share a
-    /// socket. After [`SOCKETS_MAX`], the sockets repeat.
+    /// socket. In a large crowd, the sockets repeat.
     pub(crate) fn sockets(&self, connections: usize) -> anyhow::Result<Vec<Arc<dyn Dial>>> {
         let count = connections.div_ceil(ON_ONE_SOCKET);
         if count <= SOCKETS_MAX {
             return (0..count).map(|_| self.socket()).collect();
         }
-        let shared = (0..SOCKETS_MAX).map(|number| self.shared_socket(number));
+        let shared = (0..SOCKETS_SHARED).map(|number| self.shared_socket(number));
         let shared = shared.collect::<anyhow::Result<Vec<_>>>()?;
         Ok(shared.into_iter().cycle().take(count).collect())
     }
