@@ -36,7 +36,7 @@ pub(crate) struct Options {
     /// Listeners or groups, a multiple of 1000
     #[arg(long, default_value_t = 100_000, value_parser = value_parser!(u32).range(1_000..=200_000))]
     count: u32,
-    /// Deliveries per second [default: 10000 to listeners, 3000 in groups]
+    /// Deliveries per second [default: 6666 to listeners, 3000 in groups]
     #[arg(long, value_parser = value_parser!(u32).range(100..=1_000_000))]
     rate: Option<u32>,
     /// Seconds of each measurement, rounded up until all have had equally many messages
@@ -131,7 +131,7 @@ async fn measure(many: Many, options: &Options, cores: Cores) -> anyhow::Result<
     for count in [SMALL, options.count] {
         progress.step(&thousands(count.into()));
         let (listeners, receivers, rate) = match many {
-            Many::Listeners => (count as usize, count, 10_000),
+            Many::Listeners => (count as usize, count, 6_666),
             Many::Groups => (PAIRS, 1, 3_000),
         };
         let setup = Setup {
