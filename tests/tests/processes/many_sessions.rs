@@ -49,16 +49,12 @@ const AT_ONCE: usize = 256;
 /// Attempts to sign in. A session that has begun is never replaced.
 const TRIES: usize = 20;
 
-/// More than the gate lets in at once, so a session must give its places back.
+/// More than the gate lets in at once, so a session must give its places back. The variable
+/// `SESSIONS` sets another number.
 #[test]
 fn a_full_node_keeps_its_websocket_sessions_and_refuses_the_next() {
-    runtime().block_on(fill(limits::HANDSHAKES_AT_ONCE + 1));
-}
-
-#[test]
-#[ignore = "takes minutes and many gigabytes: run it alone, with --ignored --nocapture"]
-fn a_node_holds_150_000_websocket_sessions() {
-    runtime().block_on(fill(150_000));
+    let sessions = std::env::var("SESSIONS").map(|number| number.parse().expect("a number"));
+    runtime().block_on(fill(sessions.unwrap_or(limits::HANDSHAKES_AT_ONCE + 1)));
 }
 
 async fn fill(sessions: usize) {
