@@ -1,10 +1,11 @@
 //! The collector's question calls an object used exactly if the row of its part names it.
+//! No group has lost the entries of an object, and none has deleted those of a used one.
 
 use std::time::Duration;
 
 use anyhow::{bail, ensure};
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::archive::usage::Usage;
+use folkmoot_node_core::archive::usage::{LastEntry, Usage};
 use folkmoot_ports::archive::PartName;
 use folkmoot_storage::{Place, Read, log};
 use folkmoot_wire::proto::row;
@@ -49,7 +50,7 @@ impl Archive {
                 if !was_named && self.was_replaced(&name) {
                     self.sometimes.saw(State::ReplacedUnused);
                 }
-                return Ok(());
+                return check_last_entry(cluster, disk, place, name).await;
             }
             sleep(AGAIN).await;
             // Only a row that has changed meanwhile excuses a wrong answer.
@@ -69,6 +70,23 @@ impl Archive {
             .and_then(|it| it.parts.get(&name.last));
         objects.is_some_and(|all| all.len() > 1 && all.contains(&name.object))
     }
+}
+
+async fn check_last_entry(
+    cluster: &Cluster,
+    disk: &dyn Read,
+    place: &Place,
+    name: PartName,
+) -> anyhow::Result<()> {
+    for _ in 0..ATTEMPTS {
+        match cluster.last_entry(&name).await {
+            Some(LastEntry::Lost) => bail!("the entries of {name:?} count as lost"),
+            Some(LastEntry::Present(_)) => return Ok(()),
+            Some(LastEntry::Deleted) if !is_named(disk, place, &name)? => return Ok(()),
+            _ => sleep(AGAIN).await,
+        }
+    }
+    bail!("`last_entry` has no answer for {name:?} that fits the rows")
 }
 
 fn is_named(disk: &dyn Read, place: &Place, name: &PartName) -> anyhow::Result<bool> {
