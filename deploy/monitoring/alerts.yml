@@ -147,7 +147,8 @@ groups:
           summary: "{{ $labels.instance }} cannot {{ $labels.what }} the archive"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-archive-fails'
       - alert: FolkmootFewFilesLeft
-        expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) folkmoot_build_info
+        # The node keeps five eighths of its files from clients, at most 2,500.
+        expr: process_open_fds > 0.8 * (process_max_fds - clamp_max(process_max_fds * 0.625, 2500)) and on (job, instance) folkmoot_build_info
         for: 5m
         labels: { severity: warning }
         annotations:
