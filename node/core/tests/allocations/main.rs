@@ -33,7 +33,7 @@ struct Cost {
 
 const APPLY: Cost = Cost {
     allocations: 3.3,
-    bytes: 2_770.0,
+    bytes: 2_480.0,
 };
 const THREE_VOTERS: Cost = Cost {
     allocations: 58.5,
