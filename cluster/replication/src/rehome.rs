@@ -3,6 +3,7 @@
 //! records contain all decisions (see [`folkmoot_chat`]). This state only saves
 //! work, so a new leader can continue without it.
 
+mod dedup;
 mod rows;
 pub mod senders;
 
@@ -10,11 +11,12 @@ use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, Table, keys, log, value};
 use folkmoot_wire::proto::{
     AbortMove, ActivateGroup, CancelImport, Command, DropGroup, EndMove, EntryHeader, FenceGroup,
-    Head, HomePhase, HomeState, ImportEntry, ImportGroup, Row, SealedEntry, SetRedirect,
-    StoredDedup, StoredHome, command,
+    Head, HomePhase, HomeState, ImportEntry, ImportGroup, SealedEntry, SetRedirect, StoredDedup,
+    StoredHome, command,
 };
 use folkmoot_wire::{ClientMsgId, Code, DeviceId, Fault, GroupId, ShardId, limits};
 
+use dedup::DedupRecords;
 use folkmoot_chat::events::owed;
 use folkmoot_chat::{HomeRecord, applied};
 use rows::Rows;
@@ -60,6 +62,9 @@ pub struct Rehoming {
     to: ShardId,
     /// The last answer of the target shard.
     target_state: Option<HomeState>,
+    dedup: DedupRecords,
+    /// What `dedup` becomes when the target confirms the last proposal.
+    dedup_in_flight: Option<DedupRecords>,
     rows: Rows,
     /// The outbox numbers that were assigned when the rows were complete:
     /// before the fence and after it.
@@ -82,6 +87,8 @@ impl Rehoming {
             epoch: record.home.epoch,
             to: ShardId(record.home.peer),
             target_state: None,
+            dedup: DedupRecords::default(),
+            dedup_in_flight: None,
             rows: Rows::default(),
             outbox: [None; 2],
             refused: 0,
@@ -125,6 +132,7 @@ impl Rehoming {
             _ => return Ok(Next::Done),
         };
         let epoch = self.epoch;
+        self.dedup_in_flight = None;
         match self.target_state.map(|there| there.phase()) {
             Some(HomePhase::Cancelled) => {
                 return Ok(self.propose(At::Source, command::Op::AbortMove(AbortMove { epoch })));
@@ -141,15 +149,46 @@ impl Rehoming {
         }
         let head = log::read_head(read, &self.group)?.unwrap_or_default();
         let Some(there) = self.target_state else {
-            return Ok(self.import(&head, Vec::new(), Vec::new()));
+            return Ok(self.import(&head, ImportGroup::default()));
         };
+        // The target has these records before the fence, so a new leader does not repeat them after it.
+        if !fenced
+            && let Some((dedup, progress)) =
+                self.dedup
+                    .next(read, &self.group, head.seq_before_stored())?
+        {
+            if dedup.is_empty() {
+                self.dedup = progress;
+                return Ok(Next::Again);
+            }
+            self.dedup_in_flight = Some(progress);
+            return Ok(self.import(
+                &head,
+                ImportGroup {
+                    dedup,
+                    ..ImportGroup::default()
+                },
+            ));
+        }
         let left = head.seq.saturating_sub(there.held);
         if left > if fenced { 0 } else { NEAR } {
             let entries = self.entries(read, there.held)?;
-            return Ok(self.import(&head, entries, Vec::new()));
+            return Ok(self.import(
+                &head,
+                ImportGroup {
+                    entries,
+                    ..ImportGroup::default()
+                },
+            ));
         }
         match self.rows.next(read, &self.group, fenced)? {
-            rows::Next::Send(rows) => Ok(self.import(&head, Vec::new(), rows)),
+            rows::Next::Send(rows) => Ok(self.import(
+                &head,
+                ImportGroup {
+                    rows,
+                    ..ImportGroup::default()
+                },
+            )),
             rows::Next::Again => Ok(Next::Again),
             rows::Next::All if !self.is_delivered(read, fenced)? => Ok(Next::Wait),
             rows::Next::All if fenced => {
@@ -187,7 +226,9 @@ impl Rehoming {
                     there.set_phase(HomePhase::Here);
                 }
                 self.target_state = Some(there);
-                if is_import(proposed) {
+                if let Some(progress) = self.dedup_in_flight.take() {
+                    self.dedup = progress;
+                } else if is_import(proposed) {
                     self.rows.arrived();
                 }
             }
@@ -211,14 +252,13 @@ impl Rehoming {
         Next::Propose(at, Box::new(of_group(&self.group, op)))
     }
 
-    fn import(&self, head: &Head, entries: Vec<ImportEntry>, rows: Vec<Row>) -> Next {
+    fn import(&self, head: &Head, content: ImportGroup) -> Next {
         let import = ImportGroup {
             epoch: self.epoch,
             from_shard: self.leaves_as.0,
             floor: head.floor.clone(),
             archived: head.archived.as_deref().cloned(),
-            entries,
-            rows,
+            ..content
         };
         self.propose(At::Target, command::Op::ImportGroup(import))
     }

@@ -23,7 +23,6 @@ use super::machine::Machine;
 use super::moderated;
 use super::net::REGIONS;
 use super::oracle::Oracle;
-use super::plan::GROUPS;
 use super::workload::Made;
 use super::world::World;
 
@@ -87,10 +86,13 @@ impl Archiving {
         }))
     }
 
-    /// The groups for the moves and splits of the plan. Those of the people stay: they repeat a
-    /// message until it has an answer, and a new home does not know the ids of archived entries.
+    /// The groups for the moves and splits of the plan: every other one is of the application.
     pub(super) fn moving(&self) -> Vec<GroupId> {
-        self.groups.iter().copied().cycle().take(GROUPS).collect()
+        let mut groups: Vec<_> = self.owned.iter().map(|(group, _)| *group).collect();
+        for (place, own) in groups.iter_mut().step_by(2).zip(&self.groups) {
+            *place = *own;
+        }
+        groups
     }
 
     /// Begins the next actions at some of the living nodes. They may fail.

@@ -348,10 +348,10 @@ fn a_group_that_is_leaving_keeps_its_tombstones() {
     assert_eq!(world.phase(2), HomePhase::Here);
 }
 
-#[test]
-fn a_group_moves_without_its_archived_entries() {
+/// Shard 1 has the messages 2 to `last`, and has archived those up to `archived`.
+fn with_archive(archived: u64, last: u64) -> World {
     let mut world = World::new();
-    for n in [1, 2] {
+    for n in 1..=3 {
         let raise = Command {
             group: Bytes::new(),
             op: Some(command::Op::SetApplyVersion(SetApplyVersion {
@@ -360,14 +360,44 @@ fn a_group_moves_without_its_archived_entries() {
         };
         world.run(n, vec![raise]);
     }
-    for seq in 2..=5 {
+    for seq in 2..=last {
         assert_eq!(world.say(1, 1, seq), Got::Seq(seq));
     }
-    world.archive(3);
+    world.archive(archived);
+    world
+}
+
+#[test]
+fn a_group_moves_without_its_archived_entries() {
+    let mut world = with_archive(3, 5);
     world.begin(1, 1, 2).expect("begins");
     world.drive_to_the_end(1);
     assert_eq!(world.say(2, 1, 6), Got::Seq(6));
     let moved = head(&world.keyspace(2), world.group);
     assert_eq!((moved.floor_seq(), moved.seq_before_stored()), (0, 3));
+    world.check_replicas();
+}
+
+/// The records fill three pages, of which the last has no archived entry.
+#[test]
+fn later_homes_recognise_a_retry_of_an_entry_that_has_left_the_store() {
+    let (archived, last) = (1_500, 2_100);
+    let mut world = with_archive(archived, last);
+    for (epoch, from, to) in [(1, 1, 2), (2, 2, 3)] {
+        world.begin(from, epoch, to).expect("begins");
+        let mut driver = world.driver(from).expect("is under way");
+        let mut is_lost = false;
+        while world.phase(from) == HomePhase::Leaving {
+            is_lost = !is_lost;
+            world.drive(from, &mut driver, is_lost);
+        }
+        // With another leader.
+        world.drive_to_the_end(from);
+        world.clean(from);
+        for seq in 2..=last {
+            assert_eq!(world.say(to as usize, 1, seq), Got::Again(seq));
+        }
+    }
+    assert_eq!(world.say(3, 1, last + 1), Got::Seq(last + 1));
     world.check_replicas();
 }
