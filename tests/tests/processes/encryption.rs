@@ -1,6 +1,7 @@
 //! Encrypted conversations with the Rust SDK. `ENCRYPTION_CHANGES=300` lets a laptop miss that many
 //! changes of members.
 
+mod archive;
 mod devices;
 mod everyday;
 mod faults;
@@ -19,6 +20,7 @@ use tokio::time::timeout;
 
 use super::node::Cluster;
 use super::people::{runtime, until};
+use super::s3::S3;
 use super::tentative::PATIENCE;
 use phone::Phone;
 
@@ -107,6 +109,17 @@ fn only_the_devices_of_members_read_and_they_lose_nothing() {
     let restore = faults::the_cluster_is_restored(&mut cluster.nodes[0]).boxed_local();
     failed.push(runtime.block_on(tell(("restore", restore))));
     assert_eq!(Vec::from_iter(failed.into_iter().flatten()), [""; 0]);
+}
+
+#[test]
+fn an_archived_conversation_stays_readable() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let s3 = runtime.block_on(S3::start(folder.path()));
+    let keys = s3.flags(&s3.at);
+    let flags = Vec::from_iter(FLAGS.into_iter().chain(keys.iter().map(String::as_str)));
+    let cluster = Cluster::start(&["eu"], &flags);
+    let story = archive::devices_follow_archived_rekeys(&cluster.nodes[0]).boxed_local();
+    assert_eq!(runtime.block_on(tell(("archive", story))), None);
 }
 
 #[test]

@@ -27,7 +27,8 @@ const ALL_OF_S3: &str = r#"{"Version": "2012-10-17", "Statement":
 /// A running server with an empty bucket. Dropping it kills the process.
 pub struct S3 {
     _process: Process,
-    at: String,
+    /// The URL of the server.
+    pub at: String,
     /// The id and the secret of a key for the bucket.
     pub key: [String; 2],
 }
