@@ -2,7 +2,6 @@
 //! rows. So each has a claim there, which keeps the others from deleting what it may need.
 
 use folkmoot_backup::calendar::DAY_MS;
-use folkmoot_backup::cleanup::KEPT_MS;
 use folkmoot_object_store::{Listed, ObjectError};
 use folkmoot_ports::restored::{PAUSED, setting};
 use folkmoot_wire::proto::MetaState;
@@ -45,15 +44,16 @@ impl Claim {
     }
 
     /// The claim of another cluster on an object that this one has not used since `marked_ms`.
+    /// Only claims that were renewed at `renewed_ms` or later count.
     pub(super) async fn find_other(
         self,
         bucket: &Bucket,
         marked_ms: u64,
-        now_ms: u64,
+        renewed_ms: u64,
     ) -> Result<Option<Listed>, ObjectError> {
         let (own, mut claims) = (self.name(bucket), bucket.objects.list(&bucket.claims()));
         while let Some(claim) = claims.try_next().await? {
-            if claim.name == own || now_ms.saturating_sub(claim.changed_ms) > KEPT_MS {
+            if claim.name == own || claim.changed_ms < renewed_ms {
                 continue;
             }
             // A mark has the time at which the work on its slice began.

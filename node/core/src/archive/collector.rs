@@ -71,7 +71,12 @@ impl Collector<'_> {
             sleep(PAUSE).await;
             let marked_ms = self.marked_ms(&mark.name).await?;
             match (self.usage.is_used(&part).await, marked_ms) {
-                (Some(true), _) | (_, None) => objects.delete(&mark.name).await?,
+                // Two live clusters replace each other's marks, so none of them ever becomes due.
+                (Some(false), None) => {
+                    self.is_claimed(0, DAY_MS, collected).await?;
+                    objects.delete(&mark.name).await?;
+                }
+                (Some(true), _) | (None, None) => objects.delete(&mark.name).await?,
                 (Some(false), Some(ms)) if ms <= due_ms => {
                     self.delete_unless_needed(&part, ms, collected).await?;
                 }
@@ -94,13 +99,10 @@ impl Collector<'_> {
         };
         let is_only_copy = self.is_only_copy(&object, entry).await?;
         // Last, and for each object, because a restore can begin at any time.
-        let own = Claim::Live(self.times.live_since_ms);
-        if let Some(claim) = own.find_other(bucket, marked_ms, self.times.now_ms).await? {
-            if collected.claimed == 0 {
-                warn_of(&claim);
-            }
-            collected.claimed += 1;
-        } else if is_only_copy {
+        if self.is_claimed(marked_ms, KEPT_MS, collected).await? {
+            return Ok(());
+        }
+        if is_only_copy {
             tracing::warn!(%object, "the archive keeps messages that their group has lost, as in a restore or a repair. Recalls and erasures do not reach them. To give them up, delete this object in `s3_bucket`");
             collected.lost += 1;
         } else {
@@ -109,6 +111,26 @@ impl Collector<'_> {
             collected.deleted += 1;
         }
         Ok(())
+    }
+
+    /// Whether another cluster, which ran within the last `within_ms`, may need an object that is
+    /// unused since `marked_ms`. Counts the object, and warns of the first one.
+    async fn is_claimed(
+        &self,
+        marked_ms: u64,
+        within_ms: u64,
+        collected: &mut Collected,
+    ) -> Result<bool, ObjectError> {
+        let own = Claim::Live(self.times.live_since_ms);
+        let renewed_ms = self.times.now_ms.saturating_sub(within_ms);
+        let Some(claim) = own.find_other(self.bucket, marked_ms, renewed_ms).await? else {
+            return Ok(false);
+        };
+        if collected.claimed == 0 {
+            warn_of(&claim);
+        }
+        collected.claimed += 1;
+        Ok(true)
     }
 
     /// A group that was rolled back uses the same seqs again, so only the chain shows that it has the

@@ -94,6 +94,11 @@ impl Stored {
 
     /// Collects on this day. Returns whether the object and its mark exist afterwards.
     async fn after(&self, day: u64, home: Home) -> (bool, bool) {
+        self.collect(day, home).await;
+        (self.has(PARTS).await, self.has(UNUSED).await)
+    }
+
+    async fn collect(&self, day: u64, home: Home) -> Collected {
         let times = Times {
             now_ms: self.day(day),
             restorable_ms: self.restorable_ms,
@@ -104,8 +109,7 @@ impl Stored {
             usage: &home,
             times,
         };
-        collector.collect(SLICE).await.unwrap();
-        (self.has(PARTS).await, self.has(UNUSED).await)
+        collector.collect(SLICE).await.unwrap()
     }
 
     async fn renew(&self, claim: Claim, day: u64) {
@@ -230,4 +234,16 @@ async fn the_old_cluster_does_not_trust_a_mark_of_the_restored_one() {
     stored.live_since_ms = 0;
     assert_eq!(stored.after(50, Home::Lacks).await, MARKED);
     assert_eq!(stored.after(85, Home::Lacks).await, GONE);
+}
+
+#[tokio::test]
+async fn two_live_clusters_that_both_collect_report_each_other() {
+    let mut stored = Stored::new().await;
+    assert_eq!(stored.after(10, Home::Lacks).await, MARKED);
+    for (day, own) in (11..).step_by(7).zip([7, 0].repeat(4)) {
+        stored.renew(Claim::Live(7 - own), day).await;
+        stored.live_since_ms = own;
+        let collected = stored.collect(day, Home::Lacks).await;
+        assert_eq!((collected.claimed, collected.deleted), (1, 0), "{day}");
+    }
 }
