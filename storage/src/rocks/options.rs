@@ -18,8 +18,8 @@ const MIB: usize = 1024 * KIB;
 /// The part of a memtable that its Bloom filter takes: about ten bits for each key.
 const MEMTABLE_BLOOM: f64 = 0.02;
 
-/// The levels of LZ4 for files that a compaction will rewrite, and for the last level, which has
-/// most of the data.
+/// The levels of LZ4 for new files, and for those that a compaction writes into the last level,
+/// which has most of the data. A file that only moves there keeps the first.
 const LZ4_FAST: i32 = -8;
 const LZ4_DEFAULT: i32 = -1;
 
