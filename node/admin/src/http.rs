@@ -65,38 +65,35 @@ pub fn serve(
     let tls = TlsAcceptor::new(&running.certificate, limits::HANDSHAKE_TIME)?;
     let tls = tls.with_challenges(running.challenge_answers());
     let tls = NodeAcceptor::before(tls, Arc::clone(&running.tcp));
-    let mut servers = vec![spawn(
-        https,
-        (tls, running.calls.clone()),
-        running,
-        with_app(Reach::Anywhere),
-    )?];
+    let https = with_limits(server_on(https)?, tls, running.calls.clone(), running);
+    let mut servers = vec![spawn(https, with_app(Reach::Anywhere))];
     if let Some(local) = local {
-        let plain = (NoDelayAcceptor::new(), None);
-        servers.push(spawn(local, plain, running, with_app(Reach::Loopback))?);
+        let local = with_limits(server_on(local)?, NoDelayAcceptor::new(), None, running);
+        servers.push(spawn(local, with_app(Reach::Loopback)));
     }
     Ok(Servers(servers))
 }
 
 type Service = AddExtension<Router, ConnectInfo<SocketAddr>>;
 
+fn server_on(listener: TcpListener) -> anyhow::Result<Server<SocketAddr>> {
+    ws::keep_alive(&listener)?;
+    Ok(axum_server::from_tcp(listener)?)
+}
+
 fn spawn<A>(
-    listener: TcpListener,
-    (acceptor, calls): (A, Option<Arc<NodeForwarder>>),
-    running: &Running,
+    server: Server<SocketAddr, RelayAcceptor<ConnectionGate<A>>>,
     routes: Router,
-) -> anyhow::Result<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>
+) -> (Handle<SocketAddr>, JoinHandle<io::Result<()>>)
 where
     A: Accept<TcpStream, Service, Service = Service> + Clone + Send + Sync + 'static,
     A::Future: Send,
     A::Stream: AsyncRead + AsyncWrite + Unpin + Send,
 {
-    ws::keep_alive(&listener)?;
     let handle = Handle::new();
-    let server = axum_server::from_tcp(listener)?.handle(handle.clone());
-    let server = with_limits(server, acceptor, calls, running);
+    let server = server.handle(handle.clone());
     let service = routes.into_make_service_with_connect_info::<SocketAddr>();
-    Ok((handle, tokio::spawn(server.serve(service))))
+    (handle, tokio::spawn(server.serve(service)))
 }
 
 /// Gives a server the node's limits for connections, which may be any [`Socket`]. Those that pass
@@ -117,22 +114,19 @@ pub fn with_limits<At: Address, A>(
 }
 
 impl Servers {
-    /// Serves further routes without TLS, with the same limits for connections.
+    /// Serves the routes for monitoring without TLS, also while clients have all their files.
     ///
     /// # Errors
     /// When the socket cannot be used.
-    pub fn add_plain(
+    pub fn add_monitoring(
         &mut self,
         listener: TcpListener,
         running: &Running,
         routes: Router,
     ) -> anyhow::Result<()> {
-        self.0.push(spawn(
-            listener,
-            (NoDelayAcceptor::new(), None),
-            running,
-            routes,
-        )?);
+        let mut server = with_limits(server_on(listener)?, NoDelayAcceptor::new(), None, running);
+        server.get_mut().gate.use_reserved_files();
+        self.0.push(spawn(server, routes));
         Ok(())
     }
 

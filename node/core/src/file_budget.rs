@@ -22,6 +22,13 @@ pub struct FileBudget {
 }
 
 impl FileBudget {
+    /// For the port of the metrics, out of the files that no client gets.
+    pub const MONITORING: Self = Self {
+        connections: 128,
+        sessions: 0,
+        store: 0,
+    };
+
     /// For the current limit of this process.
     #[must_use]
     pub fn current() -> Self {

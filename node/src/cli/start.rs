@@ -148,7 +148,7 @@ pub(super) async fn run_node(
     )?;
     if let Some(listener) = sockets.metrics {
         let routes = admin::monitoring().with_state(Arc::clone(&shared));
-        servers.add_plain(listener, &running, routes)?;
+        servers.add_monitoring(listener, &running, routes)?;
     }
     let admin_task = admin::serve(sockets.admin, Arc::clone(&shared))?;
     tracing::info!(

@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use axum_server::accept::Accept;
+use folkmoot_node_core::file_budget::FileBudget;
 use folkmoot_transport::Origins;
 use folkmoot_wire::limits;
 use futures_util::future::{BoxFuture, FutureExt};
@@ -83,8 +84,13 @@ impl<A> ConnectionGate<A> {
             silent_origins: Arc::default(),
             handshake_origins: Arc::default(),
             idle: Arc::new(IdleConnections::new(limits::HTTP_SOCKETS)),
-            files: Arc::clone(&*file_permits::OF_PROCESS),
+            files: Arc::clone(&*file_permits::OF_CLIENTS),
         }
+    }
+
+    /// Gives this gate a few files that no client can take.
+    pub(super) fn use_reserved_files(&mut self) {
+        self.files = FilePermits::new(FileBudget::MONITORING);
     }
 }
 
@@ -114,12 +120,8 @@ where
         async move {
             let from = stream.remote()?.ip();
             // The link of a node ends in `inner`, and so returns its permit after the handshake.
-            let file = I::TAKES_FILE.then(|| files.take());
-            if I::TAKES_FILE && files.are_scarce() {
-                idle.close_oldest();
-            }
-            let file = file.transpose()?;
-            let most = limits::SILENT_SOCKETS / SILENT_PART;
+            let file = I::TAKES_FILE.then(|| files.take()).transpose()?;
+            let most = files.for_one_address(limits::SILENT_SOCKETS / SILENT_PART);
             let (Ok(permit), Some(silent_origin)) =
                 (silent.try_acquire_owned(), silent_origins.enter(from, most))
             else {
@@ -133,6 +135,7 @@ where
             // waiting ones too. Otherwise an address that stops in the middle of its
             // handshakes could hold up all others.
             let most = handshake_origins.most(limits::HANDSHAKES_AT_ONCE, handshakes.waiting() > 0);
+            let most = files.for_one_address(most);
             let Some(handshake_origin) = handshake_origins.enter(from, most) else {
                 return Err(refused("too many connections from one address"));
             };
@@ -142,6 +145,9 @@ where
             let accepted = inner.accept(stream, service).await;
             drop((place, handshake_origin));
             let (stream, service) = accepted?;
+            if file.is_some() && files.are_scarce() {
+                idle.close_oldest();
+            }
             let stream = FirstByteTimeout::new(stream, limits::HANDSHAKE_WAIT, idle.add());
             Ok((stream.holding(file), service))
         }

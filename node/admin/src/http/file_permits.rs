@@ -11,8 +11,8 @@ use tokio::time::Instant;
 
 const WARN_EVERY: Duration = Duration::from_secs(60);
 
-/// All ports share the limit of the process.
-pub(super) static OF_PROCESS: LazyLock<Arc<FilePermits>> =
+/// The ports for clients share the limit of the process.
+pub(super) static OF_CLIENTS: LazyLock<Arc<FilePermits>> =
     LazyLock::new(|| FilePermits::new(FileBudget::current()));
 
 pub(super) struct FilePermits {
@@ -49,14 +49,28 @@ impl FilePermits {
 
     /// Whether idle connections must make room for new ones.
     pub(super) fn are_scarce(&self) -> bool {
-        let spare = self.budget.connections - self.budget.sessions;
-        self.connections.available_permits() < spare / 2
+        self.connections.available_permits() < self.spare() / 2
+    }
+
+    /// Lowers a limit for the new connections of one address while files are scarce, so that it
+    /// cannot take the last ones.
+    pub(super) fn for_one_address(&self, most: usize) -> usize {
+        match self.are_scarce() {
+            true => most.min(self.spare().div_ceil(8)),
+            false => most,
+        }
+    }
+
+    fn spare(&self) -> usize {
+        self.budget.connections - self.budget.sessions
     }
 
     fn acquire(&self, from: &Arc<Semaphore>) -> io::Result<OwnedSemaphorePermit> {
         Arc::clone(from).try_acquire_owned().map_err(|_| {
             let mut warned = self.warned.lock();
-            if warned.is_none_or(|at| at.elapsed() >= WARN_EVERY) {
+            // A higher limit gives the port of the metrics no more files.
+            let is_for_clients = self.budget.sessions > 0;
+            if is_for_clients && warned.is_none_or(|at| at.elapsed() >= WARN_EVERY) {
                 *warned = Some(Instant::now());
                 tracing::warn!(
                     clients_max = self.budget.sessions,

@@ -1,6 +1,5 @@
 use std::time::Duration;
 
-use folkmoot_node_core::file_budget::FileBudget;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
@@ -193,4 +192,49 @@ async fn sessions_leave_files_for_the_store_and_for_new_connections() {
     drop((older, call));
     let (_third, mut next) = connect().await.unwrap();
     next.write_all(UPGRADED).await.unwrap();
+}
+
+/// A connection that sends nothing, from an address that is not loopback. It is no real socket.
+struct Silent(u8);
+
+impl Socket for Silent {
+    const TAKES_FILE: bool = true;
+
+    fn remote(&self) -> io::Result<SocketAddr> {
+        Ok(SocketAddr::from(([192, 0, 2, self.0], 1)))
+    }
+
+    fn poll_first_byte(&mut self, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Pending
+    }
+}
+
+impl Accept<Silent, usize> for WithPermits {
+    type Stream = DuplexStream;
+    type Service = usize;
+    type Future = std::future::Pending<io::Result<(DuplexStream, usize)>>;
+
+    fn accept(&self, _: Silent, _: usize) -> Self::Future {
+        std::future::pending()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_silent_address_leaves_files_for_others_and_closes_no_connection() {
+    let handshakes = Arc::new(Admission::new((2, 3), Duration::from_secs(600)));
+    let mut gate = ConnectionGate::before(WithPermits(Arc::new(Semaphore::new(0))), handshakes);
+    gate.files = FilePermits::new(FileBudget::of(1_024));
+    let mut download = gate.idle.add();
+    let mut waiting = Vec::new();
+    let mut admits = |address| {
+        let mut accepting = gate.accept(Silent(address), 0);
+        let is_waiting = (&mut accepting).now_or_never().is_none();
+        waiting.push(accepting);
+        is_waiting
+    };
+    // All 512 files, apart from half of the 128 spare ones.
+    assert_eq!((0..600).filter(|_| admits(1)).count(), 448);
+    assert!(admits(2));
+    let replaced = poll_fn(|cx| download.poll_replaced(cx));
+    assert!(replaced.now_or_never().is_none());
 }
