@@ -127,6 +127,31 @@ impl Bucket {
         }
     }
 
+    /// The library panics at its first request if these values do not fit into a URL or a header.
+    fn check(&self) -> Result<()> {
+        let invalid = |what: &str| Err(ObjectError::Failed(what.to_owned()));
+        if !fits_into_url(&self.name) || !fits_into_url(&self.region) {
+            return invalid(
+                "the name of the bucket or its region has a character that no URL can have",
+            );
+        }
+        let token = self.session_token.as_deref().unwrap_or_default();
+        if self.key_id.contains(char::is_control) || token.contains(char::is_control) {
+            return invalid("the access key has a line break or another control character");
+        }
+        let Some(endpoint) = self.full_endpoint() else {
+            let name = if self.is_in_host { &self.name } else { "s3" };
+            return match is_url(&format!("https://{name}.{}.amazonaws.com", self.region)) {
+                true => Ok(()),
+                false => invalid("AWS has no bucket or region with such a name"),
+            };
+        };
+        match is_url(&endpoint) {
+            true => Ok(()),
+            false => invalid("the endpoint must be a URL such as https://s3.example.org"),
+        }
+    }
+
     /// The endpoint as the library wants it: with the name of the bucket, if the host has it.
     fn full_endpoint(&self) -> Option<String> {
         let endpoint = self.endpoint.as_deref()?.trim_end_matches('/');
@@ -135,6 +160,20 @@ impl Bucket {
             false => endpoint.to_owned(),
         })
     }
+}
+
+fn fits_into_url(text: &str) -> bool {
+    let fits = |byte: u8| byte.is_ascii_graphic() && !b"\"<>`\\^{}|?#".contains(&byte);
+    text.bytes().all(fits)
+}
+
+fn is_url(text: &str) -> bool {
+    let scheme = text
+        .split_once("://")
+        .map(|(scheme, _)| scheme.to_ascii_lowercase());
+    matches!(scheme.as_deref(), Some("http" | "https"))
+        && fits_into_url(text)
+        && reqwest::Url::parse(text).is_ok()
 }
 
 /// `variable` reads the environment.
@@ -193,8 +232,9 @@ impl Objects {
     /// Uses a bucket. This sends no request yet.
     ///
     /// # Errors
-    /// When the address of the server is invalid.
+    /// When the address of the server, a name or the key has an invalid form.
     pub fn in_bucket(bucket: &Bucket) -> Result<Self> {
+        bucket.check()?;
         let retry = RetryConfig {
             max_retries: S3_RETRIES,
             retry_timeout: deadlines::SILENCE,

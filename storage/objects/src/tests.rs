@@ -126,3 +126,34 @@ fn the_environment_gives_the_keys_of_a_role_but_no_other_server() {
     assert_eq!(value("AWS_ENDPOINT_URL"), None);
     assert_eq!(value("AWS_ENDPOINT_URL_S3"), None);
 }
+
+#[test]
+fn values_that_fit_into_no_request_are_refused() {
+    let opens = |endpoint: &str, name: &str, region: &str, key_id: &str| {
+        let bucket = Bucket {
+            endpoint: (!endpoint.is_empty()).then(|| endpoint.to_owned()),
+            name: name.to_owned(),
+            region: region.to_owned(),
+            key_id: key_id.to_owned(),
+            ..Bucket::default()
+        };
+        bucket.check().is_ok()
+    };
+    let (endpoint, region) = ("http://[::1]:9000/s3/", "eu-west-1");
+    assert!(opens(endpoint, "tenant:My_files.2", region, "a/b+c"));
+    assert!(opens("HTTPS://s3.example.org", "files/chat", "", "key"));
+    assert!(opens("", "files", region, "key") && !opens("", "files", "eu:west", "key"));
+    for wrong in [
+        "127.0.0.1:9000",
+        "localhost:9000",
+        "s3://files",
+        "http://",
+        "http://a/b c",
+        "http://a:b",
+    ] {
+        assert!(!opens(wrong, "files", region, "key"), "{wrong}");
+    }
+    assert!(!opens(endpoint, "my files", region, "key"));
+    assert!(!opens(endpoint, "files", "é", "key"));
+    assert!(!opens(endpoint, "files", region, "key\n"));
+}

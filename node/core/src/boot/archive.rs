@@ -34,7 +34,7 @@ pub(super) fn open(
     let Some(keys) = keys else {
         return Ok(None);
     };
-    let objects = Objects::in_bucket(&keys).context("`s3_endpoint`")?;
+    let objects = Objects::in_bucket(&keys).context(media::UNUSABLE_KEYS)?;
     Ok(Some(Arc::new(Bucket::new(objects, cluster))))
 }
 

@@ -11,6 +11,9 @@ use folkmoot_ops::{Folder, Identity};
 use crate::address_secrets::AddressSecrets;
 use crate::config::Config;
 
+pub(super) const UNUSABLE_KEYS: &str =
+    "check `s3_endpoint`, `s3_bucket`, `s3_region` and `s3_key_id`";
+
 /// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
     config: &Config,
@@ -46,7 +49,7 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
     let unusable = || format!("cannot use {} for uploaded files", folder.display());
     folkmoot_ops::private_folder::create(&folder).with_context(unusable)?;
     let objects = match bucket(config) {
-        Some(bucket) => Objects::in_bucket(&bucket).context("`s3_endpoint`")?,
+        Some(bucket) => Objects::in_bucket(&bucket).context(UNUSABLE_KEYS)?,
         None => Objects::in_folder(&folder).with_context(unusable)?,
     };
     Ok((objects, folder))
@@ -55,7 +58,7 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
 /// Checks the keys of the bucket, without calling it.
 pub(super) fn check(config: &Config) -> anyhow::Result<()> {
     if let Some(bucket) = bucket(config) {
-        Objects::in_bucket(&bucket).context("`s3_endpoint`")?;
+        Objects::in_bucket(&bucket).context(UNUSABLE_KEYS)?;
     }
     Ok(())
 }
