@@ -2,6 +2,7 @@
 
 use std::io::{IsTerminal, Write};
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Context;
 use clap::ArgMatches;
@@ -12,6 +13,7 @@ use folkmoot_node_admin::http;
 use folkmoot_node_core::boot;
 use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
 use folkmoot_ports::spans;
+use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::layer::SubscriberExt;
@@ -27,6 +29,8 @@ use folkmoot_ops::Kind;
 
 /// How many log lines wait for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
+/// How long a temporary node goes on with its start after a signal.
+const FINISH_START: Duration = Duration::from_secs(10);
 
 /// Reads the configuration from the flags, the environment and the file of a command.
 pub(super) fn config(args: &ArgMatches) -> anyhow::Result<Config> {
@@ -119,13 +123,9 @@ pub(super) async fn run_node(
     if let Err(error) = folkmoot_ops::open_files::raise() {
         tracing::warn!(%error, "cannot raise the limit for open files: only few clients can connect at the same time");
     }
-    let (running, sockets) = tokio::select! {
-        biased;
-        () = signals.received() => {
-            tracing::info!("stopped before the node was ready");
-            return Ok(());
-        }
-        started = boot::start(&config) => started?,
+    let Some((running, sockets)) = boot_unless_stopped(&config, &mut signals).await? else {
+        tracing::info!("stopped before the node was ready");
+        return Ok(());
     };
     let running = Arc::new(running);
     let config = running.config.clone();
@@ -203,6 +203,30 @@ pub(super) async fn run_node(
     // Report the first error: after a disk failure, closing the store fails too.
     let _ = running.node.shutdown(false).await;
     outcome
+}
+
+/// `None`: a signal came first. A temporary node may have joined by then, so it finishes its start
+/// in order to leave the cluster again.
+async fn boot_unless_stopped(
+    config: &Config,
+    signals: &mut StopSignals,
+) -> anyhow::Result<Option<(boot::Running, boot::HttpSockets)>> {
+    let mut starting = Box::pin(boot::start(config));
+    tokio::select! {
+        biased;
+        () = signals.received() => {}
+        started = &mut starting => return started.map(Some),
+    }
+    if config.is_on("temporary") {
+        tokio::select! {
+            () = signals.received() => {}
+            started = timeout(FINISH_START, starting) => match started {
+                Ok(started) => started?.0.stop().await?,
+                Err(_) => tracing::warn!("the start takes too long: if this node has joined, the cluster removes it after a day"),
+            },
+        }
+    }
+    Ok(None)
 }
 
 /// Waits for a signal, for the removal of the node, or for a failure that stops it.

@@ -7,7 +7,8 @@ use folkmoot_client::Carrier;
 use folkmoot_wire::proto::server_frame::Body;
 use serde_json::Value;
 
-use super::media::small_s3;
+use super::environment::https;
+use super::media::{has, small_s3};
 use super::node::{Cluster, Node, Running, command, until};
 use super::people::{connect, make_group, runtime, talk};
 use super::raw::Raw;
@@ -65,6 +66,9 @@ fn temporary_nodes_serve_clients_get_no_shard_and_remove_themselves() {
     let s3 = runtime.block_on(small_s3());
     let bucket =
         format!("config set s3_bucket files s3_endpoint {s3} s3_key_id key s3_secret secret");
+    let mistyped = bucket.replace("http://", "");
+    let refused = voter.ask(&mistyped.split(' ').collect::<Vec<_>>());
+    assert!(!refused.status.success() && has(&refused.stderr, "must be a URL"));
     voter.json(&bucket.split(' ').collect::<Vec<_>>());
 
     let (stop, mut heard) = (Arc::new(AtomicBool::new(false)), Vec::new());
@@ -123,6 +127,11 @@ fn temporary_nodes_serve_clients_get_no_shard_and_remove_themselves() {
             [false, false, true]
         );
     }
+    assert!(temporary.stop_during_start("joined the cluster").success());
+    assert!(!data.join("node.key").exists());
+    until("the removal after a stop during the start", || {
+        temporary_nodes(voter).is_empty().then_some(())
+    });
     stop.store(true, Ordering::Relaxed);
     let said = runtime.block_on(load).expect("no message has failed");
     let log = runtime.block_on(async {
@@ -135,4 +144,23 @@ fn temporary_nodes_serve_clients_get_no_shard_and_remove_themselves() {
     assert_eq!(of_load, said);
     let expected = (4..turns + 4).map(|number| number.to_string());
     assert_eq!(numbers, Vec::from_iter(expected));
+}
+
+#[test]
+fn a_node_that_has_just_started_offers_no_node_that_gossip_has_not_reported() {
+    let mut cluster = Cluster::start(&["eu"; 2], &["--shards=1", "--voters=1"]);
+    for node in &mut cluster.nodes {
+        node.kill();
+    }
+    let node = &mut cluster.nodes[0];
+    node.again();
+    let edges = until("a list of edges", || {
+        let answer: Value = serde_json::from_str(&https(node, "/v1/edges").1).ok()?;
+        answer["edges"]
+            .as_array()
+            .filter(|all| !all.is_empty())
+            .cloned()
+    });
+    let is_own = |edge: &Value| edge["address"] == node.at.listen.as_str();
+    assert!(edges.iter().all(is_own), "{edges:?}");
 }

@@ -257,6 +257,20 @@ impl Node {
         self.log()[before..].to_owned()
     }
 
+    /// Restarts the node, and stops it with SIGTERM as soon as it has logged this text.
+    pub fn stop_during_start(&mut self, text: &str) -> ExitStatus {
+        let before = self.log().len();
+        self.start_process(command(), &[]);
+        // The rest of a start is shorter than a pause of `until`.
+        let end = Instant::now() + PATIENCE;
+        while !self.log()[before..].contains(text) {
+            assert!(Instant::now() < end, "the log lacks {text:?}");
+            self.process().must_run().expect("the node runs");
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        self.stop()
+    }
+
     /// Stops the node with SIGTERM; returns its exit status.
     pub fn stop(&mut self) -> ExitStatus {
         self.process().signal(Signal::TERM).expect("it runs");

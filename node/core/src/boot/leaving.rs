@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::Context;
 use folkmoot_ops::Folder;
 use folkmoot_wire::proto::{DrainNode, meta_command::Op};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::Running;
 use crate::edge_directory::Published;
@@ -99,6 +99,17 @@ impl Running {
             .await
         {
             tracing::warn!(%fault, "cannot leave the cluster now: it removes this node after a day");
+            return Ok(());
+        }
+        // Right after a start, gossip knows nobody who would hear the goodbye.
+        let is_alone = || {
+            let placement = cluster.view.placement();
+            let mut others = placement.nodes().filter(|(id, _)| *id != cluster.me());
+            !others.any(|(id, _)| cluster.reaches(id))
+        };
+        let end = Instant::now() + HAND_OVER;
+        while is_alone() && Instant::now() < end {
+            sleep(POLL).await;
         }
         Ok(())
     }
