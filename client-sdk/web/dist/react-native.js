@@ -12872,6 +12872,7 @@ function knownOf2(summary) {
       threads: summary.threads,
       threadMentions: summary.threadMentions,
       headSeq: head && Number(head.seq),
+      ...head?.archived && { hasArchive: true },
       ...isEncrypted(summary.group) && { waits: summary.waits },
       last: last && {
         seq: Number(last.seq),

@@ -48,6 +48,8 @@ export interface Conversation extends OwnSettings {
   readonly last: LastLine | undefined;
   /** Seq of the newest entry of any kind; undefined if the server has not named it. */
   readonly headSeq?: number | undefined;
+  /** Some old messages have moved into the archive, where the server's search does not look. */
+  readonly hasArchive?: boolean | undefined;
   /** Whether the group is known to have no message. `last` is also missing if that one has expired or is deleted. */
   readonly isEmpty?: boolean | undefined;
   /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */
@@ -111,7 +113,7 @@ function knownOf(summary: GroupSummary): Known {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
       data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
-      headSeq: head && Number(head.seq), ...(isEncrypted(summary.group) && { waits: summary.waits }),
+      headSeq: head && Number(head.seq), ...(head?.archived && { hasArchive: true }), ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
         recalled: last.recalled, ...(unreadable && { unreadable }),

@@ -34,3 +34,14 @@ for (const { name, archived, refusals, resets } of [
     assert.deepEqual(seen.shown, range(first, 208));
   });
 }
+
+test("a conversation says whether it has archived messages", async (t) => {
+  for (const archived of [0, 3]) {
+    const w = world(6);
+    t.after(() => w.close());
+    w.log.archived = archived;
+    const { conversations } = w.connect();
+    await eventually(() => conversations.list.length === 1, "the list");
+    assert.equal(conversations.list[0]?.hasArchive ?? false, archived > 0);
+  }
+});

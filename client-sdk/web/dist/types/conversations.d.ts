@@ -36,6 +36,8 @@ export interface Conversation extends OwnSettings {
     readonly last: LastLine | undefined;
     /** Seq of the newest entry of any kind; undefined if the server has not named it. */
     readonly headSeq?: number | undefined;
+    /** Some old messages have moved into the archive, where the server's search does not look. */
+    readonly hasArchive?: boolean | undefined;
     /** Whether the group is known to have no message. `last` is also missing if that one has expired or is deleted. */
     readonly isEmpty?: boolean | undefined;
     /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */

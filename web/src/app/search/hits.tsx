@@ -1,6 +1,6 @@
 /** The messages that a search finds, in all conversations or in one, with its filters. */
 import { Fragment } from "react";
-import { useConversation } from "../chat.ts";
+import { useConversation, useConversations } from "../chat.ts";
 import { Lock } from "../encryption/lock.tsx";
 import { useContact } from "../friends/contacts.ts";
 import { useName, withBotLabel } from "../names.ts";
@@ -22,6 +22,7 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
 }) {
   const { found, loadMore } = useFound(text, group, onDevice);
   const { hits, incompleteRegions } = found;
+  const hasArchive = useConversations().some((one) => one.hasArchive && (group ?? one.group) === one.group);
   const firstSimilar = hits.find((hit) => hit.similar);
   return (
     <div className="hits">
@@ -30,6 +31,7 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
         <p>{text.trim() === "" ? words().help : summaryOf(found)}</p>
         {found.isLocal && <p>{onDevice ? words().onDevice : words().onlyLocal}</p>}
         {incompleteRegions.length > 0 && <p>{words().incomplete(incompleteRegions)}</p>}
+        {hasArchive && !onDevice && text.trim() !== "" && <p>{words().archived}</p>}
       </div>
       <ul>
         {hits.map((hit) => (

@@ -1,1 +1,0 @@
-import{a as o}from"./part-4Y7LE326.js";import"./part-5BZMT562.js";import"./part-MO55UYA4.js";import"./part-6NF722XR.js";import"./part-OBYSYCUQ.js";import"./part-JUVT6OOA.js";import"./part-KRFKGXUZ.js";import"./part-K7DZGDGM.js";import"./part-LZCKOWJF.js";import"./part-OJCVTYQP.js";import"./part-DOV4DKWM.js";import"./part-3ZUBZ5Q3.js";export{o as Forward};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-R4RA7LN7.js";import"./part-MNK4MWWE.js";import"./part-OBYSYCUQ.js";import"./part-JUVT6OOA.js";import"./part-KRFKGXUZ.js";import"./part-K7DZGDGM.js";import"./part-LZCKOWJF.js";import"./part-OJCVTYQP.js";import"./part-DOV4DKWM.js";import"./part-3ZUBZ5Q3.js";export{m as Departure,o as banInWords,r as useBan};

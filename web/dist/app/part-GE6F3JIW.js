@@ -1,1 +1,0 @@
-import{a as o}from"./part-YKP6SZFH.js";import"./part-OBYSYCUQ.js";import"./part-JUVT6OOA.js";import"./part-KRFKGXUZ.js";import"./part-K7DZGDGM.js";import"./part-LZCKOWJF.js";import"./part-OJCVTYQP.js";import"./part-DOV4DKWM.js";import"./part-3ZUBZ5Q3.js";export{o as notebookOf};

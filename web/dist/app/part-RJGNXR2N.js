@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZDWCMDSO.js";import"./part-DCXM5J43.js";import"./part-3MSYEVN2.js";import"./part-KB5EWKFJ.js";import"./part-MXKBIU5Y.js";import"./part-3ZUBZ5Q3.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-UHZLTG3P.js";import"./part-KIBYUKDC.js";import"./part-RCGW2TEY.js";import"./part-2346XDRS.js";import"./part-3ZUBZ5Q3.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
