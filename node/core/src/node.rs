@@ -210,8 +210,12 @@ async fn drain_when_removed(
     edge: Arc<Edge>,
     removed: CancellationToken,
 ) {
+    let is_temporary = cluster.view.placement().is_temporary(me);
     cluster.view.wait_until_removed(me).await;
-    tracing::warn!("{Removed}");
+    // A temporary node that stops has asked for its removal.
+    if !(is_temporary && edge.is_leaving()) {
+        tracing::warn!("{Removed}");
+    }
     removed.cancel();
     edge.drain().await;
 }
