@@ -194,3 +194,14 @@ fn histories_that_once_failed_now_hold() {
         assert_eq!(history.findings, [], "seed {seed}");
     }
 }
+
+/// In this history, a disk changes an entry of a copy that nobody follows, and the home archives it.
+#[test]
+fn a_damaged_copy_is_repaired_from_the_archive() {
+    let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 70)).unwrap();
+    assert!(
+        history.findings.is_empty(),
+        "{}",
+        failure::short_report(&history)
+    );
+}

@@ -164,7 +164,7 @@ impl LogScrubber {
     ) -> Result<SealedEntry, NotYet> {
         let placement = self.view.placement();
         let shard = placement.shard_of_slot(place.region, place.group.slot());
-        let request = node_request::Request::FetchLog(FetchLog {
+        let stored = FetchLog {
             group: place.group.to_bytes(),
             shard: shard.map_or(0, |shard| shard.id.0),
             after,
@@ -172,11 +172,26 @@ impl LogScrubber {
             limit: 1,
             max_bytes: limits::PAGE_BYTES as u32,
             ..FetchLog::default()
-        });
-        for node in self.others(shard) {
-            let call =
-                self.peers
-                    .call_living(node, Class::Bulk, request.clone(), limits::RPC_DEADLINE);
+        };
+        // A copy that nobody follows keeps entries that the home has archived since.
+        let archived = FetchLog {
+            as_voter: true,
+            with_archive: true,
+            ..stored.clone()
+        };
+        let others = self.others(shard);
+        let is_voter = |node: &&NodeId| shard.is_some_and(|shard| shard.voters.contains(node));
+        let voter_fetches = others
+            .iter()
+            .filter(is_voter)
+            .map(|node| (*node, &archived));
+        let fetches = others
+            .iter()
+            .map(|node| (*node, &stored))
+            .chain(voter_fetches);
+        for (node, fetch) in Vec::from_iter(fetches) {
+            let request = node_request::Request::FetchLog(fetch.clone());
+            let call = (self.peers).call_living(node, Class::Bulk, request, limits::RPC_DEADLINE);
             let Ok(node_reply::Reply::Log(slice)) = call.await else {
                 continue;
             };
