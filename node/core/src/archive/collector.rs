@@ -71,12 +71,7 @@ impl Collector<'_> {
             sleep(PAUSE).await;
             let marked_ms = self.marked_ms(&mark.name).await?;
             match (self.usage.is_used(&part).await, marked_ms) {
-                // Two live clusters replace each other's marks, so none of them ever becomes due.
-                (Some(false), None) => {
-                    self.is_claimed(0, DAY_MS, collected).await?;
-                    objects.delete(&mark.name).await?;
-                }
-                (Some(true), _) | (None, None) => objects.delete(&mark.name).await?,
+                (Some(true), _) | (_, None) => objects.delete(&mark.name).await?,
                 (Some(false), Some(ms)) if ms <= due_ms => {
                     self.delete_unless_needed(&part, ms, collected).await?;
                 }
@@ -163,6 +158,8 @@ impl Collector<'_> {
                 let content = format!("{now_ms}/{}", self.times.live_since_ms);
                 bucket.objects.put(&mark, content).await?;
                 collected.marked += 1;
+                // Another live cluster deletes this mark before it is due, so warn now.
+                self.is_claimed(0, DAY_MS, collected).await?;
             }
         }
         Ok(())

@@ -247,3 +247,15 @@ async fn two_live_clusters_that_both_collect_report_each_other() {
         assert_eq!((collected.claimed, collected.deleted), (1, 0), "{day}");
     }
 }
+
+#[tokio::test]
+async fn a_cluster_reports_another_that_still_uses_its_object() {
+    let mut stored = Stored::new().await;
+    for day in [10, 17] {
+        stored.renew(Claim::Live(7), day).await;
+        stored.live_since_ms = 0;
+        assert_eq!(stored.collect(day, Home::Lacks).await.claimed, 1, "{day}");
+        stored.live_since_ms = 7;
+        assert_eq!(stored.after(day, Home::Uses).await, PLAIN);
+    }
+}
