@@ -151,8 +151,8 @@ pub fn directory(node: &Node, me: NodeId, own: Load) -> Directory {
         let location = location.or_else(|| locations.get(record.region.as_str()).copied());
         let load = if *id == me { Some(own) } else { published.load };
         let mut load = load.unwrap_or_default();
-        // After its start, a node takes all as alive of which gossip has said nothing yet. Clients
-        // go there only if this node refuses them.
+        // After its start, this node assumes that one is alive if gossip has not reported it yet.
+        // Clients go there only if this node refuses them.
         load.is_draining |= record.draining || !(own.is_draining || node.cluster.reaches(*id));
         if *id == me {
             directory.here = location.map(|location| (*region, location));

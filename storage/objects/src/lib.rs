@@ -255,7 +255,7 @@ impl Objects {
         if let Some(endpoint) = &bucket.full_endpoint() {
             builder = builder
                 .with_endpoint(endpoint)
-                .with_allow_http(endpoint.starts_with("http://"));
+                .with_allow_http(endpoint.to_ascii_lowercase().starts_with("http://"));
         }
         Ok(Self {
             store: Arc::new(builder.build()?),
