@@ -205,3 +205,10 @@ fn a_damaged_copy_is_repaired_from_the_archive() {
         failure::short_report(&history)
     );
 }
+
+/// In this history, an edge reads a user's list of groups again, and gets an older copy of it.
+#[test]
+fn an_older_list_takes_no_group_from_a_session() {
+    let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 159)).unwrap();
+    assert_eq!(history.findings, []);
+}

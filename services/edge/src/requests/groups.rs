@@ -368,7 +368,15 @@ pub(super) async fn remove_unlisted(
     version: u64,
     groups: impl Iterator<Item = GroupId>,
 ) -> Result<(), Fault> {
-    if version == 0 || list_version(session).await? == version {
+    if version == 0 {
+        return Ok(());
+    }
+    let now = list_version(session).await?;
+    // A copy that lags may lack a group that the user has just joined.
+    if now < version {
+        tracing::debug!(user = %session.user, version, now, "the list of groups came from an older copy");
+    }
+    if now <= version {
         return Ok(());
     }
     let (list, has_more) = whole_list(session).await?;
