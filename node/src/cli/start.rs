@@ -29,7 +29,7 @@ use folkmoot_ops::Kind;
 
 /// How many log lines wait for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
-/// How long a temporary node goes on with its start after a signal.
+/// How long a temporary node continues to start after a signal.
 const FINISH_START: Duration = Duration::from_secs(10);
 
 /// Reads the configuration from the flags, the environment and the file of a command.
