@@ -2,13 +2,18 @@
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_transport::Fingerprint;
 use folkmoot_wire::NodeId;
 use serde_json::json;
+use tokio::time::timeout;
 
 use folkmoot_ops::AdminClient;
+
+/// A node that is paused or cut off accepts a request and never answers.
+const TOKEN_WAIT: Duration = Duration::from_secs(30);
 
 /// The addresses and the data folder of a node.
 pub struct Place {
@@ -106,10 +111,13 @@ impl Cluster {
     /// Asks a node for a client token for the user `subject`.
     ///
     /// # Errors
-    /// When the node refuses.
+    /// When the node refuses, or does not answer in time.
     pub async fn token(&self, member: &Member, subject: &str) -> anyhow::Result<String> {
         let request = json!({ "subject": subject });
-        let answer = member.place.api.post("/v1/client-token", &request).await?;
+        let Place { api, name, .. } = &member.place;
+        let answer = timeout(TOKEN_WAIT, api.post("/v1/client-token", &request))
+            .await
+            .with_context(|| format!("{name} did not answer a request for a token"))??;
         let token = answer["token"]
             .as_str()
             .context("the node returned no token")?;
