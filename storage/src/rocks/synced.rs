@@ -11,7 +11,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
@@ -116,14 +116,23 @@ pub(super) fn recovery(options: &Options, data: &Path) -> Result<DBRecoveryMode,
     Ok(DBRecoveryMode::PointInTime)
 }
 
-/// The highest number of all marks in the WAL files; 0 if there are none.
-fn last_mark(data: &Path, identity: &[u8]) -> io::Result<u64> {
-    let mut last = 0;
+/// The files of the WAL in `data`, in any order.
+pub(super) fn wal_files(data: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
     for item in fs::read_dir(data)? {
         let path = item?.path();
         if path.extension().is_some_and(|ending| ending == "log") {
-            last = last.max(last_mark_in(&mut File::open(path)?, identity)?);
+            files.push(path);
         }
+    }
+    Ok(files)
+}
+
+/// The highest number of all marks in the WAL files; 0 if there are none.
+fn last_mark(data: &Path, identity: &[u8]) -> io::Result<u64> {
+    let mut last = 0;
+    for path in wal_files(data)? {
+        last = last.max(last_mark_in(&mut File::open(path)?, identity)?);
     }
     Ok(last)
 }

@@ -11,6 +11,8 @@ use crate::{Batch, Read, Store, Table};
 mod damage;
 mod folders;
 mod journal;
+#[cfg(target_os = "linux")]
+mod page_cache;
 
 /// Small enough for many stores at the same time.
 fn options() -> RocksOptions {

@@ -1,0 +1,71 @@
+//! Removes the synced write-ahead log (WAL) from the page cache.
+//!
+//! Only a recovery reads the WAL. Its pages would displace those of the tables, and each write would
+//! need new ones, which are dear in a virtual machine that returns free memory to its host. The
+//! journal keeps its pages, because a voter that lags is served from them.
+
+use std::fs::File;
+use std::io;
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use super::synced::wal_files;
+
+/// The bytes to write between two evictions. Each one lists the folder of the tables.
+pub(super) const EVICT_AFTER: usize = 4 * 1024 * 1024;
+/// The most that Linux usually caches in one piece. The last piece of a file stays, or the next
+/// write would have to read it.
+const FOLIO_BYTES: u64 = 2 * 1024 * 1024;
+
+/// The part of the WAL that is in the page cache.
+#[derive(Default)]
+pub(super) struct CachedWal {
+    bytes: AtomicUsize,
+}
+
+impl CachedWal {
+    pub(super) fn add(&self, bytes: usize) {
+        self.bytes.fetch_add(bytes, Ordering::Relaxed);
+    }
+
+    /// Call this after a sync: the system keeps the pages that are not on the disk yet. A failure
+    /// only costs memory.
+    pub(super) fn evict_if_large(&self, data: &Path) {
+        if self.bytes.load(Ordering::Relaxed) < EVICT_AFTER {
+            return;
+        }
+        self.bytes.store(0, Ordering::Relaxed);
+        if let Err(error) = evict_wal(data) {
+            tracing::debug!(%error, "could not remove the write-ahead log from the page cache");
+        }
+    }
+}
+
+fn evict_wal(data: &Path) -> io::Result<()> {
+    for path in wal_files(data)? {
+        let file = match File::open(path) {
+            // RocksDB deletes a file when the tables have its writes.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+            file => file?,
+        };
+        evict(&file, file.metadata()?.len() / FOLIO_BYTES * FOLIO_BYTES)?;
+    }
+    Ok(())
+}
+
+/// Removes the first `bytes` of a file from the page cache.
+#[cfg(target_os = "linux")]
+fn evict(file: &File, bytes: u64) -> io::Result<()> {
+    use rustix::fs::{Advice, fadvise};
+
+    // Without a length, the advice would concern the whole file.
+    if let Some(length) = std::num::NonZeroU64::new(bytes) {
+        fadvise(file, 0, Some(length), Advice::DontNeed)?;
+    }
+    Ok(())
+}
+
+#[cfg(not(target_os = "linux"))]
+fn evict(_: &File, _: u64) -> io::Result<()> {
+    Ok(())
+}
