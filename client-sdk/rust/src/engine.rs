@@ -106,6 +106,9 @@ enum Open {
     Deactivate,
     Fetch(GroupId),
     Watch(GroupId),
+    /// A request for a group that has been closed since. If the group is open
+    /// again, the answer is about another position or an earlier membership.
+    Abandoned,
     Edges,
     Away,
 }
@@ -469,7 +472,7 @@ impl Engine {
         let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
         match open {
             Open::Hello => return Err(End::new(ClientError::Fault(late))),
-            Open::Ping | Open::Deactivate | Open::Edges => {}
+            Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges => {}
             Open::Away => self.away = AwayReport::failed(now),
             Open::Send(local) => self.send_failed(local, late, now),
             Open::Call(id) => self.call_failed(id, late, now),

@@ -1,7 +1,8 @@
 //! The cases that all SDKs share, in `client-sdk/web/test/view_vectors.json`.
-//! That file explains its format.
+//! That file explains its format. `late_answers` has cases for this SDK alone.
 
 mod fields;
+mod late_answers;
 pub(crate) mod log;
 mod rules;
 mod session;

@@ -144,6 +144,11 @@ impl<T> Session<T> {
         self.open.len()
     }
 
+    /// The tags of the open requests.
+    pub(crate) fn tags_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.open.values_mut().map(|waiting| &mut waiting.tag)
+    }
+
     /// Notes that a frame arrived.
     pub fn heard(&mut self, now: Duration) {
         self.heard = now;

@@ -15,6 +15,7 @@ use tokio::sync::oneshot;
 
 use super::due::Due;
 use super::{Engine, Open};
+use crate::core::session::Session;
 use crate::core::timeline::{Note, Output, Point, Start, Timeline};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, fault_of};
@@ -36,6 +37,9 @@ struct Follow {
     activation: Option<Activated>,
     /// Whether an Activate or a Hello with this group is still unanswered.
     asked: bool,
+    /// Whether the Hello's answer for this group is still expected. A later
+    /// Activate replaces it.
+    awaits_hello: bool,
     failures: u32,
     not_before: Option<Duration>,
 }
@@ -61,6 +65,7 @@ impl Follows {
     pub(super) fn resume(&mut self, max: usize) -> Vec<Resume> {
         let resume = |follow: &mut Follow| {
             follow.asked = true;
+            follow.awaits_hello = true;
             follow.timeline.resume()
         };
         self.groups.values_mut().take(max).map(resume).collect()
@@ -126,6 +131,7 @@ impl Engine {
             waiters: Vec::new(),
             activation: None,
             asked: false,
+            awaits_hello: false,
             failures: 0,
             not_before: None,
         });
@@ -166,9 +172,8 @@ impl Engine {
         self.request(request, Open::Deactivate, now);
     }
 
-    /// Deactivates groups that the application gave up before the edge answered
-    /// the Hello. Otherwise the edge would keep pushing their entries, and
-    /// would never send bumps.
+    /// Deactivates groups that were closed before the edge activated them.
+    /// Otherwise it would keep pushing their entries, and would never send bumps.
     pub(super) fn deactivate_unwanted(&mut self, activated: &[Activated], now: Duration) {
         let is_stray = |one: &&Activated| {
             let group = GroupId::from_slice(&one.group);
@@ -188,6 +193,7 @@ impl Engine {
     }
 
     fn drop_follow(&mut self, group: GroupId, reason: &ClientError) -> bool {
+        self.abandon_requests(group);
         self.watches.forget(&group);
         self.expiry.set(group, Kept::default());
         self.follows.due.forget(&group);
@@ -197,6 +203,26 @@ impl Engine {
             let _ = waiter.send(Err(reason.clone()));
         }
         was_there
+    }
+
+    fn abandon_requests(&mut self, group: GroupId) {
+        for open in self.session.iter_mut().flat_map(Session::tags_mut) {
+            if matches!(open, Open::Activate(id) | Open::Fetch(id) | Open::Watch(id) if *id == group)
+            {
+                *open = Open::Abandoned;
+            }
+        }
+    }
+
+    /// Handles the answer to a resume point of the Hello: a part of the Welcome,
+    /// or a push that follows it. Only the answer to the last request counts,
+    /// because each answer without `resumed` restarts the stream.
+    pub(super) fn activated_by_hello(&mut self, group: GroupId, answer: &Activated, now: Duration) {
+        if let Some(follow) = self.follows.groups.get_mut(&group)
+            && std::mem::take(&mut follow.awaits_hello)
+        {
+            self.activated(group, answer, now);
+        }
     }
 
     pub(super) fn activated(&mut self, group: GroupId, answer: &Activated, now: Duration) {
@@ -438,6 +464,7 @@ impl Engine {
             }
             if !follow.timeline.is_active() || follow.timeline.waits() {
                 follow.asked = true;
+                follow.awaits_hello = false;
                 let groups = vec![follow.timeline.resume()];
                 self.request(
                     Request::Activate(Activate { groups }),

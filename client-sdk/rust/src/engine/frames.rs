@@ -62,8 +62,11 @@ impl Engine {
             (Open::Away, Body::Error(error)) if error.temporary => {
                 self.away = AwayReport::failed(now);
             }
+            (Open::Abandoned, Body::Activated(activated)) => {
+                self.deactivate_unwanted(&[activated], now);
+            }
             // An older edge knows neither `FindEdges` nor `SetAway`.
-            (Open::Ping | Open::Deactivate | Open::Edges | Open::Away, _) => {}
+            (Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Away, _) => {}
             (Open::Send(local), Body::Sent(sent)) => self.sent(local, &sent, now)?,
             (Open::Send(local), Body::Error(error)) => {
                 self.send_failed(local, fault_of(&error), now);
@@ -123,7 +126,7 @@ impl Engine {
             }
             Body::Activated(activated) => {
                 let id = group(&activated.group)?;
-                self.activated(id, &activated, now);
+                self.activated_by_hello(id, &activated, now);
                 self.deactivate_unwanted(std::slice::from_ref(&activated), now);
             }
             Body::Bump(bump) => self.emit(Event::Bump {

@@ -104,7 +104,7 @@ impl Engine {
             let Ok(group) = GroupId::from_slice(&activated.group) else {
                 return Err(bad("an active group has no valid id".into()));
             };
-            self.activated(group, activated, now);
+            self.activated_by_hello(group, activated, now);
         }
         self.deactivate_unwanted(&welcome.active, now);
         self.follows.greeted();

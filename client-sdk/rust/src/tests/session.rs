@@ -37,7 +37,7 @@ const DEVICE: DeviceId = DeviceId(7);
 /// The step of the clock.
 const TICK: Duration = Duration::from_millis(100);
 
-fn user() -> Bytes {
+pub(super) fn user() -> Bytes {
     UserId::new(RegionId(1), Slot(1), [2; 11]).to_bytes()
 }
 
@@ -69,6 +69,36 @@ pub(super) fn run(mut case: Fields) {
     }
 }
 
+pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
+    let options = EngineOptions {
+        client: String::new(),
+        outbox: OutboxOptions::default(),
+        backoff: Backoff::default(),
+        request_deadline: Duration::from_secs(15),
+        call_deadline: Duration::from_secs(30),
+        asks_for_edges: false,
+        is_in_front: true,
+        is_visit: false,
+        keep_alive: Duration::from_secs(5),
+    };
+    let shared = Shared {
+        events: broadcast::Sender::new(1),
+        wakers: wakers.clone(),
+        unsents: Arc::default(),
+        changed: broadcast::Sender::new(1),
+        responses: broadcast::Sender::new(1),
+        notes: broadcast::Sender::new(1),
+        called: broadcast::Sender::new(1),
+        expiry: Arc::default(),
+        contacts: broadcast::Sender::new(1),
+        own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),
+        keys: None,
+        archive: None,
+    };
+    let rng = Box::new(StdRng::seed_from_u64(1));
+    Engine::new(options, DEVICE, Saved::default(), rng, shared)
+}
+
 /// A client with a view of one group, and its edge.
 struct World {
     engine: Engine,
@@ -92,34 +122,8 @@ struct World {
 
 impl World {
     fn new(length: u64) -> Self {
-        let options = EngineOptions {
-            client: String::new(),
-            outbox: OutboxOptions::default(),
-            backoff: Backoff::default(),
-            request_deadline: Duration::from_secs(15),
-            call_deadline: Duration::from_secs(30),
-            asks_for_edges: false,
-            is_in_front: true,
-            is_visit: false,
-            keep_alive: Duration::from_secs(5),
-        };
         let wakers = Arc::new(Wakers::default());
-        let shared = Shared {
-            events: broadcast::Sender::new(1),
-            wakers: wakers.clone(),
-            unsents: Arc::default(),
-            changed: broadcast::Sender::new(1),
-            responses: broadcast::Sender::new(1),
-            notes: broadcast::Sender::new(1),
-            called: broadcast::Sender::new(1),
-            expiry: Arc::default(),
-            contacts: broadcast::Sender::new(1),
-            own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),
-            keys: None,
-            archive: None,
-        };
-        let rng = Box::new(StdRng::seed_from_u64(1));
-        let mut engine = Engine::new(options, DEVICE, Saved::default(), rng, shared);
+        let mut engine = engine(&wakers);
         let log = Log::talk(length);
         let (feed, entries) = feed(group(), 256, wakers);
         let show = Command::Show {
