@@ -160,7 +160,7 @@ fn a_region_with_most_voters_needs_no_contact_to_others() {
 /// Histories that once failed, with the faults and steps that they need.
 #[test]
 fn histories_that_once_failed_now_hold() {
-    let plans: [(u64, &[usize], usize); 11] = [
+    let plans: [(u64, &[usize], usize); 13] = [
         // A refused message was committed later: by another attempt, or by a device
         // that forgot the refusal.
         (1098, &[0, 6, 10, 14], 21),
@@ -184,6 +184,10 @@ fn histories_that_once_failed_now_hold() {
         (517, &[2, 11, 12], 1),
         // A voter in a cut-off region answered another one on behalf of its shard.
         (757, &[2, 3], 9),
+        // A client took a late answer for that of a group that it had opened again.
+        (690_780, &[0, 2, 5, 6, 8, 10], 24),
+        // An edge closed a session during the setup.
+        (690_531, &[], 1),
     ];
     for (seed, faults, steps) in plans {
         let cut = Cut {

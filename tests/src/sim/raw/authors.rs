@@ -25,6 +25,9 @@ use crate::sim::machine::{AUDIENCE, ISSUER, KEY_ID, SECRET};
 use crate::sim::net::{PORT, REGIONS, author_ip};
 use crate::sim::world::World;
 
+/// How often a request of the setup is repeated in a new session.
+const RECONNECTS: usize = 2;
+
 /// A person whose name, `sub` and texts all have the same [trace](trace_of).
 pub struct Author {
     pub user: UserId,
@@ -106,7 +109,7 @@ impl Author {
             nick: self.trace.clone(),
             ..CreateGroup::default()
         };
-        let group = match self.ask(Request::CreateGroup(create)).await {
+        let group = match self.ask_until_answered(Request::CreateGroup(create)).await {
             Some(Body::GroupCreated(created)) => GroupId::from_slice(&created.group)?,
             other => bail!("cannot create a group: {other:?}"),
         };
@@ -125,7 +128,7 @@ impl Author {
             ..JoinBody::default()
         };
         let join = self.entry(group, Kind::Join, 0, &body);
-        let answer = self.ask(Request::Send(join)).await;
+        let answer = self.ask_until_answered(Request::Send(join)).await;
         ensure!(
             matches!(answer, Some(Body::Sent(_))),
             "cannot join: {answer:?}"
@@ -205,6 +208,17 @@ impl Author {
             self.committed.push((group, sent.seq));
         }
         Some(())
+    }
+
+    /// A healthy edge also closes sessions, for example when it stops voting on a shard.
+    async fn ask_until_answered(&mut self, request: Request) -> Option<Body> {
+        for _ in 0..RECONNECTS {
+            if let Some(answer) = self.ask(request.clone()).await {
+                return Some(answer);
+            }
+            self.connect().await;
+        }
+        self.ask(request).await
     }
 
     async fn ask(&mut self, request: Request) -> Option<Body> {
