@@ -16187,6 +16187,7 @@ var Group = class extends Emitter {
   /** @internal Uses a new session. */
   async attach(session, activated) {
     if (this.#store !== void 0) await this.restored;
+    if (this.#stopped) return;
     this.#session = session;
     this.#outside = false;
     this.#requestQueue.attach(session);

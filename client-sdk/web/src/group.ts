@@ -619,6 +619,7 @@ export class Group extends Emitter<GroupEvents> {
   /** @internal Uses a new session. */
   async attach(session: Session, activated?: Activated): Promise<void> {
     if (this.#store !== undefined) await this.restored;
+    if (this.#stopped) return;
     this.#session = session;
     this.#outside = false;
     this.#requestQueue.attach(session);

@@ -9,8 +9,10 @@ import { ClosingSchema, EdgesSchema, ServerFrameSchema, type EdgeInfo } from "..
 import { BACKOFF_CAP_MS } from "../src/limits.ts";
 import { groupIdText } from "../src/ids.ts";
 import { closeError } from "../src/session.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
 import { EdgeSettings } from "./support/fake_edge.ts";
 import { ANN, BOB, GROUP, groupOf, range, until, watch, world } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
 
 test("the reconnect delay is random, below a limit that doubles up to the cap", () => {
   assert.equal(fullJitter(0, () => 0), 0);
@@ -96,6 +98,24 @@ test("the client deactivates a group that was closed during the handshake", asyn
   await until(() => w.edge.requests.includes("deactivate"), "the request to deactivate the group");
   assert.equal(w.log.listeners.size, 0);
   w.close();
+});
+
+test("a group that is closed while it reads the store is not activated", async (t) => {
+  const [w, phone] = [world(), new Phone()];
+  const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
+  t.after(async () => {
+    w.close();
+    await store.written;
+    await store.close();
+    phone.remove();
+  });
+  const client = w.connect({ store });
+  await client.ready;
+  const group = client.group(GROUP);
+  client.closeGroup(GROUP);
+  await group.restored;
+  await client.unread(); // the server has handled all earlier requests then
+  assert.equal(w.log.listeners.size, 0);
 });
 
 test("unread() reads all pages of groups", async () => {

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-XWINLX6C.js";import"./part-6X56D4CY.js";import"./part-G5TQDNEY.js";import"./part-NXFVBTWH.js";import"./part-7QA6ECQ6.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

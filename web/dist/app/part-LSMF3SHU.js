@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CLXP55VM.js";import"./part-2AVACFN4.js";import"./part-3MSYEVN2.js";import"./part-37LZ2PVS.js";import"./part-WWHUMWYD.js";import"./part-7QA6ECQ6.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RLZ77HQ4.js";import"./part-KFMC74HO.js";import"./part-WEV5RXN6.js";import"./part-7RHGS3ZK.js";import"./part-EUIJSNWN.js";import"./part-TH6E3ZEU.js";import"./part-U3S4YCLB.js";import"./part-5XVL6XYD.js";import"./part-T5W5BNQ7.js";import"./part-7QA6ECQ6.js";export{r as NamedEmoji,o as StickerPicture};

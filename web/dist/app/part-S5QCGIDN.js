@@ -1,0 +1,1 @@
+import{a as o}from"./part-PBLBHR5J.js";import"./part-VQXOMQQE.js";export{o as EmojiPopover};

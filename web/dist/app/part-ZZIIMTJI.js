@@ -1,0 +1,1 @@
+import{a as o}from"./part-PHXJWIH6.js";import"./part-VQXOMQQE.js";export{o as toggleMark};
