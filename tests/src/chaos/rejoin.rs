@@ -25,9 +25,13 @@ pub async fn after_damage(
 ) -> anyhow::Result<String> {
     machine.set_damaged(true);
     machine.start(&field.binary(), &[])?;
-    let Some(status) = machine.ends_within(FOUND).await? else {
-        machine.becomes_ready(PATIENCE).await?;
-        return Ok(format!("{damaged}: the node runs anyway"));
+    let status = match machine.ends_within(FOUND).await? {
+        Some(status) => status,
+        None => match machine.becomes_ready(PATIENCE).await {
+            Ok(()) => return Ok(format!("{damaged}: the node runs anyway")),
+            // On a busy machine, the node needs longer to reach the damage.
+            Err(unready) => machine.ends_within(LOOK).await?.ok_or(unready)?,
+        },
     };
     if status.success() {
         bail!("{} ended with success on damaged data", machine.name());
