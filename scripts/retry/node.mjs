@@ -58,5 +58,5 @@ async function runFiles(files, limit) {
 }
 
 const failures = await runFiles(files, concurrency);
-const passed = await secondRun(failures, async () => (await runFiles(failures.map(({ file }) => file), 1)).length === 0);
+const passed = await secondRun(failures, () => runFiles(failures.map(({ file }) => file), 1));
 process.exitCode = passed ? 0 : 1;

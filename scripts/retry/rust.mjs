@@ -56,5 +56,5 @@ function run(name, count, flags) {
 
 const failures = run("first", countTests(), []);
 const filter = failures.map((failure) => failure.filter).join(" | ");
-const passed = await secondRun(failures, () => run("second", failures.length, ["--test-threads=1", "-E", filter]).length === 0);
+const passed = await secondRun(failures, () => run("second", failures.length, ["--test-threads=1", "-E", filter]));
 process.exitCode = passed ? 0 : 1;

@@ -1,4 +1,4 @@
-// Runs the phases of a check until one fails. Then it lists their times, the slowest tests, and the tests that failed under load.
+// Runs the phases of a check until one fails. Then it lists their times, the slowest tests, and the tests that failed.
 // Usage: node suites.mjs COMMAND...
 // A command that ends with " &" runs beside the next one, and its output follows that one's.
 import { spawn } from "node:child_process";

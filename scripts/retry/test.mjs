@@ -104,6 +104,16 @@ test("one summary follows all suites", () => {
   assert.doesNotMatch(summary, /==>/);
 });
 
+test("a failed run ends with the error of the test that failed twice", () => {
+  const files = { ...nodeTest("unlucky", 1), ...nodeTest("broken", 2, "throw new Error(`run ${earlier + 1}`)"), first: suite("broken.mjs unlucky.mjs") };
+  const { passed, summary } = run("suites.mjs", ["./first"], files);
+  const [underLoad, fatal] = summary.split("These tests fail the run");
+  assert.equal(passed, false);
+  assert.match(underLoad, /passed alone: 1\.[^]*unlucky has bad luck/);
+  assert.match(fatal, /broken\.mjs: the test\n.*run 2/);
+  assert.doesNotMatch(fatal, /unlucky/);
+});
+
 test("too many failures in all suites together get no second run, and no further suite runs", () => {
   const earlier = times(MAX_FAILURES, (index) => JSON.stringify({ name: `test ${index}`, error: "late" })).join("\n");
   const first = `#!/bin/sh\necho '${earlier}' >>"$FAILED_UNDER_LOAD"\n`;
