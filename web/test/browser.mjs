@@ -60,10 +60,10 @@ export class Driver {
     return result;
   }
 
-  /** Waits until the expression is true on the page. */
+  /** Waits until the expression is true on the page. Of a promise, the result counts. */
   async until(expression, what, seconds = 60) {
     for (let turn = 0; turn < 20 * seconds; turn++) {
-      if (await this.value(`Boolean(${expression})`)) return;
+      if (await this.value(`((value) => (typeof value?.then === "function" ? value.then(Boolean) : Boolean(value)))(${expression})`)) return;
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
     throw new Error(`did not happen on the page within ${seconds} seconds: ${what}`);

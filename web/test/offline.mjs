@@ -203,12 +203,14 @@ for (const Kind of [Browser, Firefox]) {
   });
 }
 
-/** The texts of the unsent messages in the database itself. */
+/** The texts of the unsent messages in the database itself, or why it cannot be read now. */
 const UNSENT = `new Promise((resolve) => {
   const opening = indexedDB.open("folkmoot");
   opening.onupgradeneeded = () => (opening.transaction.abort(), resolve(""));
+  opening.onerror = () => resolve(String(opening.error));
   opening.onsuccess = () => {
     const reading = opening.result.transaction("outbox").objectStore("outbox").getAll();
+    reading.onerror = () => resolve(String(reading.error));
     opening.result.close();
     reading.onsuccess = () => resolve(reading.result.sort((a, b) => a.order - b.order).map((row) => JSON.parse(new TextDecoder().decode(row.bytes)).text.slice(0, 9)).join());
   };
@@ -264,7 +266,7 @@ test("a store keeps unsent messages when the browser deletes it, breaks its conn
   // The oldest entries make room.
   await browser.until(`texts() === "before,broken,full"`, "the messages");
   await keeps(browser, "");
-  const count = "store.page(room.id, undefined, 99).then((all) => all.length)";
+  const count = "store.written.then(() => store.page(room.id, undefined, 99)).then((all) => all.length)";
   const before = await browser.value(count);
   await browser.value(`{
     const { put } = IDBObjectStore.prototype;

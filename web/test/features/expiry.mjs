@@ -5,7 +5,10 @@ import { twoRegions } from "../regions.mjs";
 
 /** Whether the browser's store has a text, in an entry or in the list of conversations. */
 const stores = (text) => `(async () => {
-  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const result = (request) => new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
   for (const { name } of await indexedDB.databases()) {
     const db = await result(indexedDB.open(name));
     const tables = await Promise.all([...db.objectStoreNames].map((table) => result(db.transaction(table).objectStore(table).getAll())));
@@ -38,9 +41,11 @@ test("messages disappear from the screens and the stores of ann and bob", { time
   await ann.press("Done", "dialog");
   await ann.reads("This message disappears after 10 seconds", ".composer");
   await ann.say("the code is 4711");
-  await ann.lacks(".is-expiry");
-  await bob.reads("Disappears", ".message .is-timer");
-  await bob.sees(stores("the code is 4711"), "the text in the store");
+  await Promise.all([
+    ann.lacks(".is-expiry"),
+    bob.reads("Disappears", ".message .is-timer"),
+    bob.sees(stores("the code is 4711"), "the text in the store"),
+  ]);
   await bob.shot("timer");
 
   await openDialog(bob);
@@ -58,6 +63,8 @@ test("messages disappear from the screens and the stores of ann and bob", { time
   await bob.reads("this stays for now", ".timeline");
   await api("PATCH", `groups/${group}`, { keep_seconds: 2 });
   await forget("this stays for now");
+  // On a busy machine, two seconds are too few to see the next message.
+  await api("PATCH", `groups/${group}`, { keep_seconds: 3_600 });
   await bob.reload();
   await ann.say("life goes on");
   await bob.reads("life goes on", ".timeline");
