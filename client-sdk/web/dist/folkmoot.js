@@ -12020,16 +12020,18 @@ var EdgeFinder = class {
   }
   async #report(session, edges, Socket) {
     const { node } = session.welcome;
-    const others = edges.edges.filter((edge) => edge.node !== node);
-    const times = others.map((edge) => shortest(session, edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
-    const own = shortest(session, node, async () => {
+    const values = [];
+    const measure2 = (edge, time) => shortest(session, edge, time).then((value) => values.push(value), () => {
+    });
+    await measure2(node, async () => {
       const start = performance.now();
       await session.request({ case: "ping", value: create(PingSchema) }, "pong");
       return performance.now() - start;
     });
-    const settled = await Promise.allSettled([own, ...times]);
-    const values = settled.flatMap((one) => one.status === "fulfilled" ? [one.value] : []);
-    this.#roundTrips = { taken: Date.now(), values };
+    for (const edge of edges.edges) {
+      if (edge.node !== node) await measure2(edge.node, () => timeToOpen(Socket, this.#list.url(edge)));
+    }
+    if (session.alive) this.#roundTrips = { taken: Date.now(), values };
     return find(session, values);
   }
 };

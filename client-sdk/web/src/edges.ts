@@ -148,16 +148,19 @@ export class EdgeFinder {
 
   async #report(session: Session, edges: Edges, Socket: SocketConstructor): Promise<Edges | undefined> {
     const { node } = session.welcome;
-    const others = edges.edges.filter((edge) => edge.node !== node);
-    const times = others.map((edge) => shortest(session, edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
-    const own = shortest(session, node, async () => {
+    const values: RoundTrip[] = [];
+    const measure = (edge: number, time: () => Promise<number>) => shortest(session, edge, time).then((value) => values.push(value), () => {});
+    await measure(node, async () => {
       const start = performance.now();
       await session.request({ case: "ping", value: create(PingSchema) }, "pong");
       return performance.now() - start;
     });
-    const settled = await Promise.allSettled([own, ...times]);
-    const values = settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
-    this.#roundTrips = { taken: Date.now(), values };
+    // One after the other: a browser opens one WebSocket to an address at a time. Behind one proxy, a near node
+    // would otherwise wait for a distant one, and seem even further away.
+    for (const edge of edges.edges) {
+      if (edge.node !== node) await measure(edge.node, () => timeToOpen(Socket, this.#list.url(edge)));
+    }
+    if (session.alive) this.#roundTrips = { taken: Date.now(), values }; // otherwise some are missing
     return find(session, values);
   }
 }

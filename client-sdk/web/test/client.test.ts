@@ -228,6 +228,32 @@ test("a client that knows only the cluster's name measures the nodes, and goes w
   w.close();
 });
 
+test("a client measures one node at a time, and reports those that answer", async () => {
+  const { w, other, connect } = twoNodes();
+  w.network.edges.set("ws://c", other);
+  w.edge.edges = create(EdgesSchema, { edges: [a, b, { node: 3, address: "dead" }, { node: 4, address: "c" }], measure: true });
+  connect();
+  await until(() => w.edge.roundTrips.size > 0, "the report");
+  w.close();
+  assert.deepEqual(w.network.dialled.map((url) => new URL(url).host), ["a", "b", "b", "b", "dead", "c", "c", "c"]);
+  assert.deepEqual([...w.edge.roundTrips.keys()], [1, 2, 4]);
+});
+
+test("a client whose session ends during the measurement measures again", async () => {
+  const { w, other } = twoNodes();
+  w.edge.edges = create(EdgesSchema, { edges: [a, b], measure: true });
+  other.edges = create(EdgesSchema, { edges: [b, a], measure: true });
+  class Interrupting extends w.network.WebSocket {
+    constructor(url: string) {
+      super(url);
+      if (w.network.dialled.length === 2) w.network.cut();
+    }
+  }
+  w.connect({ urls: [], cluster: (edge) => `ws://${edge?.address ?? "a"}`, WebSocket: Interrupting });
+  await until(() => other.roundTrips.size > 0, "the report").finally(w.close);
+  assert.deepEqual([...other.roundTrips.keys()], [2, 1]);
+});
+
 test("a client that knows only a node without clients goes where its refusal points", async () => {
   const { w, connect } = twoNodes();
   w.edge.closing = create(ClosingSchema, { code: Code.Busy, edges: { edges: [{ node: 3, address: "dead" }, b] } });

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-KTINHYJJ.js";import"./part-VWZBDED6.js";import"./part-UKACAWTI.js";import"./part-MBR7NM43.js";import"./part-VQXOMQQE.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-5WUM3EXR.js";import"./part-RL2EPW5Y.js";import"./part-3MSYEVN2.js";import"./part-34OVEZPS.js";import"./part-73SC4GUB.js";import"./part-VQXOMQQE.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-KRRX463F.js";import"./part-IF45VC4F.js";import"./part-QYHBGEMZ.js";import"./part-3TBNUR5Q.js";import"./part-Q3VS6UHP.js";import"./part-4PPI5N7P.js";import"./part-VQK7MVYA.js";import"./part-FK64D47F.js";import"./part-QEE23HOO.js";import"./part-VQXOMQQE.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LSSBN2BC.js";import"./part-EPJHXV6R.js";import"./part-QYHBGEMZ.js";import"./part-3TBNUR5Q.js";import"./part-Q3VS6UHP.js";import"./part-4PPI5N7P.js";import"./part-VQK7MVYA.js";import"./part-FK64D47F.js";import"./part-QEE23HOO.js";import"./part-VQXOMQQE.js";export{r as NamedEmoji,o as StickerPicture};
