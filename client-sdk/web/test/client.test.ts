@@ -233,8 +233,7 @@ test("a client measures one node at a time, and reports those that answer", asyn
   w.network.edges.set("ws://c", other);
   w.edge.edges = create(EdgesSchema, { edges: [a, b, { node: 3, address: "dead" }, { node: 4, address: "c" }], measure: true });
   connect();
-  await until(() => w.edge.roundTrips.size > 0, "the report");
-  w.close();
+  await until(() => w.edge.roundTrips.size > 0, "the report").finally(w.close);
   assert.deepEqual(w.network.dialled.map((url) => new URL(url).host), ["a", "b", "b", "b", "dead", "c", "c", "c"]);
   assert.deepEqual([...w.edge.roundTrips.keys()], [1, 2, 4]);
 });
