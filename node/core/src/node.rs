@@ -7,7 +7,7 @@ use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
-use folkmoot_edge::{Auth, Edge, EdgeOptions};
+use folkmoot_edge::{Auth, Edge, EdgeOptions, PageTokenKey};
 use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
@@ -78,6 +78,7 @@ impl Node {
     pub async fn start(parts: NodeParts) -> Result<Arc<Self>, StartError> {
         let me = parts.cluster.me;
         let purge_every = parts.cluster.purge_every;
+        let page_token_key = Some(PageTokenKey::derive(&parts.cluster.secret));
         let cluster = Cluster::open(parts.cluster).await?;
         let cluster_port = Arc::clone(&cluster.cluster_port) as Arc<dyn ClusterPort>;
         let media = parts.media.map(|(options, secret)| {
@@ -107,6 +108,7 @@ impl Node {
             search: search.as_ref().map(|search| Arc::clone(&search.service)),
             ledger: Some(Arc::clone(&cluster.ledger)),
             push: push.clone().map(|push| push as Arc<dyn PushService>),
+            page_token_key,
             ..parts.edge
         };
         let edge = Edge::new(cluster_port, parts.auth, options);

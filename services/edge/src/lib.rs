@@ -18,8 +18,8 @@
 //! - `overload`: admission, quotas and memory budgets
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
-//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `stats`, `timings`, `withheld`: small
-//!   modules that the others share
+//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `page_tokens`, `stats`, `timings`,
+//!   `withheld`: small modules that the others share
 
 pub mod auth;
 mod calls;
@@ -32,6 +32,7 @@ mod names;
 mod options;
 pub mod outbound;
 mod overload;
+mod page_tokens;
 mod presence;
 mod presence_sync;
 mod reauthorization;
@@ -64,6 +65,7 @@ pub use auth::{Auth, Grant, Identity, Key, KeySource, SigningKey, issue, public_
 use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 pub use overload::admission::{Admission, Admitted};
+pub use page_tokens::PageTokenKey;
 use state::Core;
 pub use stats::EdgeStats;
 pub use timings::Durations;

@@ -16,6 +16,7 @@ use folkmoot_wire::proto::{EncryptionMode, MetaState};
 use folkmoot_wire::{UserId, limits};
 
 use crate::outbound;
+use crate::page_tokens::PageTokenKey;
 
 /// The settings of one edge.
 #[derive(Debug, Clone)]
@@ -67,6 +68,8 @@ pub struct EdgeOptions {
     pub forwarder: Option<Arc<dyn Forwarder>>,
     /// Runs the commands of bots. Without it, they are ordinary messages.
     pub commands: Option<Arc<dyn CommandService>>,
+    /// Encrypts the page tokens of anonymous polls. Without it, lists of more than one page fail.
+    pub page_token_key: Option<PageTokenKey>,
 }
 
 impl Default for EdgeOptions {
@@ -94,6 +97,7 @@ impl Default for EdgeOptions {
             push: None,
             forwarder: None,
             commands: None,
+            page_token_key: None,
         }
     }
 }

@@ -9,12 +9,14 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_reaction;
-use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
+use ring::aead::NONCE_LEN;
 
 use super::arguments::{group_id, invalid, user_id};
 use super::{encrypted, ok_or_refusal, stickers};
 use crate::fanout::{message_reactions, own_reactions};
+use crate::page_tokens::PageTokenKey;
 use crate::session::Session;
 
 /// Number of the user's own rows that are read at the same time.
@@ -124,19 +126,25 @@ pub(super) async fn get_reactors(
     if request.seq < session.visible_from(group).await? {
         return Err(invalid("seq: you cannot see this message"));
     }
-    let all = counted(session, group, request.seq).await?;
-    if all.closed {
-        // The message was recalled. Rows of members can remain.
+    let Some(all) = totals(session, group, request.seq).await? else {
+        // Rows of members can outlast their message, and only the totals say if votes are secret.
         return Ok(server_frame::Body::Reactors(Reactors {
             group: group.to_bytes(),
             ..Reactors::default()
         }));
-    }
+    };
+    let rules = all.poll.and_then(|poll| poll.rules);
+    let is_anonymous = rules.is_some_and(|rules| rules.anonymous);
     // The key before the first reaction to this message has no user.
     let mut after = vec![RowKind::Reaction as u8];
     after.extend_from_slice(&request.seq.to_be_bytes());
     if !request.page.is_empty() {
-        after.extend_from_slice(user_id(&request.page)?.as_bytes());
+        // Other tokens stay plain, so that they also work at nodes of earlier releases.
+        let user = match is_anonymous {
+            true => page_token_key(session)?.open(group, request.seq, &request.page)?,
+            false => user_id(&request.page)?,
+        };
+        after.extend_from_slice(user.as_bytes());
     }
     let kind = Some(RowKind::Reaction);
     let cluster_port = &session.core.cluster_port;
@@ -146,11 +154,16 @@ pub(super) async fn get_reactors(
         Ok(RowKey::Reaction(seq, user)) if seq == request.seq => Some(user),
         _ => None,
     };
-    let rules = all.poll.and_then(|poll| poll.rules);
-    let shows_votes = request.emoji.is_empty() && !rules.is_some_and(|rules| rules.anonymous);
-    let next = match rows.last().and_then(of_message) {
-        Some(last) if !more.is_empty() => last.to_bytes(),
-        _ => Bytes::new(),
+    let shows_votes = request.emoji.is_empty() && !is_anonymous;
+    let last = rows.last().filter(|_| !more.is_empty());
+    let next = match last.and_then(of_message) {
+        Some(last) if is_anonymous => {
+            let mut nonce = [0; NONCE_LEN];
+            cluster_port.random(&mut nonce);
+            page_token_key(session)?.seal(group, request.seq, last, nonce)?
+        }
+        Some(last) => last.to_bytes(),
+        None => Bytes::new(),
     };
     let reactor = |row: &Row| {
         let user: UserId = of_message(row)?;
@@ -188,11 +201,21 @@ pub(super) async fn get_reactors(
     }))
 }
 
-/// The reactions to a message and its poll, as all members see them.
-async fn counted(session: &Session, group: GroupId, seq: u64) -> Result<ReactionsValue, Fault> {
+fn page_token_key(session: &Session) -> Result<&PageTokenKey, Fault> {
+    let key = session.core.options.page_token_key.as_ref();
+    key.ok_or_else(|| Fault::new(Code::Internal, "this node has no key for page tokens"))
+}
+
+/// The reactions to a message and its poll, as all members see them. `None` if it has none, or was
+/// recalled or deleted.
+async fn totals(
+    session: &Session,
+    group: GroupId,
+    seq: u64,
+) -> Result<Option<ReactionsValue>, Fault> {
     let row = session.core.cluster_port.row(group, RowKey::Reactions(seq));
     Ok(match row.await?.and_then(|row| row.value) {
-        Some(row::Value::Reactions(all)) => all,
-        _ => ReactionsValue::default(),
+        Some(row::Value::Reactions(all)) if !all.closed => Some(all),
+        _ => None,
     })
 }

@@ -4,13 +4,14 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Content, EndPoll, GetReactors, Kind, MessageResponses, Poll, Reactor, VoteIn,
+    Content, EndPoll, GetReactors, Kind, MessageResponses, Poll, Reactor, Reactors, VoteIn,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, limits};
 use prost::Message;
 
 use super::client::{Client, error};
-use super::responses::{chatting, responses};
+use super::responses::{chatting, react, responses};
 
 fn lunch() -> Poll {
     Poll {
@@ -51,16 +52,27 @@ fn shown(message: &MessageResponses) -> (Vec<u64>, Vec<u32>) {
     (poll.expect("a poll").votes, own.collect())
 }
 
-async fn voters(client: &mut Client, group: GroupId, seq: u64) -> Vec<Reactor> {
+async fn reactors(
+    client: &mut Client,
+    group: GroupId,
+    seq: u64,
+    page: Bytes,
+) -> Result<Reactors, Code> {
     let who = GetReactors {
         group: group.to_bytes(),
         seq,
+        page,
         ..GetReactors::default()
     };
     match client.call(Request::GetReactors(who)).await {
-        Body::Reactors(found) => found.reactors,
-        other => panic!("no voters: {other:?}"),
+        Body::Reactors(found) => Ok(found),
+        other => Err(error(other).0),
     }
+}
+
+async fn voters(client: &mut Client, group: GroupId, seq: u64) -> Vec<Reactor> {
+    let page = reactors(client, group, seq, Bytes::new()).await;
+    page.unwrap().reactors
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,7 +106,7 @@ async fn members_see_the_votes_as_they_come() {
 
 #[tokio::test(start_paused = true)]
 async fn nobody_learns_who_voted_in_an_anonymous_poll() {
-    let (_world, mut ann, mut bob, group, _) = chatting().await;
+    let (world, mut ann, mut bob, group, _) = chatting().await;
     let secret = Poll {
         anonymous: true,
         ..lunch()
@@ -104,6 +116,55 @@ async fn nobody_learns_who_voted_in_an_anonymous_poll() {
     let found = responses(&mut bob, group, seq, seq).await;
     assert_eq!(shown(&found.messages[0]), (vec![0, 1], vec![1]));
     assert_eq!(voters(&mut ann, group, seq).await, []);
+
+    // Retention deletes the totals before the last votes, and a copy can lag.
+    world.only_at_home.lock().insert(RowKey::Reactions(seq));
+    assert_eq!(voters(&mut ann, group, seq).await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn page_tokens_name_no_voter_of_an_anonymous_poll() {
+    let (world, mut ann, ..) = chatting().await;
+    let group = ann.create("square", |new| new.member_cap = 1000).await;
+    let secret = Poll {
+        anonymous: true,
+        ..lunch()
+    };
+    let seq = ask(&mut ann, group, secret.clone()).await;
+    let other_poll = ask(&mut ann, group, secret).await;
+    let (mut voted, mut reacted) = (Vec::new(), Vec::new());
+    for number in 0..limits::PAGE_ROWS + 20 {
+        let name = format!("voter{number}");
+        let mut voter = Client::connect(&world, &name).await;
+        voter.join(group, &name).await;
+        vote(&mut voter, group, seq, &[0]).await;
+        voted.push(voter.user());
+        if number % 2 == 0 {
+            react(&mut voter, group, seq, "👍", false).await;
+            reacted.push(voter.user());
+        }
+    }
+
+    let first = reactors(&mut ann, group, seq, Bytes::new()).await.unwrap();
+    let token = first.next;
+    for voter in &voted {
+        assert!(!token.windows(voter.len()).any(|part| part == voter));
+    }
+    let second = reactors(&mut ann, group, seq, token.clone()).await.unwrap();
+    assert!(!second.reactors.is_empty() && second.next.is_empty());
+    let listed = first.reactors.into_iter().chain(second.reactors);
+    reacted.sort();
+    assert_eq!(listed.map(|one| one.user).collect::<Vec<_>>(), reacted);
+
+    for (poll, page) in [
+        (seq, voted[0].clone()),
+        (seq, token.slice(..3)),
+        (seq, token.slice(..token.len() - 1)),
+        (other_poll, token),
+    ] {
+        let refused = reactors(&mut ann, group, poll, page).await;
+        assert_eq!(refused, Err(Code::Invalid));
+    }
 }
 
 #[tokio::test(start_paused = true)]

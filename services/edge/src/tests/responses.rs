@@ -29,7 +29,13 @@ pub(super) async fn chatting() -> (Arc<World>, Client, Client, GroupId, u64) {
     (world, ann, bob, group, seq)
 }
 
-async fn react(client: &mut Client, group: GroupId, seq: u64, emoji: &str, remove: bool) -> Body {
+pub(super) async fn react(
+    client: &mut Client,
+    group: GroupId,
+    seq: u64,
+    emoji: &str,
+    remove: bool,
+) -> Body {
     let react = ReactTo {
         group: group.to_bytes(),
         seq,

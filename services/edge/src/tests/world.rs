@@ -80,7 +80,10 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new() -> Arc<Self> {
-        Self::with(EdgeOptions::default())
+        Self::with(EdgeOptions {
+            page_token_key: Some(crate::PageTokenKey::derive(&[5; 32])),
+            ..EdgeOptions::default()
+        })
     }
 
     pub(super) fn with(options: EdgeOptions) -> Arc<Self> {

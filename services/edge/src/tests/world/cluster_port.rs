@@ -58,9 +58,11 @@ impl ClusterPort for World {
     }
 
     fn random(&self, out: &mut [u8]) {
-        for byte in out {
-            *byte = self.random.fetch_add(7, Ordering::SeqCst) as u8;
-        }
+        let count = self.random.fetch_add(1, Ordering::SeqCst).to_be_bytes();
+        blake3::Hasher::new()
+            .update(&count)
+            .finalize_xof()
+            .fill(out);
     }
 
     fn home_of(&self, group: &GroupId) -> Option<Shard> {
