@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 
 use folkmoot_ports::EdgePort;
 use folkmoot_wire::ShardId;
+use futures_util::future::join;
 use futures_util::stream::{self, StreamExt};
 use tokio_util::sync::CancellationToken;
 
@@ -22,7 +23,10 @@ pub struct LeaseRenewal {
 impl LeaseRenewal {
     /// Runs until the node stops.
     pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
+        // Beside the renewals, which wait for seconds if a home does not answer.
+        let Shared { leases, view, .. } = &*self.shared;
+        let expiries = leases.watch(view, || self.shards(), |shard| self.suspend_sessions(shard));
+        let _ = stop.run_until_cancelled(join(self.work(), expiries)).await;
     }
 
     async fn work(&self) {
@@ -90,8 +94,14 @@ impl LeaseRenewal {
             seconds = self.shared.leases.time().as_secs(),
             "the home did not answer within authority_lease: this node no longer serves the groups of this shard"
         );
-        // Sessions receive nothing more of these groups until it is known whether
-        // their users are still members. New requests are refused.
+        // The lease may have expired before this node had a copy, or a voter with a later lease may
+        // have confirmed the sessions since then.
+        self.suspend_sessions(shard);
+    }
+
+    /// Sessions receive nothing more of the shard's groups until it is known whether their users
+    /// are still members. New requests are refused.
+    fn suspend_sessions(&self, shard: ShardId) {
         if let Some(edge_port) = self.edge_port.upgrade() {
             edge_port.replaced(&|group| self.shared.view.is_home(group, shard));
         }

@@ -8,7 +8,7 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -28,7 +28,7 @@ const RENEWALS: u32 = 12;
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 /// Longest pause between two checks after a lease has expired.
 const RECHECK: Duration = Duration::from_secs(10);
-/// How soon a node notices that its machine was asleep.
+/// How soon a node notices that a lease has expired, or that its machine was asleep.
 const WAKE: Duration = Duration::from_secs(1);
 /// Number of leases read at once.
 const PAGE: usize = 1_000;
@@ -127,8 +127,33 @@ impl AuthorityLeases {
     }
 
     pub(crate) fn has_ended(&self, shard: ShardId) -> bool {
+        safeguard!(AuthorityLease, self.end(shard) <= self.now())
+    }
+
+    fn end(&self, shard: ShardId) -> Duration {
         let end = self.ends.lock().get(&shard).copied();
-        safeguard!(AuthorityLease, end.unwrap_or(self.unknown) <= self.now())
+        end.unwrap_or(self.unknown)
+    }
+
+    /// Calls `on_expiry` within [`WAKE`] whenever the lease of one of `shards` expires. Never returns.
+    pub(crate) async fn watch(
+        &self,
+        view: &ClusterView,
+        shards: impl Fn() -> BTreeSet<ShardId>,
+        on_expiry: impl Fn(ShardId),
+    ) {
+        let mut checked = self.now();
+        loop {
+            sleep_until(view.next_beat(self.pause().min(WAKE))).await;
+            let now = self.now();
+            for shard in shards() {
+                let end = self.end(shard);
+                if checked < end && end <= now {
+                    on_expiry(shard);
+                }
+            }
+            checked = now;
+        }
     }
 
     /// Renews a lease: the home answered a request that was sent at `asked`, by

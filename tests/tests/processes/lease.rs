@@ -18,7 +18,8 @@ fn ended(node: &Node, leases: f64) -> impl Fn() -> Option<()> {
 
 #[test]
 fn a_group_with_an_absent_home_is_not_served_until_the_home_returns() {
-    let lease = ["--authority-lease", "6"];
+    // Longer than a round of renewals with an absent home, so that the other leases last.
+    let lease = ["--authority-lease", "10"];
     let flags = [&["--shards", "1", "--follow", "full"], &lease[..]].concat();
     let mut cluster = Cluster::start(&["eu", "us", "ap"], &flags);
     let (id, _) = make_group(&cluster.nodes[0], "lounge", "us");

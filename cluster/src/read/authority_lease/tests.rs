@@ -144,3 +144,30 @@ async fn homes_are_asked_as_soon_as_the_machine_wakes_up() {
     tokio::join!(leases.rest(&view, || vec![SHARD]), sleeps);
     assert!(began.elapsed() < RECHECK);
 }
+
+#[tokio::test(start_paused = true)]
+async fn each_expiry_is_reported_once_without_waiting_for_a_renewal() {
+    let machine = Machine::new(0);
+    let leases = lasting(TIME, &Arc::new(MemStore::new()), Arc::clone(&machine));
+    let (view, never_renewed) = (ClusterView::new(MetaState::default()), ShardId(4));
+    let expired = Mutex::new(Vec::new());
+    let shards = || BTreeSet::from([SHARD, never_renewed]);
+    let watch = leases.watch(&view, shards, |shard| expired.lock().push(shard));
+    let steps = async {
+        pass(50).await;
+        leases.renew(SHARD, leases.now());
+        pass(99).await;
+        assert_eq!(*expired.lock(), [never_renewed]);
+        pass(3).await;
+        assert_eq!(*expired.lock(), [never_renewed, SHARD]);
+        leases.renew(SHARD, leases.now());
+        machine.sleep(TIME.as_secs());
+        pass(2).await;
+        assert_eq!(*expired.lock(), [never_renewed, SHARD, SHARD]);
+    };
+    tokio::select! {
+        biased;
+        () = watch => panic!("the watch has ended"),
+        () = steps => {}
+    }
+}
