@@ -24,7 +24,7 @@ use crate::sim::book::inflated;
 use crate::sim::faults::{Fault, Planned};
 use crate::sim::findings::Findings;
 use crate::sim::machine::SHORT_LEASE;
-use crate::sim::net::{REGIONS, region_of};
+use crate::sim::net::{REGIONS, client_of, region_of};
 use crate::sim::plan::Plan;
 use crate::sim::sometimes::{Sometimes, State};
 
@@ -94,7 +94,8 @@ impl Leases {
             return;
         }
         self.sometimes.saw(State::LeaseOver);
-        for group in served(&inflated(delivery), silence) {
+        let reads_late = client_of(delivery.to.ip()).is_some_and(|client| client.raw);
+        for group in served(&inflated(delivery), silence, reads_late) {
             let allowed = !elsewhere(&group) || self.has_majority(delivery.from.ip(), &group);
             self.findings.check(allowed, || {
                 format!(
@@ -168,7 +169,10 @@ fn regions_to_check(plan: &Plan) -> BTreeSet<usize> {
 }
 
 /// The groups in a frame to a client that the edge must have read after the end of its lease.
-fn served(frame: &[u8], silence: Duration) -> Vec<GroupId> {
+///
+/// The network reports a frame when the client reads it. So if a client `reads_late`, the edge may
+/// have queued a delivery during the lease.
+fn served(frame: &[u8], silence: Duration, reads_late: bool) -> Vec<GroupId> {
     let activated = |answers: Vec<Activated>| {
         // The answer for one group waits for the other groups of its request.
         let is_late = silence > SHORT_LEASE + SLACK + limits::ACTIVATE_DEADLINE;
@@ -177,7 +181,7 @@ fn served(frame: &[u8], silence: Duration) -> Vec<GroupId> {
         answers.map(|answer| answer.group).collect()
     };
     let groups = match ServerFrame::decode(frame).ok().and_then(|frame| frame.body) {
-        Some(Body::Deliver(deliver)) => vec![deliver.group],
+        Some(Body::Deliver(deliver)) if !reads_late => vec![deliver.group],
         Some(Body::Log(page)) => vec![page.group],
         Some(Body::Tentative(push)) if !push.entries.is_empty() => vec![push.group],
         Some(Body::Activated(answer)) => activated(vec![answer]),
@@ -186,4 +190,35 @@ fn served(frame: &[u8], silence: Duration) -> Vec<GroupId> {
     };
     let id = |group: &Bytes| GroupId::from_slice(group).ok();
     groups.iter().filter_map(id).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{Deliver, LogSlice};
+
+    use super::*;
+
+    #[test]
+    fn a_late_reader_may_get_queued_deliveries_but_no_pages() {
+        let group: GroupId = "g000kxw6tjfn2gqbdjdn0bbz0".parse().unwrap();
+        let frame = |body| {
+            ServerFrame {
+                id: 0,
+                body: Some(body),
+            }
+            .encode_to_vec()
+        };
+        let deliver = frame(Body::Deliver(Deliver {
+            group: group.to_bytes(),
+            ..Deliver::default()
+        }));
+        let page = frame(Body::Log(LogSlice {
+            group: group.to_bytes(),
+            ..LogSlice::default()
+        }));
+        let silence = SHORT_LEASE * 2;
+        assert_eq!(served(&deliver, silence, false), [group]);
+        assert_eq!(served(&deliver, silence, true), []);
+        assert_eq!(served(&page, silence, true), [group]);
+    }
 }
