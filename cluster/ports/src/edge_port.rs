@@ -31,6 +31,9 @@ pub trait EdgePort: Send + Sync + 'static {
     /// next do not continue the entries that were published before.
     fn replaced(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
+    /// Stops the deliveries of these groups to each session until its access was checked again.
+    fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool);
+
     /// Shows messages of a group whose home is unreachable, and the outcome of
     /// earlier ones.
     fn tentative(&self, group: GroupId, entries: Vec<SealedEntry>, settled: Vec<Settled>);

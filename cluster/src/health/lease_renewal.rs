@@ -87,6 +87,10 @@ impl LeaseRenewal {
             return;
         }
         if !ended.insert(shard) {
+            // A voter whose lease ends later may have confirmed sessions since the last round.
+            if let Some(edge_port) = self.edge_port.upgrade() {
+                edge_port.reauthorize(&|group| self.shared.view.is_home(group, shard));
+            }
             return;
         }
         tracing::warn!(

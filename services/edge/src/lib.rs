@@ -314,6 +314,10 @@ impl EdgePort for Edge {
         self.core.fanout.replaced(is_of);
     }
 
+    fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool) {
+        self.core.fanout.suspend_live(is_of);
+    }
+
     fn tentative(&self, group: GroupId, entries: Vec<SealedEntry>, settled: Vec<Settled>) {
         for settled in &settled {
             self.core.fanout.push_outcome(group, settled);

@@ -68,7 +68,7 @@ pub struct EdgeOptions {
     pub forwarder: Option<Arc<dyn Forwarder>>,
     /// Runs the commands of bots. Without it, they are ordinary messages.
     pub commands: Option<Arc<dyn CommandService>>,
-    /// Encrypts the page tokens of anonymous polls. Without it, lists of more than one page fail.
+    /// Encrypts the page tokens of anonymous polls. Without it, their lists fail beyond one page.
     pub page_token_key: Option<PageTokenKey>,
 }
 

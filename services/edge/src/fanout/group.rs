@@ -307,6 +307,15 @@ impl GroupState {
         check
     }
 
+    /// Suspends the live sessions. Returns whether there were any.
+    pub(super) fn suspend_live(&mut self) -> bool {
+        let mut check = false;
+        for subscriber in self.active.values_mut() {
+            check |= subscriber.is_live() && subscriber.suspend();
+        }
+        check
+    }
+
     /// Queues a frame with tentative entries. A session without room gets the entries when
     /// they are committed.
     pub(super) fn push_tentative(&self, group: &GroupId, frame: &Bytes) {

@@ -55,6 +55,20 @@ impl Fanout {
         }
     }
 
+    /// Suspends the sessions that receive these groups. Unlike [`Fanout::replaced`], this causes no
+    /// work for the other sessions, and lets running checks finish.
+    pub(crate) fn suspend_live(&self, is_of: &dyn Fn(&GroupId) -> bool) {
+        for stripe in &self.stripes {
+            let stripe = &mut *stripe.lock();
+            for group in sorted(stripe.groups.keys().filter(|group| is_of(group))) {
+                let state = stripe.groups.get_mut(&group);
+                if state.is_some_and(GroupState::suspend_live) {
+                    self.request_check(stripe, group);
+                }
+            }
+        }
+    }
+
     /// Ends all sessions of a user.
     pub(crate) fn end_sessions(&self, user: UserId, code: Code) {
         let sessions = self.users.lock().get(&user).cloned();

@@ -105,6 +105,27 @@ async fn replacing_the_local_copy_causes_a_check_of_all_sessions() {
     assert_eq!(closed.as_ref().unwrap().0, Code::Unavailable as u32);
 }
 
+#[tokio::test(start_paused = true)]
+async fn reauthorization_checks_live_sessions_and_closes_no_connection() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let mut bob = Client::connect(&world, "bob").await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    ann.activate(group, 0, Bytes::new()).await;
+    bob.activate(group, 0, Bytes::new()).await;
+    world.hold_pushes.store(true, Ordering::SeqCst);
+    ann.ban(group, bob.user()).await;
+    ann.create("milk", |_| {}).await;
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    drop_pushes(&world);
+    world.edge().reauthorize(&|_| true);
+    assert_eq!(loses(&mut bob).await, Code::Banned as u32);
+    assert_eq!(ann.gap().await.seq, 3);
+    ann.say(group, "and on").await;
+    assert_eq!(ann.delivered(4, 4).await.len(), 1);
+}
+
 /// A bug that the simulator found: entries that were published during the check were neither
 /// covered by the gap nor pushed.
 #[tokio::test(start_paused = true)]
