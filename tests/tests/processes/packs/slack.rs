@@ -227,8 +227,12 @@ fn an_export_that_is_imported_twice_gives_one_copy_with_its_times_authors_and_th
             before[1]["sender"]
         );
         let bo = bo.connect(&node).await;
-        until("the channel and the direct chat in Bo's list", || async {
-            (bo.list_groups().await.ok()?.len() == 2).then_some(())
+        // The direct chat has no name. Bo joins the team's group when he first connects.
+        until("Bo's groups in his list", || async {
+            let groups = bo.list_groups().await.ok()?;
+            let mut names: Vec<_> = groups.into_iter().map(|group| group.name).collect();
+            names.sort();
+            (names == ["", "Engine", "general"]).then_some(())
         })
         .await;
         let unread = bo.unread().await.expect("counts").groups;
