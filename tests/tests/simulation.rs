@@ -157,6 +157,12 @@ fn a_region_with_most_voters_needs_no_contact_to_others() {
     assert_eq!(run(&Plan::of(9_800_957)).unwrap().findings, []);
 }
 
+/// A node went on delivering after its lease had expired, while its renewals waited for timeouts.
+#[test]
+fn deliveries_end_with_the_lease_while_renewals_wait() {
+    assert_eq!(run(&Plan::of(700_810)).unwrap().findings, []);
+}
+
 /// Histories that once failed, with the faults and steps that they need.
 #[test]
 fn histories_that_once_failed_now_hold() {

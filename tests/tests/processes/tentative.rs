@@ -59,7 +59,7 @@ impl Person {
     }
 
     /// Waits until `text` is shown as tentative.
-    async fn hear(&mut self, text: &str) -> TentativeEntry {
+    pub async fn hear(&mut self, text: &str) -> TentativeEntry {
         self.hear_of(|entry| content(&entry.body) == text && !entry.header.nick.is_empty())
             .await
     }
