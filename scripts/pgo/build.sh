@@ -12,6 +12,8 @@ instrumented=$folder/folkmoot-instrumented
 counts=$folder/counts
 profile=$folder/folkmoot.profdata
 llvm_profdata=$(scripts/pgo/ensure-profdata.sh)
+# Without this, a new checkout would link the slower RocksDB that librocksdb-sys compiles.
+scripts/ensure-rocksdb.sh
 # Cargo would take the crates of another run's step for its own.
 mkdir -p "$(dirname "$folder")"
 exec 9>"$folder.lock"
