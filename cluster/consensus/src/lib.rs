@@ -18,6 +18,7 @@ mod inbound;
 mod liveness;
 mod log;
 mod log_cache;
+mod log_page;
 mod membership;
 mod network;
 mod options;

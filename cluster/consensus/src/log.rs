@@ -9,7 +9,7 @@ use std::ops::{Bound, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use folkmoot_storage::keys::raft as keys;
-use folkmoot_storage::{Batch, Commit, Direction, Store, StoreError, Table};
+use folkmoot_storage::{Batch, Commit, Store, StoreError, Table};
 use folkmoot_wire::{ShardId, without};
 use futures_util::{Stream, stream};
 use openraft::storage::{IOFlushed, RaftLogStorage};
@@ -19,13 +19,11 @@ use tokio::sync::watch;
 use crate::codec::{damaged, decode_entry, encode_entry, encode_record};
 use crate::durable::{make_durable, sync};
 use crate::log_cache::{Found, LogCache};
+use crate::log_page;
 use crate::records::{last_stored, record};
 use crate::replica_tombstone;
 use crate::types::{Entry, LogId, Types, Vote};
 use crate::{ConsensusError, Promise, RaftOptions, Stores};
-
-/// Entries read from the store at once.
-const SCAN: usize = 256;
 
 /// The log of one shard. Clones share the log.
 #[derive(Clone)]
@@ -146,12 +144,8 @@ impl ShardLog {
             Found::Entries(entries) => return Ok(entries),
             Found::InStore(to) => to,
         };
-        let (first, end) = keys::entries(self.0.shard, from, to);
-        let pairs = self
-            .0
-            .store
-            .scan(Table::Raft, &first, &end, SCAN, Direction::Forward)
-            .map_err(io::Error::other)?;
+        let range = keys::entries(self.0.shard, from, to);
+        let pairs = log_page::read(&*self.0.store, &range, max_bytes)?;
         let mut entries = Vec::with_capacity(pairs.len());
         let mut bytes = 0;
         for (key, value) in pairs {
