@@ -112,6 +112,8 @@ pub const APPLY_SHARED_CONFIG: u32 = 16;
 pub const APPLY_NO_VOTES: u32 = 16;
 /// Old entries move into a bucket.
 pub const APPLY_ARCHIVE: u32 = 16;
+/// New dedup records hash their content with XXH3 instead of BLAKE3.
+pub const APPLY_FAST_CONTENT_HASH: u32 = 16;
 /// A move also brings the dedup records of deleted and archived entries.
 pub const APPLY_MOVES_DEDUP: u32 = 16;
 /// ALPN of native clients.

@@ -1,9 +1,9 @@
 //! One `(user, device, client_msg_id)` makes at most one entry.
 
 use bytes::Bytes;
-use folkmoot_storage::{Batch, Direction, Read, Store, Table, keys};
-use folkmoot_wire::proto::{Append, CreateBody, JoinBody, Kind, MuteBody};
-use folkmoot_wire::{Code, limits};
+use folkmoot_storage::{Batch, Direction, Read, Store, Table, keys, value};
+use folkmoot_wire::proto::{Append, CreateBody, JoinBody, Kind, MuteBody, StoredDedup};
+use folkmoot_wire::{Code, limits, version};
 use prost::Message;
 
 use crate::testing::{
@@ -42,6 +42,37 @@ fn the_same_id_gets_the_same_answer() {
         (again.seq, again.hlc, &again.id)
     );
     assert_eq!(home.head(group(1)).seq, 8);
+}
+
+#[test]
+fn a_retry_matches_the_hash_of_each_apply_version() {
+    let mut home = chatting();
+    let fast = version::APPLY_FAST_CONTENT_HASH;
+    // From other implementations of BLAKE3 and XXH3.
+    let hashes = [
+        (fast - 1, 0xf319_c62b_264f_423d_b18e_695a_41e9_6a5e_u128),
+        (fast, 0x5304_7921_3cdb_9341_e43f_b52e_e553_2a8d),
+    ];
+    let sent = hashes.map(|(version, hash)| {
+        home.raise(version);
+        let message = Append {
+            body: "hello".repeat(60).into(),
+            ..home.fresh(user(2), Kind::Message)
+        };
+        home.one(group(1), message.clone());
+        let (from, to) = keys::dedup::group_range(&group(1));
+        let last = home
+            .store
+            .scan(Table::Dedup, &from, &to, 1, Direction::Backward);
+        let record: StoredDedup = value::decode_value(last.unwrap().remove(0).1).unwrap();
+        assert_eq!(record.content_hash[..], hash.to_be_bytes(), "{version}");
+        message
+    });
+    for (seq, mut message) in (3..).zip(sent) {
+        assert_eq!(home.one(group(1), message.clone()), Got::Again(seq));
+        message.body.truncate(299);
+        assert_eq!(home.one(group(1), message), Got::No(Code::Conflict));
+    }
 }
 
 #[test]
