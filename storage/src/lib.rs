@@ -21,6 +21,7 @@ mod keyspace;
 mod layer;
 pub mod log;
 mod mem;
+mod page_cache;
 mod place;
 mod rocks;
 mod store;

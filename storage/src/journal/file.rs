@@ -8,7 +8,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use super::record::{self, Header, Salt};
-use crate::{Batch, StoreError};
+use crate::{Batch, StoreError, page_cache};
 
 /// The name of a file until its first record is durable.
 const NEW: &str = "new";
@@ -87,6 +87,13 @@ impl JournalFile {
     pub(super) fn sync(&self) -> Result<(), StoreError> {
         let synced = self.file.sync_data();
         synced.map_err(|error| failed("sync", &self.path, &error))
+    }
+
+    /// Removes the bytes before `position` from the page cache. A failure only costs memory.
+    pub(super) fn evict_before(&self, position: u64) {
+        if let Err(error) = page_cache::evict(&self.file, position.saturating_sub(self.start)) {
+            tracing::debug!(%error, "could not remove a journal file from the page cache");
+        }
     }
 
     /// Removes everything from `end` on, and makes the rest durable, with the name of the file.

@@ -85,6 +85,15 @@ impl Index {
         oldest.map_or(0, |oldest| self.end - oldest.file.start)
     }
 
+    /// The file that contains `position`, unless it was freed, and all later files.
+    pub(super) fn files_from(&self, position: u64) -> Vec<Arc<JournalFile>> {
+        let next = self
+            .files
+            .partition_point(|used| used.file.start <= position);
+        let files = &self.files[next.saturating_sub(1)..];
+        files.iter().map(|used| Arc::clone(&used.file)).collect()
+    }
+
     /// Adds the next file, without its records.
     pub(super) fn add_file(&mut self, file: Arc<JournalFile>) {
         self.end = file.start;

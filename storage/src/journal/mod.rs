@@ -33,6 +33,10 @@ const BUFFER_BYTES: usize = 4 * 1024 * 1024;
 const ZEROS_BYTES: usize = 64 * 1024;
 /// Behind larger records, zeros would double the written bytes and save few such syncs.
 const SMALL_RECORD_BYTES: usize = ZEROS_BYTES / 8;
+/// The end of the journal that stays in the page cache, for voters that lag a little.
+const CACHED_BYTES: u64 = 16 * 1024 * 1024;
+/// Older records leave the page cache in steps of at least this size.
+const EVICTION_BYTES: u64 = 4 * 1024 * 1024;
 
 /// The end of the journal.
 struct Writer {
@@ -43,6 +47,8 @@ struct Writer {
     end: u64,
     /// The position up to which zeros were written ahead. To recovery, they are a torn end.
     zeros_end: u64,
+    /// The position up to which new records have left the page cache.
+    evicted_end: u64,
     buffer: Vec<u8>,
 }
 
@@ -106,6 +112,7 @@ impl Journal {
             first: recovered.header.first,
             end,
             zeros_end: end,
+            evicted_end: end,
             buffer: Vec::new(),
         };
         let journal = Self::new(folder, recovered.index, Some(writer), file_bytes);
@@ -212,7 +219,23 @@ impl Shared {
         if writer.buffer.capacity() > BUFFER_BYTES {
             writer.buffer = Vec::new();
         }
+        self.evict_old_records(writer);
         Ok(())
+    }
+
+    fn evict_old_records(&self, writer: &mut Writer) {
+        let end = self
+            .synced
+            .load(Ordering::Acquire)
+            .saturating_sub(CACHED_BYTES);
+        if end < writer.evicted_end + EVICTION_BYTES {
+            return;
+        }
+        let files = self.index.read().files_from(writer.evicted_end);
+        for file in files {
+            file.evict_before(end);
+        }
+        writer.evicted_end = end;
     }
 
     fn begin_file(&self, writer: &mut Writer) -> Result<(), StoreError> {

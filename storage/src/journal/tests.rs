@@ -405,3 +405,27 @@ fn a_file_that_ends_with_zeros_is_continued_by_the_next() {
     let (before, end) = (all(&journal), synced(&journal));
     assert_eq!(all(&Journal::open_read_only(&folder, end).unwrap()), before);
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn old_records_leave_the_page_cache_and_stay_readable() {
+    use crate::page_cache::testing::{shows_evictions, uncached_bytes};
+
+    const MIB: usize = 1024 * 1024;
+    let (parent, folder, journal) = create(3 * MIB as u64);
+    let value = |number: u64| vec![number as u8; MIB];
+    for number in 0..30 {
+        commit(&journal, put(number, value(number)));
+    }
+    if shows_evictions(parent.path()) {
+        for file in &files(&folder)[..3] {
+            assert!(uncached_bytes(file) >= 2 * MIB, "{}", file.display());
+        }
+    } else {
+        eprintln!("the page cache is not checked: this file system shows no evictions");
+    }
+    for number in 0..30_u64 {
+        let found = journal.get(Table::Raft, &number.to_be_bytes()).unwrap();
+        assert!(found.unwrap() == value(number), "value {number}");
+    }
+}

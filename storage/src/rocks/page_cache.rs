@@ -1,8 +1,4 @@
-//! Removes the synced write-ahead log (WAL) from the page cache.
-//!
-//! Only a recovery reads the WAL. Its pages would displace those of the tables, and each write would
-//! need new ones, which are dear in a virtual machine that returns free memory to its host. The
-//! journal keeps its pages, because a voter that lags is served from them.
+//! Removes the synced write-ahead log (WAL) from the page cache, because only a recovery reads it.
 
 use std::fs::File;
 use std::io;
@@ -10,6 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::synced::wal_files;
+use crate::page_cache::evict;
 
 /// The bytes to write between two evictions. Each one lists the folder of the tables.
 pub(super) const EVICT_AFTER: usize = 4 * 1024 * 1024;
@@ -50,22 +47,5 @@ fn evict_wal(data: &Path) -> io::Result<()> {
         };
         evict(&file, file.metadata()?.len() / FOLIO_BYTES * FOLIO_BYTES)?;
     }
-    Ok(())
-}
-
-/// Removes the first `bytes` of a file from the page cache.
-#[cfg(target_os = "linux")]
-fn evict(file: &File, bytes: u64) -> io::Result<()> {
-    use rustix::fs::{Advice, fadvise};
-
-    // Without a length, the advice would concern the whole file.
-    if let Some(length) = std::num::NonZeroU64::new(bytes) {
-        fadvise(file, 0, Some(length), Advice::DontNeed)?;
-    }
-    Ok(())
-}
-
-#[cfg(not(target_os = "linux"))]
-fn evict(_: &File, _: u64) -> io::Result<()> {
     Ok(())
 }

@@ -1,35 +1,9 @@
-use std::fs::{self, File};
-use std::path::Path;
-
-use rustix::fs::{Advice, fadvise};
 use tempfile::TempDir;
 
 use super::super::page_cache::EVICT_AFTER;
 use super::super::synced::wal_files;
+use crate::page_cache::testing::{shows_evictions, uncached_bytes};
 use crate::{Batch, Read, RocksOptions, RocksStore, Store, Table};
-
-/// Reads a file, and returns how many bytes came from the disk for it.
-fn uncached_bytes(path: &Path) -> usize {
-    let total = || {
-        let counters = fs::read_to_string("/proc/thread-self/io").unwrap_or_default();
-        let mut lines = counters.lines();
-        let bytes = lines.find_map(|line| line.strip_prefix("read_bytes: "));
-        bytes.map_or(0, |bytes| bytes.parse::<usize>().unwrap())
-    };
-    let before = total();
-    fs::read(path).unwrap();
-    total() - before
-}
-
-/// Not on tmpfs, for example.
-fn shows_evictions(folder: &Path) -> bool {
-    let path = folder.join("probe");
-    fs::write(&path, vec![1; EVICT_AFTER]).unwrap();
-    let file = File::open(&path).unwrap();
-    file.sync_all().unwrap();
-    fadvise(&file, 0, None, Advice::DontNeed).unwrap();
-    uncached_bytes(&path) >= EVICT_AFTER
-}
 
 #[test]
 fn a_synced_wal_leaves_the_page_cache_and_survives_a_crash() {
