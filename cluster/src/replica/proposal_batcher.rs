@@ -19,8 +19,6 @@ use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 
 /// Most payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
-/// A payload with this many commands does not wait for the payloads in flight.
-const LARGE: usize = 256;
 
 /// Bounds of the queue in front of a shard.
 pub(crate) const QUEUE: Bounds = Bounds {
@@ -122,7 +120,7 @@ impl Round {
     }
 }
 
-/// Fills a round. A large round leaves at once. A small one waits until no other payload is in
+/// Fills a round. A full round leaves at once. Any other waits until no other payload is in
 /// flight: each payload costs a round trip to the voters and an fsync on each of them, so on a
 /// busy shard a few large payloads are faster than many small ones. Returns `None` when there
 /// will be no more commands.
@@ -144,7 +142,7 @@ async fn next_round(
             }
             next = queue.try_recv();
         }
-        if round.count >= LARGE {
+        if round.count >= limits::BATCH_COMMANDS {
             return Some(round);
         }
         // The answers of one round trigger the next commands, which arrive one after the other.

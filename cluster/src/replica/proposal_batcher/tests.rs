@@ -173,6 +173,17 @@ async fn one_who_sends_without_end_keeps_nobody_waiting() {
     assert!(payloads.iter().all(|p| p.len() <= limits::BATCH_COMMANDS));
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_round_waits_until_it_is_full_or_alone() {
+    let shard = Shard::new();
+    for (commands, payloads) in [(1, 1), (limits::BATCH_COMMANDS - 1, 1), (1, 2), (1, 2)] {
+        drop(shard.call((1, 1), commands));
+        assert_eq!(shard.settled().await, payloads);
+    }
+    shard.log.let_in.add_permits(2);
+    assert_eq!(shard.settled().await, 3);
+}
+
 /// A group with many senders, none of which sends much.
 #[tokio::test(start_paused = true)]
 async fn a_group_of_many_keeps_no_other_waiting() {
