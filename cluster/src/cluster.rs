@@ -2,6 +2,7 @@
 //! Production and the simulator run the same code.
 
 mod health;
+mod left_groups;
 mod local;
 mod open;
 mod outside_ledger;
@@ -116,6 +117,7 @@ impl Cluster {
         let sweeper = &self.reconciler.sweeper;
         let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
         let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
+        self.serve_left_groups();
         let publish = self
             .reconciler
             .resubscriber

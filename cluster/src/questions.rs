@@ -1,5 +1,5 @@
-//! Questions that the program around the cluster asks other nodes, such as for their free disk
-//! space. The cluster only carries them.
+//! Rare questions to other nodes, such as for their free disk space. Each topic has an encoding of
+//! its own, and most belong to the program around the cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -2,9 +2,13 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::{Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command};
-use folkmoot_wire::{Fault, NodeId};
+use folkmoot_wire::proto::{
+    Command, Maker, MetaOutcome, NodeStatus, Outcome, Question, meta_command, node_reply,
+    node_request,
+};
+use folkmoot_wire::{Code, Fault, NodeId};
 
 use super::Cluster;
 use crate::join::JoinToken;
@@ -19,6 +23,36 @@ impl Cluster {
         match node == self.me() {
             true => Ok(self.status()),
             false => self.peers.status_of(node, Class::Bulk).await,
+        }
+    }
+
+    /// Asks a node, which may be this one, one of its [questions](crate::questions).
+    ///
+    /// # Errors
+    /// When the node does not answer in time, or the error that it answers.
+    pub async fn ask(
+        &self,
+        node: NodeId,
+        topic: &str,
+        question: Bytes,
+        wait: Duration,
+    ) -> Result<Bytes, Fault> {
+        let question = Question {
+            topic: topic.to_owned(),
+            json: question,
+        };
+        if node == self.me() {
+            return self.questions.answer(question).await;
+        }
+        if !self.view.alive(node) {
+            let detail = format!("node {node} is unreachable");
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
+        let request = node_request::Request::Question(question);
+        let call = self.peers.call_living(node, Class::Bulk, request, wait);
+        match call.await? {
+            node_reply::Reply::Answer(answer) => Ok(answer),
+            _ => Err(Code::Internal.into()),
         }
     }
 

@@ -7,8 +7,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
-use folkmoot_cluster::peers::rpc_client::Class;
-use folkmoot_wire::proto::{Question, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::{FutureExt, join_all};
 use serde::Serialize;
@@ -52,34 +50,7 @@ pub async fn ask<A: DeserializeOwned>(
     question: &(impl Serialize + Sync),
     wait: Duration,
 ) -> Result<A, Fault> {
-    decode(&ask_encoded(cluster, node, topic, encode(question)?, wait).await?)
-}
-
-/// The same for a topic with an encoding of its own.
-pub(crate) async fn ask_encoded(
-    cluster: &Cluster,
-    node: NodeId,
-    topic: &str,
-    question: Bytes,
-    wait: Duration,
-) -> Result<Bytes, Fault> {
-    let question = Question {
-        topic: topic.to_owned(),
-        json: question,
-    };
-    if node == cluster.me() {
-        return cluster.questions.answer(question).await;
-    }
-    if !cluster.view.alive(node) {
-        let detail = format!("node {node} is unreachable");
-        return Err(Fault::new(Code::Unavailable, detail));
-    }
-    let request = node_request::Request::Question(question);
-    let call = cluster.peers.call_living(node, Class::Bulk, request, wait);
-    match call.await? {
-        node_reply::Reply::Answer(answer) => Ok(answer),
-        _ => Err(Code::Internal.into()),
-    }
+    decode(&cluster.ask(node, topic, encode(question)?, wait).await?)
 }
 
 /// Asks all nodes at the same time, this one too, and waits at most [`WAIT`].

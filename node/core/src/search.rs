@@ -223,6 +223,6 @@ impl Nodes for ClusterNodes {
 
     async fn ask(&self, node: NodeId, question: Bytes) -> Result<Bytes, Fault> {
         let wait = limits::search::NODE_WAIT;
-        questions::ask_encoded(&self.cluster, node, SEARCH, question, wait).await
+        self.cluster.ask(node, SEARCH, question, wait).await
     }
 }

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_ports::access::By;
 use folkmoot_ports::moderation::ModerationService;
-use folkmoot_ports::{ClusterPort, erasure, holds};
+use folkmoot_ports::{ClusterPort, erasure};
 use folkmoot_wire::proto::change_retention::Change;
 use folkmoot_wire::proto::{
     ChangeRetention, Command, FenceCuts, RetentionHold, SetSetting, Setting, command, meta_command,
@@ -324,7 +324,7 @@ impl Cast {
             Order::HoldPeople => {
                 let mut hold = self.long_hold.clone();
                 add_hold(cluster, &hold).await?;
-                hold.left_groups = holds::left_groups(port, &hold).await?;
+                cluster.add_left_groups(&mut hold).await?;
                 add_hold(cluster, &hold).await?;
                 self.check.cover(&self.covered);
                 Ok(())

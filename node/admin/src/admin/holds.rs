@@ -8,7 +8,7 @@ use axum::{Extension, Json};
 use folkmoot_api::zip_response;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::audit::{Notes, Way};
-use folkmoot_ports::{ClusterPort, holds};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::retention::{HOLD_GROUPS, HOLD_USERS};
 use folkmoot_wire::proto::RetentionHold;
 use folkmoot_wire::proto::change_retention::Change;
@@ -78,24 +78,30 @@ pub(super) async fn add(
             .collect::<Vec<_>>()
             .join(" "),
     );
-    let fenced = fence(cluster, fence_op, version).await;
-    // After the fence: from then on, a group keeps the row of a held person who leaves it.
+    let mut fenced = fence(cluster, fence_op, version).await;
     let incomplete = |fault: Fault| {
         let detail = format!(
-            "the hold is stored, but without the groups that its people have left: {fault}. Repeat the command, or hold all groups"
+            "the hold is stored, but may lack groups that its people have left: {fault}. Repeat the command, or hold all groups"
         );
         Fault::new(fault.code, detail)
     };
-    hold.left_groups = holds::left_groups(&*cluster.cluster_port, &hold)
-        .await
-        .map_err(incomplete)?;
+    let searched = cluster.add_left_groups(&mut hold).await;
     if !hold.left_groups.is_empty() {
         let version = commit(cluster, Change::AddHold(hold))
             .await
             .map_err(incomplete)?;
-        fence(cluster, fence_op, version).await?;
+        let again = fence(cluster, fence_op, version).await;
+        fenced = fenced.and(again);
     }
-    fenced?;
+    match (fenced, searched) {
+        (Err(fault), Err(_)) => {
+            let detail = format!(
+                "{fault}: until then, the hold may also lack groups that its people have left"
+            );
+            return Err(Fault::new(fault.code, detail).into());
+        }
+        (fenced, searched) => fenced.and(searched.map_err(incomplete))?,
+    }
     Ok(Json(
         json!({ "hold": new.name, "keeps_recalled": keeps_recalled }),
     ))
