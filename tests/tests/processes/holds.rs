@@ -184,3 +184,47 @@ fn a_hold_keeps_what_a_person_deletes_until_it_ends() {
     }
     leave_all_disks(&cluster, &[PERSON, FILE, TIMED, EXPIRED]);
 }
+
+#[test]
+fn a_hold_covers_a_left_group_before_the_list_of_its_person_knows() {
+    let mut cluster = Cluster::start(&["eu", "us"], &[]);
+    let [eu, us] = &mut cluster.nodes[..] else {
+        panic!("two nodes");
+    };
+    let (former, _) = make_group(eu, "former", "eu");
+    make_group(eu, "other", "eu");
+    until("a cluster with today's rules", || {
+        let added = eu.json(&["hold", "add", "first", "--group", "other"]);
+        (added["keeps_recalled"] == true).then_some(())
+    });
+    runtime().block_on(async {
+        let ann = connect(eu, "ann", Carrier::Quic).await;
+        let held = connect(us, PERSON, Carrier::Quic).await;
+        let user = held.user();
+        assert_ne!(user.self_group().region(), former.region());
+        // Only somebody with a role can be named while their home is down.
+        eu.json(&["role", "set", &user.to_string(), "moderator"]);
+        let group = held.group(former);
+        group.join(PERSON).await.expect("an open group");
+        let seq = ann.group(former).send(FIRST).await.expect("said").seq;
+
+        us.kill();
+        ann.group(former).remove(user).await.expect("the owner");
+        until("a deleted member row", || {
+            let rows = eu.at.metric("folkmoot_tombstones_total", &["collected"]);
+            rows.filter(|rows| *rows > 0.0)
+        });
+        let added = eu.ask(&["hold", "add", "case", "--user", &user.to_string()]);
+        let error = String::from_utf8_lossy(&added.stderr);
+        for gap in ["these shards have not confirmed", "may also lack groups"] {
+            assert!(error.contains(gap), "{added:?}");
+        }
+        ann.group(former).recall(seq).await.expect("recalled");
+    });
+    us.again();
+    until("a complete hold", || {
+        let added = eu.ask(&["hold", "add", "case", "--user", &format!("sub:{PERSON}")]);
+        added.status.success().then_some(())
+    });
+    assert_eq!(export(eu, "case").0, [(FIRST.to_owned(), true)].into());
+}
