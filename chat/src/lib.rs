@@ -42,11 +42,12 @@ pub use rules::erasure::is_swept;
 pub use rules::holds::has_held_member;
 pub use rules::invites::{invitation, is_valid, may_invite};
 pub use rules::members::departure;
+pub use rules::packets::settlement;
 pub use rules::posting::{may_post, may_set, needs_home};
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
 pub use shard::directory::{PUSH_TOKEN_REALM, check_token_age, directory_place};
-pub use state::dues::{Due, REPORTS_MS, SWEEPS_MS, dues, task_id};
+pub use state::dues::{Due, REPORTS_MS, SWEEPS_MS, dues};
 pub use state::home_records::{
     HomeRecord, away, away_groups, home_record, home_records, moved_groups,
 };

@@ -116,6 +116,22 @@ pub(crate) fn take(group: &mut Group, take: Take) -> Answer {
     taken(cents, packet)
 }
 
+/// The command that gives the packet of the message `seq` this state.
+///
+/// The task that ends the packet takes its id from the payment in this command. With the id of
+/// the task that confirms `payment`, it would be removed with that one if both had the same time.
+#[must_use]
+pub fn settlement(seq: u64, payment: &Payment, state: PacketState) -> SettlePacket {
+    SettlePacket {
+        seq,
+        state: state as i32,
+        payment: Some(Payment {
+            id: payment_id(&payment.packet, b"end"),
+            ..payment.clone()
+        }),
+    }
+}
+
 /// Opens or ends a packet. The leader that does the tasks of the ledger requests this. A
 /// repeated request changes nothing.
 pub(crate) fn settle(group: &mut Group, settle: SettlePacket) -> Answer {

@@ -5,8 +5,9 @@
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
 
+use bytes::Bytes;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
-use folkmoot_wire::proto::{ScheduledMessage, SendScheduled, StoredDue};
+use folkmoot_wire::proto::{DueDone, ScheduledMessage, SendScheduled, StoredDue};
 use folkmoot_wire::{GroupId, ShardId, UserId};
 use prost::Message;
 
@@ -25,13 +26,27 @@ pub const REPORTS_MS: u64 = 1 << 61;
 pub struct Due {
     /// The time from which it is due, in milliseconds since 1970.
     pub ms: u64,
+    /// What tells it from the other tasks of that time.
+    pub id: Bytes,
     /// What to do.
     pub task: StoredDue,
 }
 
-/// What tells a task from the others of the same time.
-#[must_use]
-pub fn task_id(task: &StoredDue) -> Vec<u8> {
+impl Due {
+    /// The command that postpones this task until `again_ms`, or removes it if that is 0.
+    #[must_use]
+    pub fn done(&self, again_ms: u64) -> DueDone {
+        DueDone {
+            due_ms: self.ms,
+            id: self.id.clone(),
+            again_ms,
+        }
+    }
+}
+
+/// Two tasks may share an id only if either does the work of both. A postponed task can get any
+/// time, and replaces the one with the same time and id.
+fn task_id(task: &StoredDue) -> Vec<u8> {
     if let Some(report) = &task.report {
         let hash = blake3::hash(&report.encode_to_vec());
         return [
@@ -46,7 +61,12 @@ pub fn task_id(task: &StoredDue) -> Vec<u8> {
     match (&task.payment, &task.scheduled) {
         (Some(payment), _) => payment.id.to_vec(),
         (None, Some(send)) => {
-            [&task.group[..], &send.user[..], &send.id.to_be_bytes()[..]].concat()
+            let mut id = [&task.group[..], &send.user[..], &send.id.to_be_bytes()[..]].concat();
+            // Tasks from before apply version 16 have no `made_ms`, and keep their ids.
+            if send.made_ms > 0 {
+                id.extend(send.at_ms.to_be_bytes());
+            }
+            id
         }
         (None, None) if task.sweep_run > 0 => {
             [&task.group[..], &task.sweep_run.to_be_bytes()[..]].concat()
@@ -90,10 +110,11 @@ pub fn dues(
     let from = keys::outbox::due(shard, from, &[]);
     let to = keys::outbox::due(shard, to.saturating_add(1), &[]);
     let found = read.scan(Table::Outbox, &from, &to, limit, Direction::Forward)?;
-    let due = |(key, bytes): (bytes::Bytes, bytes::Bytes)| {
-        let (ms, _) = keys::outbox::parse_due(&key)?;
+    let due = |(key, bytes): (Bytes, Bytes)| {
+        let (ms, id) = keys::outbox::parse_due(&key)?;
+        let id = key.slice_ref(id);
         let task = value::decode_value(bytes)?;
-        Ok(Due { ms, task })
+        Ok(Due { ms, id, task })
     };
     found.into_iter().map(due).collect()
 }

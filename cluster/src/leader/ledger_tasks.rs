@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
+use folkmoot_chat::settlement;
 use folkmoot_ports::ledger::Ledger;
-use folkmoot_wire::proto::{
-    Command, PacketState, Payment, PaymentStep, SettlePacket, StoredDue, command,
-};
+use folkmoot_wire::proto::{Command, PacketState, Payment, PaymentStep, StoredDue, command};
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::tasks::Work;
@@ -74,11 +73,7 @@ impl LedgerTasks {
     ) -> Result<(), Fault> {
         let group = GroupId::from_slice(&task.group)
             .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
-        let settle = SettlePacket {
-            seq: task.seq,
-            state: state as i32,
-            payment: Some(payment.clone()),
-        };
+        let settle = settlement(task.seq, payment, state);
         let command = Command {
             group: group.to_bytes(),
             op: Some(command::Op::SettlePacket(settle)),

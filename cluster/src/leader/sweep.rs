@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use folkmoot_chat::{SWEEPS_MS, dues, task_id};
+use folkmoot_chat::{SWEEPS_MS, dues};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::EdgePort;
 use folkmoot_wire::ObjectId;
@@ -85,7 +85,7 @@ impl Sweeper {
             );
             let mut former = std::mem::take(&mut handles);
             for due in tasks.unwrap_or_default() {
-                let key = (due.ms, task_id(&due.task));
+                let key = (due.ms, due.id.to_vec());
                 let handle = former.remove(&key).unwrap_or_else(|| {
                     let (run, handle) = abortable(run::complete(self, voter.id, due));
                     runs.push(run);

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_chat::{Due, dues, task_id};
+use folkmoot_chat::{Due, dues};
 use folkmoot_consensus::Sequencer;
 use folkmoot_storage::Store;
-use folkmoot_wire::proto::{Command, DueDone, StoredDue, command};
+use folkmoot_wire::proto::{Command, StoredDue, command};
 use folkmoot_wire::{Code, Fault, retry};
 use futures_util::future::join_all;
 use tokio::sync::watch;
@@ -165,14 +165,9 @@ impl<W: Work> Tasks<W> {
                 self.now_ms() + pause.as_millis() as u64
             }
         };
-        let done = DueDone {
-            due_ms: due.ms,
-            id: task_id(&due.task).into(),
-            again_ms,
-        };
         Some(Command {
             group: Bytes::new(),
-            op: Some(command::Op::DueDone(done)),
+            op: Some(command::Op::DueDone(due.done(again_ms))),
         })
     }
 }

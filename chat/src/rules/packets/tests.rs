@@ -4,13 +4,13 @@ use bytes::Bytes;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
     Append, ChangeAccount, DueDone, Kind, PacketRules, PacketState, PacketValue, Payment,
-    PaymentStep, SettlePacket, Take, Taken, command, outcome, row,
+    PaymentStep, Take, Taken, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
 
 use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
-use crate::{Due, dues};
+use crate::{Due, dues, settlement};
 
 const PACKET: u64 = 5;
 const OPENING: u64 = 1_000;
@@ -89,15 +89,9 @@ fn rules(home: &Home, shares: u32) -> PacketRules {
 /// is made twice.
 fn work(home: &mut Home) -> usize {
     let due = dues(&*home.store, SHARD, (0, home.ms), 100).expect("the tasks");
-    for Due { ms, task } in &due {
+    for one @ Due { task, .. } in &due {
         let payment = task.payment.clone().expect("a payment");
-        let settle = |state| {
-            command::Op::SettlePacket(SettlePacket {
-                seq: task.seq,
-                state: state as i32,
-                payment: Some(payment.clone()),
-            })
-        };
+        let settle = |state| command::Op::SettlePacket(settlement(task.seq, &payment, state));
         if task.ends {
             home.quiet(Some(group(1)), settle(PacketState::Ended));
         } else {
@@ -112,12 +106,7 @@ fn work(home: &mut Home) -> usize {
                 home.quiet(Some(group(1)), settle(state));
             }
         }
-        let done = DueDone {
-            due_ms: *ms,
-            id: payment.id,
-            again_ms: 0,
-        };
-        home.quiet(None, command::Op::DueDone(done));
+        home.quiet(None, command::Op::DueDone(one.done(0)));
     }
     due.len()
 }
@@ -291,4 +280,26 @@ fn a_postponed_task_delays_no_other_one() {
     let found = due(&home, home.ms + 5_000);
     assert_eq!(found.len(), 1);
     assert_eq!(found[0].task.attempts, 1);
+}
+
+#[test]
+fn a_packet_that_is_confirmed_at_the_time_of_its_end_returns_its_money() {
+    for was_answer_lost in [false, true] {
+        let mut home = sent(3);
+        let ends_at_ms = packet(&home).rules.expect("rules").ends_at_ms;
+        let due = dues(&*home.store, SHARD, (0, home.ms), 1);
+        let confirm = due.expect("the tasks").remove(0);
+        if was_answer_lost {
+            let payment = confirm.task.payment.as_ref().expect("a payment");
+            assert_eq!(pay(&mut home, payment), Got::Done);
+            let open = settlement(PACKET, payment, PacketState::Open);
+            home.quiet(Some(group(1)), command::Op::SettlePacket(open));
+        }
+        home.quiet(None, command::Op::DueDone(confirm.done(ends_at_ms)));
+        home.ms = ends_at_ms;
+        let tasks: usize = (0..4).map(|_| work(&mut home)).sum();
+        assert_eq!(tasks, 3, "the confirmation, the end and the refund");
+        assert_eq!(packet(&home).state(), PacketState::Ended);
+        assert_eq!(balance(&home, user(2)), OPENING);
+    }
 }

@@ -195,3 +195,37 @@ fn an_edit_needs_room_only_for_the_new_message_which_is_posted_once() {
     assert_eq!(replace(&mut home, 5), Got::No(Code::TargetNotFound));
     check_laws(&*home.store);
 }
+
+/// Gives the earliest task another time, as the leader does after a failure.
+fn postpone(home: &mut Home, again_ms: u64) {
+    let first = dues(&*home.store, SHARD, (0, u64::MAX - 1), 1).expect("reads");
+    home.quiet(None, command::Op::DueDone(first[0].done(again_ms)));
+}
+
+#[test]
+fn an_outdated_task_that_is_postponed_does_not_replace_the_current_one() {
+    let mut home = home();
+    home.raise(version::APPLY_CREDENTIALS);
+    add(&mut home, 1, LATER_MS);
+    postpone(&mut home, LATER_MS + 500);
+    assert_eq!(reschedule(&mut home, 1, Some(LATER_MS + 1_000)), Got::Done);
+    postpone(&mut home, LATER_MS + 1_000);
+    let posted: u64 = tasks(&home).iter().map(|task| send(&mut home, task)).sum();
+    assert_eq!((posted, waiting(&home)), (1, vec![]));
+}
+
+#[test]
+fn cancelling_removes_tasks_from_before_and_after_an_upgrade() {
+    let mut home = home();
+    add(&mut home, 1, LATER_MS);
+    let old = dues(&*home.store, SHARD, (LATER_MS, LATER_MS), 1).expect("reads");
+    let (group, user) = (group(1).to_bytes(), user(2).to_bytes());
+    let released_id = [&group[..], &user[..], &1_u64.to_be_bytes()[..]].concat();
+    assert_eq!(old[0].id, released_id);
+    home.raise(version::APPLY_CREDENTIALS);
+    add(&mut home, 2, LATER_MS);
+    for id in [1, 2] {
+        assert_eq!(reschedule(&mut home, id, None), Got::Done);
+    }
+    assert_eq!(tasks(&home), []);
+}

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_chat::{Due, SWEEPS_MS, task_id};
+use folkmoot_chat::{Due, SWEEPS_MS};
 use folkmoot_ports::access::{self, By, Change, person_of};
 use folkmoot_ports::media::files_of_row;
 use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
@@ -13,8 +13,8 @@ use folkmoot_replication::meta::role_record;
 use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    AdvanceSweep, Command, DueDone, ForgetSubjects, Outcome, SetRole, SweepProgress, SweepValue,
-    SweepWait, Swept, meta_command,
+    AdvanceSweep, Command, ForgetSubjects, Outcome, SetRole, SweepProgress, SweepValue, SweepWait,
+    Swept, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
@@ -129,11 +129,7 @@ impl<'a> Run<'a> {
     }
 
     async fn remove_task(&self) -> Result<(), Fault> {
-        let done = Op::DueDone(DueDone {
-            due_ms: self.due.ms,
-            id: task_id(&self.due.task).into(),
-            again_ms: 0,
-        });
+        let done = Op::DueDone(self.due.done(0));
         self.propose_to(self.shard, done).await.map(drop)
     }
 
