@@ -1,8 +1,8 @@
 //! Table Outbox: shard (4), number (8). The value is a `StoredOutbox`.
 //!
 //! After the highest number follow the tasks of the ledger: shard (4), 0xff (8 times), the time
-//! from which the task is due (8), id of the payment (16). A scheduled message has group (16), user
-//! (16) and its id (8) instead. The value is a `StoredDue`.
+//! from which the task is due (8), and its id, which `task_id` in the crate `folkmoot-chat` defines
+//! for each kind of task. The value is a `StoredDue`.
 //!
 //! Last come the positions of the consumers of events: shard (4), 0xff (16 times), consumer (4). The
 //! value is a `KeptPosition`.
