@@ -26,6 +26,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::Opaque;
 use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, StartError, StatusSource};
@@ -72,20 +73,20 @@ pub struct Cluster {
     pub store: Arc<dyn Store>,
     pub journal: Arc<dyn Store>,
     pub gossip: Option<Arc<Gossip>>,
-    pub placement_driver: Arc<PlacementDriver>,
-    pub rehome_requests: Arc<RehomeRequests>,
-    pub split_requests: SplitRequests,
-    shared: Arc<Shared>,
+    pub placement_driver: Opaque<Arc<PlacementDriver>>,
+    pub rehome_requests: Opaque<Arc<RehomeRequests>>,
+    pub split_requests: Opaque<SplitRequests>,
+    shared: Opaque<Arc<Shared>>,
     /// Answers the requests that other nodes forward for sessions over plain HTTP.
     http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
-    clock_sync: Arc<ClockSync>,
-    reconciler: Arc<Reconciler>,
+    clock_sync: Opaque<Arc<ClockSync>>,
+    reconciler: Opaque<Arc<Reconciler>>,
     publisher: Arc<Publisher>,
-    status: Arc<StatusReporter>,
+    status: Opaque<Arc<StatusReporter>>,
     /// Receives gossip's state packets from other nodes.
     packets: StatePackets,
     /// [`Cluster::start`] takes this.
-    first: Mutex<Option<FirstTasks>>,
+    first: Opaque<Mutex<Option<FirstTasks>>>,
     failures: Mutex<Option<mpsc::Receiver<String>>>,
     stop: CancellationToken,
     tasks: TaskTracker,

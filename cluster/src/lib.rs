@@ -9,6 +9,7 @@ pub mod health;
 pub mod join;
 pub mod leader;
 pub mod meetings;
+mod opaque;
 pub mod peers;
 pub mod presence;
 pub mod purges;
@@ -23,3 +24,4 @@ mod view;
 pub mod write;
 
 pub use cluster::{Cluster, Figures};
+pub use opaque::Opaque;

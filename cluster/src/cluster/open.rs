@@ -12,6 +12,7 @@ use tokio_util::task::TaskTracker;
 
 use super::status::StatusReporter;
 use super::{Cluster, FirstTasks, outside_ledger};
+use crate::Opaque;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::cluster_port::{NodePort, NodePortParts};
 use crate::deps::{Parts, StartError, StatusSource};
@@ -102,20 +103,20 @@ impl Cluster {
             purges: Arc::clone(&shared.purges),
             absent,
             gossip,
-            placement_driver,
-            rehome_requests,
-            split_requests: SplitRequests {
+            placement_driver: Opaque::new(placement_driver),
+            rehome_requests: Opaque::new(rehome_requests),
+            split_requests: Opaque::new(SplitRequests {
                 shared: Arc::clone(&shared),
-            },
-            shared,
+            }),
+            shared: Opaque::new(shared),
             http_sessions: Arc::default(),
-            clock_sync,
+            clock_sync: Opaque::new(clock_sync),
             tasks: reconciler.tasks.clone(),
-            reconciler,
+            reconciler: Opaque::new(reconciler),
             publisher,
-            status,
+            status: Opaque::new(status),
             packets,
-            first: Mutex::new(Some(first)),
+            first: Opaque::new(Mutex::new(Some(first))),
             failures: Mutex::new(Some(failures)),
             stop,
         }))

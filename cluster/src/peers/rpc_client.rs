@@ -24,6 +24,7 @@ use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard, mpsc, oneshot};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::Opaque;
 use crate::peers::compression::packed;
 use crate::peers::dialer::{REDIAL_PAUSE, unreachable};
 use crate::peers::path::{Path, PathFinder};
@@ -72,9 +73,9 @@ type Slot = Arc<AsyncMutex<Peer>>;
 pub struct RpcClient {
     me: NodeId,
     region: String,
-    ways: Arc<PathFinder>,
+    ways: Opaque<Arc<PathFinder>>,
     view: Arc<ClusterView>,
-    peers: Mutex<BTreeMap<NodeId, Slot>>,
+    peers: Opaque<Mutex<BTreeMap<NodeId, Slot>>>,
 }
 
 impl RpcClient {
@@ -83,9 +84,9 @@ impl RpcClient {
         Self {
             me,
             region,
-            ways: Arc::new(PathFinder::new(me, dial, Arc::clone(&view))),
+            ways: Opaque::new(Arc::new(PathFinder::new(me, dial, Arc::clone(&view)))),
             view,
-            peers: Mutex::new(BTreeMap::new()),
+            peers: Opaque::default(),
         }
     }
 

@@ -23,6 +23,7 @@ use prost::Message;
 use tokio::time::{sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
+use crate::Opaque;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
@@ -61,7 +62,7 @@ pub struct MetaShard {
     me: NodeId,
     view: Arc<ClusterView>,
     store: Arc<dyn Store>,
-    replica: RwLock<Option<MetaReplica>>,
+    replica: Opaque<RwLock<Option<MetaReplica>>>,
 }
 
 impl MetaShard {
@@ -71,7 +72,7 @@ impl MetaShard {
             me,
             view,
             store,
-            replica: RwLock::default(),
+            replica: Opaque::default(),
         }
     }
 

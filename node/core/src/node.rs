@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
+use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_edge::{Auth, Edge, EdgeOptions, PageTokenKey};
 use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
@@ -51,9 +51,9 @@ pub struct Removed;
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
-    pub cluster: Arc<Cluster>,
+    pub cluster: Opaque<Arc<Cluster>>,
     /// Serves the clients that are connected to this node.
-    pub edge: Arc<Edge>,
+    pub edge: Opaque<Arc<Edge>>,
     /// Keeps uploaded files, and the secrets of the keys in their addresses.
     pub media: Option<(Arc<Media>, AddressSecrets)>,
     /// Finds messages.
@@ -61,7 +61,7 @@ pub struct Node {
     /// Sends push notifications.
     pub push: Option<Arc<Push>>,
     /// Applies word lists and the check.
-    pub moderation: Arc<Moderation>,
+    pub moderation: Opaque<Arc<Moderation>>,
     _clean_media: Option<AbortOnDropHandle<()>>,
     _push: Option<AbortOnDropHandle<()>>,
     listeners: Vec<Arc<dyn Listener>>,
@@ -117,14 +117,14 @@ impl Node {
         let node = Arc::new(Self {
             _push: push.as_ref().map(|push| push.run(&cluster.consumers)),
             push,
-            cluster,
-            edge,
+            cluster: Opaque::new(cluster),
+            edge: Opaque::new(edge),
             _clean_media: media
                 .as_ref()
                 .map(|(media, _)| media.keep_clean(purge_every)),
             media,
             search,
-            moderation,
+            moderation: Opaque::new(moderation),
             listeners: parts.listeners,
             removed: CancellationToken::new(),
             stop: CancellationToken::new(),

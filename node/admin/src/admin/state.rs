@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use folkmoot_cluster::Opaque;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::config::Config;
 use folkmoot_wire::{Code, Fault};
@@ -17,7 +18,7 @@ use super::pending_laptops::PendingLaptops;
 /// The state that the handlers share.
 pub struct Admin {
     /// The node.
-    pub running: Arc<Running>,
+    pub running: Opaque<Arc<Running>>,
     pub(super) config: Config,
     pub(super) doctor_turn: tokio::sync::Mutex<()>,
     /// `None`: the admin port demands no key.
@@ -34,7 +35,7 @@ impl Admin {
     pub fn of(config: &Config, running: &Arc<Running>) -> anyhow::Result<Arc<Self>> {
         crate::doctor::answer_probes(&running.node.cluster);
         Ok(Arc::new(Self {
-            running: Arc::clone(running),
+            running: Opaque::new(Arc::clone(running)),
             config: config.clone(),
             doctor_turn: tokio::sync::Mutex::default(),
             login: Login::of(config, running.identity.kind)?,
