@@ -14,5 +14,6 @@ pub mod health;
 pub mod http;
 pub mod metrics;
 pub mod report;
+mod routing;
 mod survey;
 mod words;

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use axum::handler::Handler;
 use axum::http::Method;
-use axum::routing::{MethodRouter, get, post};
+use axum::routing::MethodRouter;
 
 use super::state::Admin;
 use crate::access::Right;
+use crate::routing::{get, post};
 
 /// Size of the largest body of most routes, in bytes.
 const BODY_MAX: usize = 64 * 1024;
@@ -42,15 +43,15 @@ pub(super) struct Route {
 }
 
 impl Route {
-    /// A `GET` request without an entry in the audit log.
-    pub(super) fn read<H: Handler<T, Arc<Admin>>, T: 'static>(
+    fn new(
+        method: Method,
         path: &'static str,
         right: Right,
         summary: &'static str,
-        handler: H,
+        handler: MethodRouter<Arc<Admin>>,
     ) -> Self {
         let rule = Rule {
-            method: Method::GET,
+            method,
             path,
             right,
             action: None,
@@ -62,8 +63,17 @@ impl Route {
             takes_file: false,
             body_max: BODY_MAX,
         };
-        let handler = get(handler);
         Self { rule, handler }
+    }
+
+    /// A `GET` request without an entry in the audit log.
+    pub(super) fn read<H: Handler<T, Arc<Admin>>, T: 'static>(
+        path: &'static str,
+        right: Right,
+        summary: &'static str,
+        handler: H,
+    ) -> Self {
+        Self::new(Method::GET, path, right, summary, get(handler))
     }
 
     /// A `GET` request with entries in the audit log.
@@ -99,10 +109,7 @@ impl Route {
         summary: &'static str,
         handler: H,
     ) -> Self {
-        let mut route = Self::read(path, right, summary, handler.clone());
-        route.rule.method = Method::POST;
-        route.handler = post(handler);
-        route
+        Self::new(Method::POST, path, right, summary, post(handler))
     }
 
     /// Names the parameters of the query.

@@ -7,7 +7,6 @@ use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use axum::{Json, Router};
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
@@ -25,6 +24,7 @@ use super::accounts::{
     Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed, signed_in,
 };
 use crate::access::{change, check_upgraded, set_role};
+use crate::routing::{get, post};
 
 /// Largest request, in bytes: two passwords, in which JSON may escape every character.
 const REQUEST_MAX: usize = 16 * 1024;

@@ -8,7 +8,6 @@ use axum::Router;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use folkmoot_sign_in::{Proof, PublicUrl, Refusal, Signed};
 use folkmoot_wire::proto::Passkey;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -17,6 +16,7 @@ use serde_json::{Value, json};
 
 use super::App;
 use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
+use crate::routing::{get, post};
 
 /// Largest request, in bytes. Some devices send certificates although nobody asks for them.
 const REQUEST_MAX: usize = 32 * 1024;

@@ -8,7 +8,6 @@ use axum::extract::rejection::{FormRejection, QueryRejection};
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
-use axum::routing::{get, post};
 use axum::{Form, Json, Router};
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
@@ -24,6 +23,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
+use crate::routing::{get, post};
 
 /// Largest request, in bytes. Some providers have codes of several kilobytes.
 const REQUEST_MAX: usize = 32 * 1024;

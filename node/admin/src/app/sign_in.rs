@@ -9,7 +9,6 @@ use axum::extract::rejection::JsonRejection;
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use axum::{Json, Router};
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_edge::{Grant, SigningKey, issue};
@@ -20,6 +19,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{App, Reach};
+use crate::routing::{get, post};
 
 /// How long a token is valid. The app fetches a new one in time.
 const TOKEN_LIFE_MS: u64 = 24 * 3_600_000;
