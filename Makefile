@@ -1,6 +1,6 @@
 # make demo         three regions on this machine, a real log, a page to look at
 # make check        for each commit: checks what differs from main, in minutes; BASE=HEAD~3 from another commit
-# make test         everything that continuous integration runs
+# make test         everything that continuous integration runs; FULL_SIZE=1 adds the long variations
 # make test-all     for a release: also full sizes, swapped browsers, a real Kafka broker, bench, phones, monitoring, upgrade and the packages
 # make sim          the simulator over SEEDS=20 seeds, beginning FROM=0; SIM='--json' and more
 # make sim-mutants  removes one safeguard at a time and shows that the simulator notices
@@ -28,6 +28,9 @@ SHELL := /bin/bash
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-nginx deps-brokers deps-build
 MAKEFLAGS += --no-print-directory
 .NOTPARALLEL:
+
+# All builds with the profile of the tests use it, and so share their crates.
+TEST_CARGO = scripts/for-tests.sh cargo
 
 help:
 	@sed -n 's/^# \(make .*\)/\1/p' Makefile
@@ -82,7 +85,7 @@ sim-mutants: deps
 
 # In its own network namespaces: as root, or where users may create them.
 chaos: deps deps-chaos
-	cargo build --locked --quiet --bin folkmoot-chaos --bin folkmoot-under-test
+	$(TEST_CARGO) build --locked --quiet --bin folkmoot-chaos --bin folkmoot-under-test
 	"$$(scripts/target-dir.sh)/debug/folkmoot-chaos" $(CHAOS)
 
 # Installs the receivers first: chaos cannot reach the network.
@@ -98,7 +101,7 @@ BENCH = --package folkmoot-bench --package folkmoot-tests
 
 bench: deps deps-node
 	cargo clippy --locked $(BENCH) --all-targets -- -D warnings
-	cargo build --locked --quiet --bin folkmoot
+	$(TEST_CARGO) build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
 
 # Runs commands until one fails, and prints their times. One with & runs beside the next.
@@ -107,13 +110,17 @@ PHASES = node scripts/retry/suites.mjs
 check: deps deps-node
 	@scripts/check.sh $(BASE)
 
-# Missing tools are reported first, not after the long builds. Clippy takes the time in which the
-# tests wait for their nodes; it comes last in its phase, because it locks the build folder.
-# The web checks take the core that is idle while all crates wait for one.
+# Missing tools are reported first, not after the long builds. The minutes are shares of the budget: a
+# run from nothing on two cores. No two phases that run together use Cargo's build folder, which it locks.
 test: deps-build deps-node
-	@$(PHASES) 'make deps-web deps-chaos deps-acme' 'make deps-nextest deps-prometheus deps-nginx deps-brokers deps-npm &' 'make deps' \
-		'make lint-scripts &' 'make fmt tidy deny' 'nice -n 19 make audit web-checks &' 'scripts/rust-tests.sh --no-run' \
-		'nice -n 19 make script-tests clippy &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
+	@$(PHASES) \
+		'1.5 min: make deps-web deps-chaos deps-acme' \
+		'make deps-nextest deps-prometheus deps-nginx deps-brokers deps-npm &' '8.5 min: make deps' \
+		'make lint-scripts &' '1 min: make fmt tidy deny' \
+		'nice -n 19 make audit web-checks &' '25 min: scripts/compile-tests.sh' \
+		'nice -n 19 make script-tests &' '12 min: scripts/rust-tests.sh' \
+		'2.5 min: make sdk-tests' \
+		'9.5 min: make browser-tests'
 
 test-all:
 	@FULL_SIZE=1 BROWSERS=both OWNER_STEPS=1 KAFKA=tansu $(MAKE) test
@@ -163,12 +170,13 @@ fmt:
 lint: tidy lint-scripts clippy
 
 tidy:
-	cargo xtask tidy
+	$(TEST_CARGO) xtask tidy
 
 # TypeScript, JavaScript and Python.
 lint-scripts: deps-node
 	@scripts/lint/run.sh
 
+# For `make check`, which compiles only some crates. `make test` lints while it compiles.
 clippy: deps
 	cargo clippy --locked $(CLIPPY) --all-targets -- -D warnings
 
@@ -182,7 +190,7 @@ deny:
 audit:
 	@scripts/audit.sh $(DENY)
 
-rust-tests: deps deps-node deps-chaos deps-brokers deps-acme deps-prometheus deps-nginx
+rust-tests: deps deps-npm deps-chaos deps-brokers deps-acme deps-prometheus deps-nginx
 	@$(PHASES) scripts/rust-tests.sh
 
 # These scripts decide whether a run passes, so they have tests too.
@@ -216,4 +224,4 @@ browser-tests: program deps-npm deps-web
 	cd web && npm run test:logic && SCREENSHOTS="$${SCREENSHOTS:-$(CURDIR)/artifacts}" npm run test:browsers
 
 program: deps
-	cargo build --locked --quiet --bin folkmoot
+	$(TEST_CARGO) build --locked --quiet --bin folkmoot

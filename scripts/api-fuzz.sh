@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 schemathesis="$(scripts/ensure-python.sh api 'schemathesis==4.32.5' 'requests==2.34.2')/schemathesis"
-cargo build --locked --quiet --bin folkmoot-under-test
+scripts/for-tests.sh cargo build --locked --quiet --bin folkmoot-under-test
 folkmoot="$(scripts/target-dir.sh)/debug/folkmoot-under-test"
 folder=$(mktemp -d)
 "$folkmoot" start --data "$folder/node" --listen 127.0.0.1:0 --gossip 127.0.0.1:0 --admin 127.0.0.1:0 \

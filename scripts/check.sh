@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # xtask only plans: what it starts would get variables from Cargo that make dependencies compile again.
-plan=$(cargo xtask plan-check "${1:-main}")
+plan=$(scripts/for-tests.sh cargo xtask plan-check "${1:-main}")
 mapfile -t phases < <(grep -v '^#' <<<"$plan")
 status=0
 NEXTEST_NO_TESTS=pass node scripts/retry/suites.mjs "${phases[@]}" || status=$?

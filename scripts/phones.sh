@@ -18,7 +18,7 @@ PACKAGES=(--package folkmoot-ffi --package folkmoot-tests)
 
 need_node() {
     if [ -z "${FOLKMOOT:-}" ]; then
-        cargo build --locked --quiet --bin folkmoot-under-test
+        scripts/for-tests.sh cargo build --locked --quiet --bin folkmoot-under-test
         export FOLKMOOT
         FOLKMOOT="$(scripts/target-dir.sh)/debug/folkmoot-under-test"
     fi
@@ -26,7 +26,7 @@ need_node() {
 
 need_library() {
     if [ -z "${FOLKMOOT_FFI:-}" ]; then
-        cargo build --locked --quiet "${PACKAGES[@]}" --lib
+        scripts/for-tests.sh cargo build --locked --quiet "${PACKAGES[@]}" --lib
         export FOLKMOOT_FFI
         FOLKMOOT_FFI="$(scripts/target-dir.sh)/debug/libfolkmoot_ffi.so"
     fi

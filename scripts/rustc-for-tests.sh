@@ -4,6 +4,8 @@
 # tests that calculate much. The program of the chaos test mostly waits for its nodes.
 case "${CARGO_CRATE_NAME:-} $* " in
     "folkmoot_crdt "* | "folkmoot_replication "* | "folkmoot_storage "* | "folkmoot_gossip "*) ;;
-    *" --test "* | "folkmoot_chaos "*) exec "$@" -C opt-level=0 -C debuginfo=line-tables-only -C strip=none ;;
+    # These tests often fail in a function that many share, so their backtraces have line numbers.
+    "processes "* | "folkmoot_chaos "*) exec "$@" -C opt-level=0 -C debuginfo=line-tables-only -C strip=none ;;
+    *" --test "*) exec "$@" -C opt-level=0 ;;
 esac
 exec "$@"

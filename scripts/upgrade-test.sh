@@ -21,7 +21,7 @@ if [ ! -x "$released/folkmoot" ]; then
     mv "$sources/target/debug/folkmoot" "$released/folkmoot"
     rm -rf "$sources"
 fi
-cargo build --locked --quiet --bin folkmoot --bin folkmoot-chaos
+scripts/for-tests.sh cargo build --locked --quiet --bin folkmoot --bin folkmoot-chaos
 if [ $# -eq 0 ]; then
     set -- --seconds 60
 fi

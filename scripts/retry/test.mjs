@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
+import { budgetLine } from "./budget.mjs";
 import { MAX_FAILURES, temporaryFolder } from "./second_run.mjs";
 
 const script = (name) => fileURLToPath(new URL(name, import.meta.url));
@@ -17,7 +18,7 @@ function run(name, args, files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text, { mode: 0o755 });
   }
-  const { FAILED_UNDER_LOAD, TEST_TIMES, NODE_TEST_CONTEXT, ...inherited } = process.env;
+  const { FAILED_UNDER_LOAD, TEST_TIMES, NODE_TEST_CONTEXT, FULL_SIZE, ...inherited } = process.env;
   const env = { ...inherited, CARGO_TARGET_DIR: join(folder, "target") };
   const { status, stdout, stderr } = spawnSync(process.execPath, [script(name), ...args], { cwd: folder, env, encoding: "utf8" });
   const runs = readFileSync(join(folder, "runs"), "utf8").split("\n").filter(Boolean).sort();
@@ -136,4 +137,17 @@ test("a phase that runs beside the next one can fail the run", () => {
   const { passed, runs, output } = run("suites.mjs", phases, {});
   assert.deepEqual([passed, runs], [false, []]);
   assert.match(output, /false &\n42\n[^]*false & failed/);
+});
+
+test("the last line compares a run with the sum of its shares, and does not fail it", () => {
+  const { passed, output } = run("suites.mjs", ["0 min: true", "1000 min: echo", "true &", "0.5 min: :"], {});
+  assert.ok(passed, output);
+  assert.match(output, /\n[\d.]+ minutes, within the budget of 1000\.5\. Above its share: `true` \([\d.]+ of 0\).*\n$/);
+  assert.doesNotMatch(run("suites.mjs", ["true"], {}).output, /budget/);
+});
+
+test("a run above its budget names only the phases above their shares", () => {
+  const phases = [{ name: "a", seconds: 150, share: 2 }, { name: "b &", seconds: 150 }, { name: "c", seconds: 60, share: 1 }];
+  assert.equal(budgetLine(phases, 210, 3), "3.5 minutes, ABOVE the budget of 3. Above its share: `a` (2.5 of 2).");
+  assert.equal(budgetLine(phases.slice(1), 60, 3), "1.0 minutes, within the budget of 3. No phase is above its share.");
 });
