@@ -263,14 +263,14 @@ fn the_owner_decides_who_starts_calls() {
     assert!(matches!(ring(&mut home, user(1)), Got::Seq(_)));
     assert_eq!(answer(&mut home, 2, 7, true, true), Got::Done);
 
-    let mut released = new_home(version::APPLY_LAST_RELEASE);
-    let too_early = set_callers(&mut released, 1, Callers::Nobody);
+    let mut older = new_home(version::APPLY_CALLS - 1);
+    let too_early = set_callers(&mut older, 1, Callers::Nobody);
     assert_eq!(too_early, Got::No(Code::Invalid));
 }
 
 #[test]
-fn the_released_rules_refuse_a_call() {
-    let mut home = new_home(version::APPLY_LAST_RELEASE);
+fn older_rules_refuse_a_call() {
+    let mut home = new_home(version::APPLY_CALLS - 1);
     assert_eq!(ring(&mut home, user(2)), Got::No(Code::Invalid));
 }
 

@@ -426,14 +426,14 @@ fn an_erasure_ends_the_leaves_and_spares_the_rekeys() {
     assert_eq!(chat.say(1, 2), REKEY_FIRST);
 }
 
-/// The voters of the last release know none of this, and all voters must write the same.
+/// The voters of an older build know none of this, and all voters must write the same.
 #[test]
 fn a_shard_with_older_rules_answers_like_an_older_build() {
     let mut chat = Chat {
         home: Home::new(),
         id: group(1),
     };
-    chat.home.raise(version::APPLY_LAST_RELEASE);
+    chat.home.raise(version::APPLY_ENCRYPTION - 1);
     chat.home.open_group(chat.id, user(1), &[]);
     deliver(&mut chat.home, None);
     assert_eq!(

@@ -69,8 +69,8 @@ fn the_row_of_a_file_outlasts_the_recall_for_a_day() {
 }
 
 #[test]
-fn the_released_rules_write_no_row() {
-    let mut home = new_home(version::APPLY_LAST_RELEASE);
+fn older_rules_write_no_row() {
+    let mut home = new_home(version::APPLY_MODERATION - 1);
     assert_eq!(send(&mut home, 1), Got::Seq(2));
     assert!(noted(&home, 1, home.ms).is_empty());
 }

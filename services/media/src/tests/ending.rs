@@ -206,7 +206,7 @@ async fn the_end_of_other_messages_leaves_an_unsent_file_readable() {
 }
 
 #[tokio::test]
-async fn under_released_rules_a_file_that_may_have_been_removed_is_refused_but_kept() {
+async fn under_older_rules_a_file_that_may_have_been_removed_is_refused_but_kept() {
     let node = Node::start();
     let recalled = node.upload_under(0, 1).await;
     let sent = node.upload_under(0, 2).await;
@@ -223,7 +223,7 @@ async fn under_released_rules_a_file_that_may_have_been_removed_is_refused_but_k
     assert_eq!(node.read(recalled).await, Ok(()));
 
     node.state().silent.clear();
-    let expired = node.upload_under(version::APPLY_LAST_RELEASE, 3).await;
+    let expired = node.upload_under(version::APPLY_MODERATION - 1, 3).await;
     let seq = node.post_unnoticed(expired);
     node.state().rows.clear();
     node.state().floor = seq;
@@ -231,7 +231,7 @@ async fn under_released_rules_a_file_that_may_have_been_removed_is_refused_but_k
 }
 
 #[tokio::test]
-async fn a_file_ends_with_its_message_after_a_move_to_a_shard_with_released_rules() {
+async fn a_file_ends_with_its_message_after_a_move_to_a_shard_with_older_rules() {
     let node = Node::start();
     let (recalled, sent) = (node.upload(1).await, node.upload(2).await);
     node.state().generation = 1;
@@ -304,10 +304,10 @@ async fn an_upload_that_outlasts_its_end_does_not_replace_the_record() {
 }
 
 #[tokio::test]
-async fn under_released_rules_the_recall_of_a_text_leaves_an_unsent_file_readable() {
+async fn under_older_rules_the_recall_of_a_text_leaves_an_unsent_file_readable() {
     let node = Node::start();
     node.recall(node.post(node.upload(1).await).await);
-    let draft = node.upload_under(version::APPLY_LAST_RELEASE, 2).await;
+    let draft = node.upload_under(version::APPLY_MODERATION - 1, 2).await;
     let without_holds = node.upload_under(0, 3).await;
     node.recall(node.post_texts(1));
     assert_eq!(node.read(without_holds).await, Err(Code::NotFound));
