@@ -1,12 +1,13 @@
 //! Data and programs of released versions work with this version.
 
+mod expiring;
+mod of_351b374;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{SystemTime, UNIX_EPOCH};
 
-use folkmoot_tests::chaos::enclosure::faketime;
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -14,6 +15,7 @@ use tempfile::TempDir;
 use super::api::answer;
 use super::node::{Node, Running, command, json, until};
 use super::people::runtime;
+use expiring::Expiring;
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
 
@@ -75,7 +77,10 @@ fn start_regions(folder: &Path, first_port: u16) -> Vec<Node> {
         Node::spawn_at(ports(port), command(), &folder.join(region), &flags, &[])
     };
     let first_ports = (first_port..).step_by(10);
-    let nodes: Vec<Node> = REGIONS.into_iter().zip(first_ports).map(start).collect();
+    wait_until_ready(REGIONS.into_iter().zip(first_ports).map(start).collect())
+}
+
+fn wait_until_ready(nodes: Vec<Node>) -> Vec<Node> {
     for node in &nodes {
         until("a node that is ready", || node.at.ready().then_some(()));
     }
@@ -84,61 +89,21 @@ fn start_regions(folder: &Path, first_port: u16) -> Vec<Node> {
 
 /// The unpacked data of 87febcc, and what that version showed.
 struct Of87febcc {
-    folder: TempDir,
+    data: Expiring,
     given: Value,
     shown: BTreeMap<String, Value>,
-    /// Seconds from the real clock to that of the nodes.
-    offset: i128,
 }
 
 impl Of87febcc {
-    const URL: &str = "http://localhost:28503";
-    /// Two hours after the data was made, in seconds since 1970.
-    const CLOCK: i128 = 1_755_007_200;
-
     fn unpack() -> Self {
         let release = released("87febcc");
         let shown = read(&release.join("shown.jsonl"));
         let pair = |line| serde_json::from_str::<(String, Value)>(line).expect("JSON");
-        let now = SystemTime::now().duration_since(UNIX_EPOCH);
         Self {
-            folder: unpack(&release.join("three-regions.tar.gz")),
+            data: Expiring::unpack("87febcc", 28500),
             given: serde_json::from_str(&read(&release.join("given.json"))).expect("JSON"),
             shown: shown.lines().map(pair).collect(),
-            offset: Self::CLOCK - i128::from(now.expect("a clock").as_secs()),
         }
-    }
-
-    fn command(&self) -> Command {
-        let mut command = command();
-        command
-            // The nodes continue the backup in their working folder.
-            .current_dir(self.folder.path())
-            .env("LD_PRELOAD", faketime().expect("libfaketime"))
-            .env("FAKETIME", format!("{:+}", self.offset))
-            .env("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-            .env("NO_FAKE_STAT", "1");
-        command
-    }
-
-    fn start(&self, name: &str, first_port: u16, flag: &str) -> Node {
-        let url = format!("--url={}", Self::URL);
-        let http = format!("--local-http=127.0.0.1:{}", first_port + 3);
-        let flags = [
-            flag,
-            &url,
-            &http,
-            "--swim=lan",
-            "--acme=off",
-            "--link-previews=off",
-        ];
-        let data = self.folder.path().join(name);
-        let node = Node::spawn_at(ports(first_port), self.command(), &data, &flags, &[]);
-        // Some versions of libfaketime leave these behind when their process is killed.
-        for name in ["faketime_shm", "sem.faketime_sem"] {
-            let _ = fs::remove_file(format!("/dev/shm/{name}_{}", node.at.pid));
-        }
-        node
     }
 
     /// Waits until `look` finds what that version showed.
@@ -159,7 +124,7 @@ impl Of87febcc {
 
     /// Compares these groups, the accounts, and what operators have set.
     fn compare(&self, node: &Node, groups: &[&str]) {
-        let runtime = runtime();
+        let (runtime, url) = (runtime(), self.data.url());
         let http = reqwest::Client::builder().no_proxy().build();
         let http = http.expect("a client");
         let send = |request: RequestBuilder| match runtime.block_on(answer(request)) {
@@ -171,9 +136,9 @@ impl Of87febcc {
         };
         let get = |key: &str, path: &str| {
             let key = self.given["keys"][key]["key"].as_str().expect("a key");
-            send(http.get(format!("{}{path}", Self::URL)).bearer_auth(key))
+            send(http.get(format!("{url}{path}")).bearer_auth(key))
         };
-        let post = |path: &str, body: Value| http.post(format!("{}{path}", Self::URL)).json(&body);
+        let post = |path: &str, body: Value| http.post(format!("{url}{path}")).json(&body);
 
         for name in groups {
             let id = self.given["groups"][name].as_str().expect("an id");
@@ -225,14 +190,10 @@ fn has_all_of(found: &Value, wanted: &Value) -> bool {
 fn data_of_87febcc_opens_whole_with_the_messages_that_only_a_journal_has() {
     let release = Of87febcc::unpack();
     for region in REGIONS {
-        let verified = verify(&release.folder.path().join(region));
+        let verified = verify(&release.data.path(region));
         assert_eq!(verified["opens"], true, "{region}");
     }
-    let nodes = [("eu", 28500), ("us", 28510), ("ap", 28520)]
-        .map(|(region, port)| release.start(region, port, &format!("--region={region}")));
-    for node in &nodes {
-        until("a node that is ready", || node.at.ready().then_some(()));
-    }
+    let nodes = release.data.start_regions(&[]);
     release.compare(&nodes[0], &["journal", "team", "orders", "short", "held"]);
 }
 
@@ -240,15 +201,15 @@ fn data_of_87febcc_opens_whole_with_the_messages_that_only_a_journal_has() {
 fn the_backup_of_87febcc_restores() {
     let release = Of87febcc::unpack();
     let restored = release
-        .command()
+        .data
+        .folkmoot()
         .args(["--json", "restore", "--key=recovery.txt", "--data=restored"])
-        .arg(release.folder.path().join("backup"))
+        .arg(release.data.path("backup"))
         .output();
     let restored = json(&restored.expect("the command runs"));
     assert_eq!(restored["lost_files"], json!([]));
-    let node = release.start("restored", 28500, "--config=restored/restored.toml");
-    until("a node that is ready", || node.at.ready().then_some(()));
-    release.compare(&node, &["team", "orders", "short", "held"]);
+    let nodes = release.data.start_restored(&[]);
+    release.compare(&nodes[0], &["team", "orders", "short", "held"]);
 }
 
 #[test]
