@@ -4,7 +4,7 @@
 # As root, or where users may create network namespaces. Arguments are for folkmoot-chaos.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-version=${RELEASED:-87febcc}
+version=${RELEASED:-351b374}
 released=$(scripts/tools-dir.sh)/released/$version
 target=$(scripts/target-dir.sh)
 
