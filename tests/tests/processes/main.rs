@@ -90,3 +90,8 @@ mod unused_files;
 mod voters;
 mod weak_networks;
 mod writing;
+
+/// Whether the tests run with their large counts and long waits.
+pub fn full_size() -> bool {
+    std::env::var_os("FULL_SIZE").is_some()
+}

@@ -35,6 +35,13 @@ pub fn photo() -> Vec<u8> {
     bytes
 }
 
+/// Bytes in which nothing repeats.
+pub fn noise(length: usize) -> Vec<u8> {
+    let mut bytes = vec![0; length];
+    blake3::Hasher::new().finalize_xof().fill(&mut bytes);
+    bytes
+}
+
 pub fn has(bytes: &[u8], text: &str) -> bool {
     memchr::memmem::find(bytes, text.as_bytes()).is_some()
 }
@@ -142,9 +149,14 @@ async fn disappears(group: &Group, file: &[u8]) {
 }
 
 #[test]
-fn a_photo_is_seen_in_another_region_and_only_by_members() {
-    let folder = tempfile::tempdir().expect("a folder");
+fn files_cross_regions() {
     let cluster = Cluster::start(&["eu", "us"], &[]);
+    a_photo_is_seen_in_another_region_and_only_by_members(&cluster);
+    an_upload_continues_after_a_break_and_through_another_node(&cluster);
+}
+
+fn a_photo_is_seen_in_another_region_and_only_by_members(cluster: &Cluster) {
+    let folder = tempfile::tempdir().expect("a folder");
     let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
     let (lounge, _) = make_group(eu, "lounge", "eu");
     let (other, _) = make_group(eu, "other", "us");
@@ -155,13 +167,14 @@ fn a_photo_is_seen_in_another_region_and_only_by_members() {
         bob.join("bob").await.expect("the group is open");
         let mut view = bob.view().await.expect("a member");
 
-        let path = file(folder.path(), "beach.jpg", &photo());
+        let photo = photo();
+        let path = file(folder.path(), "beach.jpg", &photo);
         let sent = Arc::new(AtomicU64::new(0));
         let seen = Arc::clone(&sent);
         let upload = Upload::open(&path).await.expect("a file");
         let mut upload = upload.progress(move |bytes, _| seen.store(bytes, Ordering::Relaxed));
         let beach = ann.upload(&mut upload).await.expect("uploaded");
-        assert_eq!(sent.load(Ordering::Relaxed), photo().len() as u64);
+        assert_eq!(sent.load(Ordering::Relaxed), photo.len() as u64);
         assert_eq!((beach.width, beach.height), (800, 1_200), "as it is shown");
         let post = ann.post(Post::text("").attach(beach.clone())).await;
         let seq = post.expect("committed").seq;
@@ -232,11 +245,9 @@ fn a_photo_is_seen_in_another_region_and_only_by_members() {
     });
 }
 
-#[test]
-fn an_upload_continues_after_a_break_and_through_another_node() {
-    let cluster = Cluster::start(&["eu", "us"], &[]);
+fn an_upload_continues_after_a_break_and_through_another_node(cluster: &Cluster) {
     let (_, group) = make_group(&cluster.nodes[0], "lounge", "eu");
-    let bytes: Vec<u8> = (0..3_000_000u32).flat_map(u32::to_le_bytes).collect();
+    let bytes = noise(12_000_000);
     runtime().block_on(async {
         let near = Web::new(&cluster.nodes[0], "ann");
         let far = Web::new(&cluster.nodes[1], "ann");
@@ -345,10 +356,16 @@ fn crc32(bytes: &[u8]) -> u32 {
 type Lie<'a> = (&'a str, &'a str, &'a [u8], &'a str, &'a str, bool);
 
 #[test]
-fn files_that_lie_are_only_downloaded() {
+fn a_node_serves_files_safely_over_http() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &["--media-file-mb", "20"], &[]);
-    let (_, group) = make_group(&node, "lounge", "local");
+    files_that_lie_are_only_downloaded(&node);
+    uploads_and_downloads_follow_tus_and_http(&node);
+    the_end_of_a_users_sessions_ends_only_the_earlier_keys_for_files(&node);
+}
+
+fn files_that_lie_are_only_downloaded(node: &Node) {
+    let (_, group) = make_group(node, "lounge", "local");
     let svg = br#"<svg xmlns="http://www.w3.org/2000/svg"><script>alert(1)</script></svg>"#;
     let html = b"<!DOCTYPE html><script>alert(1)</script>";
     let files: &[Lie] = &[
@@ -403,7 +420,7 @@ fn files_that_lie_are_only_downloaded() {
         ),
     ];
     runtime().block_on(async {
-        let ann = Web::new(&node, "ann");
+        let ann = Web::new(node, "ann");
         for (name, kind, bytes, clean, found, shown) in files {
             let about = ann.upload(&group, bytes, name, kind).await;
             assert_eq!(
@@ -454,19 +471,16 @@ fn files_that_lie_are_only_downloaded() {
     });
 }
 
-#[test]
-fn the_end_of_a_users_sessions_ends_only_the_earlier_keys_for_files() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let (_, group) = make_group(&node, "lounge", "local");
+fn the_end_of_a_users_sessions_ends_only_the_earlier_keys_for_files(node: &Node) {
+    let (_, group) = make_group(node, "lounge", "local");
     runtime().block_on(async {
-        let shop = App::new(&node, "shop", "users");
+        let shop = App::new(node, "shop", "users");
         shop.user("ann", "Ann").await;
-        let ann = Web::new(&node, "ann");
+        let ann = Web::new(node, "ann");
         let about = ann.upload(&group, &huge_png(1), "f.png", "").await;
         let object = about["object"].as_str().expect("an id");
         let new_key = async || loop {
-            let ann = Web::new(&node, "ann");
+            let ann = Web::new(node, "ann");
             match ann.ask(Method::POST, "/key", &[], Vec::new()).await {
                 (StatusCode::OK, _, key) => break String::from_utf8(key).expect("text"),
                 // A token counts seconds, so it can be as old as the end of the sessions.
@@ -486,13 +500,10 @@ fn the_end_of_a_users_sessions_ends_only_the_earlier_keys_for_files() {
     });
 }
 
-#[test]
-fn uploads_and_downloads_follow_tus_and_http() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let (_, group) = make_group(&node, "lounge", "local");
+fn uploads_and_downloads_follow_tus_and_http(node: &Node) {
+    let (_, group) = make_group(node, "lounge", "local");
     runtime().block_on(async {
-        let ann = Web::new(&node, "ann");
+        let ann = Web::new(node, "ann");
         let ask = async |method, path: &str, headers: &[(&str, &str)]| {
             ann.ask(method, path, headers, Vec::new()).await
         };

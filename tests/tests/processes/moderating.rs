@@ -33,12 +33,17 @@ async fn closed_group(ann: &Client, bob: &Client) -> (Group, Group) {
 }
 
 #[test]
-fn moderators_add_mute_slow_down_and_remove_members() {
+fn moderators_act_and_views_show_it() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &[], &[]);
+    moderators_add_mute_slow_down_and_remove_members(&node);
+    a_view_shows_edits_and_recalls_in_place(&node);
+}
+
+fn moderators_add_mute_slow_down_and_remove_members(node: &Node) {
     runtime().block_on(async {
-        let ann = connect(&node, "ann", Carrier::Quic).await;
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let bob = connect(node, "bob", Carrier::WebSocket).await;
         let (anns, bobs) = closed_group(&ann, &bob).await;
         let said = bobs.send("helo").await.expect("a member speaks");
         bobs.edit(said.seq, "hello").await.expect("one's own");
@@ -94,13 +99,10 @@ async fn next(view: &mut View) -> Option<Change> {
     }
 }
 
-#[test]
-fn a_view_shows_edits_and_recalls_in_place() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
+fn a_view_shows_edits_and_recalls_in_place(node: &Node) {
     runtime().block_on(async {
-        let ann = connect(&node, "ann", Carrier::Quic).await;
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let bob = connect(node, "bob", Carrier::WebSocket).await;
         let (anns, bobs) = closed_group(&ann, &bob).await;
         let first = anns.send("helo").await.expect("said").seq;
         for n in 0..60 {

@@ -12,6 +12,7 @@ use folkmoot_demo::ports;
 use folkmoot_demo::supervisor::Process;
 use serde_json::Value;
 
+use super::full_size;
 use super::http_server::serve;
 use super::node::{Cluster, Node, Running, command, until};
 use super::people::{connect, make_group, runtime};
@@ -241,7 +242,8 @@ fn pods_join_with_one_secret_and_an_empty_founder_creates_no_second_cluster() {
     assert!(refusal("chat-3", "short").contains("at least 32 characters"));
 }
 
-/// A Prometheus with our rules. Dropping it ends the process.
+/// A Prometheus with our rules. Their alerts wait a whole minute only at full size. Dropping it ends
+/// the process.
 struct Prometheus {
     _process: Process,
     /// Only its address for HTTP is set.
@@ -251,9 +253,14 @@ struct Prometheus {
 impl Prometheus {
     fn watch(cluster: &Cluster, folder: &Path) -> Self {
         let targets: Vec<&String> = cluster.nodes.iter().map(|node| &node.at.admin).collect();
+        let mut rules = read("deploy/monitoring/alerts.yml");
+        if !full_size() {
+            rules = rules.replace("for: 1m\n", "for: 2s\n");
+        }
+        fs::write(folder.join("alerts.yml"), rules).expect("written");
         let config = serde_json::json!({
             "global": { "scrape_interval": "1s", "evaluation_interval": "1s" },
-            "rule_files": [in_repository("deploy/monitoring/alerts.yml")],
+            "rule_files": ["alerts.yml"],
             "scrape_configs": [{ "job_name": "folkmoot", "static_configs": [{ "targets": targets }] }],
         });
         fs::write(folder.join("prometheus.yml"), config.to_string()).expect("written");
@@ -309,12 +316,15 @@ fn prometheus_answers_each_panel_and_raises_an_alert_for_a_stopped_node() {
     }
 
     assert!(cluster.nodes[2].stop().success());
-    let named = |name: &str| {
-        let mut alerts = prometheus.firing().into_iter();
-        alerts.find(|alert| alert["labels"]["alertname"] == name)
+    let named = |name: &'static str| {
+        let alerts = prometheus.firing().into_iter();
+        alerts.filter(move |alert| alert["labels"]["alertname"] == name)
     };
-    let alert = until("an alert", || named("FolkmootNodeDown"));
-    assert_eq!(alert["labels"]["instance"], *cluster.nodes[2].at.admin);
+    // A busy machine can make other nodes miss some scrapes.
+    let alert = until("an alert for the stopped node alone", || {
+        let [alert]: [Value; 1] = Vec::from_iter(named("FolkmootNodeDown")).try_into().ok()?;
+        (alert["labels"]["instance"] == *cluster.nodes[2].at.admin).then_some(alert)
+    });
     let link = alert["annotations"]["runbook_url"]
         .as_str()
         .expect("a link");
@@ -323,6 +333,6 @@ fn prometheus_answers_each_panel_and_raises_an_alert_for_a_stopped_node() {
         "{link}"
     );
     until("the alert of the other nodes", || {
-        named("FolkmootNodeUnreachable")
+        named("FolkmootNodeUnreachable").next()
     });
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::node::{Node, command, json, until};
 
 #[test]
-fn a_killed_node_keeps_committed_messages() {
+fn a_killed_node_keeps_committed_messages_and_a_stopped_one_removes_its_running_file() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut node = Node::start(&folder.path().join("node"), &[], &[]);
     let made = node.json(&["group", "create", "lounge"]);
@@ -25,13 +25,7 @@ fn a_killed_node_keeps_committed_messages() {
     let line: Value = serde_json::from_str(&node.offline(&group)).expect("one line");
     assert_eq!(line["kind"], "create");
     assert_eq!(line["chain"], after["chain"]);
-}
 
-#[test]
-fn a_stopped_node_removes_its_running_file() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut node = Node::start(&folder.path().join("node"), &[], &[]);
-    assert!(node.stop().success(), "{}", node.log());
     assert!(!node.data.join("running.json").exists());
     node.again();
     until("the node to be ready", || node.at.ready().then_some(()));
@@ -57,19 +51,22 @@ fn a_port_in_use_is_named() {
 }
 
 #[test]
-fn a_development_cluster_accepts_no_nodes() {
+fn commands_explain_their_refusals_and_protect_the_terminal() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &[], &[]);
+    a_development_cluster_accepts_no_nodes(&node);
+    a_missing_group_is_not_found(&node);
+    control_characters_in_messages_do_not_reach_the_terminal(&node);
+}
+
+fn a_development_cluster_accepts_no_nodes(node: &Node) {
     let refused = node.ask(&["token", "create"]);
     assert!(!refused.status.success());
     let said = String::from_utf8_lossy(&refused.stderr);
     assert!(said.contains("init"), "{said}");
 }
 
-#[test]
-fn a_missing_group_is_not_found() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
+fn a_missing_group_is_not_found(node: &Node) {
     let missing = node.ask(&["group", "show", "g000800000000000000000000"]);
     assert!(!missing.status.success());
     let said = String::from_utf8_lossy(&missing.stderr);
@@ -109,14 +106,11 @@ fn an_interrupted_first_start_continues() {
     until("the node to be ready", || node.at.ready().then_some(()));
 }
 
-#[test]
-fn control_characters_in_messages_do_not_reach_the_terminal() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
+fn control_characters_in_messages_do_not_reach_the_terminal(node: &Node) {
     let made = node.json(&["group", "create", "lounge"]);
     let group = made["group"].as_str().expect("an id");
     super::scripts::run(
-        &node,
+        node,
         &["chat", "lounge", "--user", "ann"],
         "hello\u{1b}[2J\n",
     );

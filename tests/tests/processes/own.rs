@@ -8,7 +8,7 @@ use folkmoot_client::{
 };
 use tokio::time::{sleep, timeout};
 
-use super::node::Cluster;
+use super::node::{Cluster, Node};
 use super::offline::without_a_connection;
 use super::people::{connect, make_group, runtime};
 use super::sdk::builder;
@@ -41,11 +41,17 @@ async fn hide(client: &Client, group: GroupId, seqs: &[u64]) {
 }
 
 #[test]
-fn drafts_and_deleted_messages_follow_the_user() {
+fn what_users_keep_for_themselves_crosses_regions() {
     let cluster = Cluster::start(&["eu", "us"], &[]);
     let [eu, us] = &cluster.nodes[..] else {
         panic!("two nodes");
     };
+    // This step needs a user with only one conversation, so it is the first.
+    drafts_and_deleted_messages_follow_the_user(eu, us);
+    a_private_notice_reaches_one_member(eu, us);
+}
+
+fn drafts_and_deleted_messages_follow_the_user(eu: &Node, us: &Node) {
     let (id, _) = make_group(eu, "lounge", "eu");
     let folder = tempfile::tempdir().expect("a folder");
     let store = folder.path().join("store");
@@ -119,12 +125,7 @@ fn drafts_and_deleted_messages_follow_the_user() {
     });
 }
 
-#[test]
-fn a_private_notice_reaches_one_member() {
-    let cluster = Cluster::start(&["eu", "us"], &[]);
-    let [eu, us] = &cluster.nodes[..] else {
-        panic!("two nodes");
-    };
+fn a_private_notice_reaches_one_member(eu: &Node, us: &Node) {
     runtime().block_on(async {
         let ann = connect(eu, "ann", Carrier::Quic).await;
         let tea = super::sdk::open_group(&ann).await;

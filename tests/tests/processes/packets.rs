@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
+use super::full_size;
 use super::http_server::serve;
 use super::node::{Cluster, Node};
 use super::people::{connect, make_group, runtime};
@@ -20,8 +21,6 @@ use super::sdk::open_group;
 use super::survival::spread;
 use super::tentative::PATIENCE;
 
-/// Users who open one packet at the same moment.
-const CROWD: usize = 300;
 /// `whsec_` and 32 bytes.
 const SECRET: &str = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
 /// The content of a new account in cents.
@@ -136,7 +135,8 @@ fn a_crowd_opens_one_packet_while_the_leader_is_killed() {
     let (ann, seq, crowd) = runtime.block_on(async {
         let ann = connect(&cluster.nodes[1], "ann", Carrier::Quic).await;
         let mut crowd = Vec::new();
-        for number in 0..CROWD {
+        let users = if full_size() { 300 } else { 45 };
+        for number in 0..users {
             let node = &cluster.nodes[number % 3];
             let one = connect(node, &format!("user{number}"), Carrier::WebSocket).await;
             let group = one.group(id);

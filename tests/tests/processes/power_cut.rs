@@ -12,6 +12,7 @@ use folkmoot_wire::proto::Kind;
 use parking_lot::Mutex;
 use tokio::time::timeout;
 
+use super::full_size;
 use super::node::{Cluster, Node, Running, command, until};
 use super::people::{connect, make_group, runtime};
 use super::tentative::PATIENCE;
@@ -22,9 +23,8 @@ const GROUPS: usize = 6;
 const SENDERS: usize = 4;
 /// The power fails only after this many new acknowledgements.
 const MESSAGES: usize = 500;
-/// The load continues this long before each cut. In the longer time, the nodes also do their
-/// periodic work.
-const LOADS: [Duration; 3] = [Duration::ZERO, Duration::from_secs(4), Duration::ZERO];
+/// A load during which the nodes also do their periodic work.
+const LONG_LOAD: Duration = Duration::from_secs(4);
 /// The nodes run this long while no sync ends. A node that answers before its sync does it now.
 const STALL: Duration = Duration::from_millis(300);
 
@@ -163,9 +163,12 @@ async fn places(group: Group) -> BTreeMap<String, u64> {
 
 fn loses_nothing(voters: usize) {
     let mut site = Site::start(voters);
-    for load in LOADS {
-        site.cut_under_load(load);
+    site.cut_under_load(Duration::ZERO);
+    if full_size() {
+        site.cut_under_load(LONG_LOAD);
     }
+    // This cut hits nodes that have recovered from one.
+    site.cut_under_load(Duration::ZERO);
     let lost = site.lost();
     assert!(
         lost.is_empty(),

@@ -1,37 +1,19 @@
 //! The text of a recalled message leaves the disks of all nodes.
 
-use std::fs;
 use std::path::Path;
 
 use folkmoot_client::Carrier;
 
 use super::node::{Cluster, until};
 use super::people::{connect, make_group, runtime};
+use super::traces::found_in;
 
 /// Nothing in it repeats, so compression leaves it as it is.
 const SECRET: &str = "q7Zt0vXkB3mWc9RfLs5HyPd1GnJ8aUe6";
-/// A part that no other text contains.
-const PART: usize = 12;
 
 /// Whether a file in this folder has a part of a secret.
 pub fn is_on_disk(folder: &Path, secret: &str) -> bool {
-    let parts = [&secret[..PART], &secret[secret.len() - PART..]];
-    let Ok(items) = fs::read_dir(folder) else {
-        return false;
-    };
-    items.flatten().any(|item| {
-        let path = item.path();
-        match path.is_dir() {
-            true => is_on_disk(&path, secret),
-            // RocksDB may have deleted the file.
-            false => {
-                let content = fs::read(&path).unwrap_or_default();
-                // Much faster than a search by windows in a build without optimisation.
-                let content = String::from_utf8_lossy(&content);
-                parts.iter().any(|part| content.contains(part))
-            }
-        }
-    })
+    !found_in(folder, &[secret]).is_empty()
 }
 
 #[test]

@@ -13,7 +13,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::watch;
 
-use super::media::{Web, has};
+use super::media::{Web, has, noise};
 use super::node::{Cluster, Node, until};
 use super::people::{connect, make_group, runtime};
 
@@ -132,39 +132,39 @@ async fn download(node: &Node, group: folkmoot_client::GroupId, file: &[u8]) -> 
     download.bytes().await.expect("all of it").to_vec()
 }
 
+/// Ann uploads a file in `eu`, and Bob reads it in `us`: from S3 also without her node.
+async fn a_file_is_read_everywhere(folder: &Path, s3: Option<S3>) {
+    let flags = s3.as_ref().map_or_else(Vec::new, |s3| s3.flags(&s3.at));
+    let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
+    let mut cluster = Cluster::start(&["eu", "us"], &flags);
+    let (lounge, _) = make_group(&cluster.nodes[1], "lounge", "us");
+    let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+    let ann = ann.group(lounge);
+    // Large enough for several parts.
+    let bytes = noise(20_000_000);
+    let path = folder.join("numbers");
+    std::fs::write(&path, &bytes).expect("a file");
+    let mut upload = Upload::open(&path).await.expect("a file");
+    let file = ann.upload(&mut upload).await.expect("uploaded");
+    let sent = ann
+        .post(Post::text("all numbers").attach(file.clone()))
+        .await;
+    sent.expect("committed");
+    let node = &cluster.nodes[1];
+    assert!(download(node, lounge, &file.object).await == bytes);
+    if s3.is_some() {
+        cluster.nodes[0].kill();
+        let node = &cluster.nodes[1];
+        assert!(download(node, lounge, &file.object).await == bytes);
+    }
+}
+
 #[test]
-fn files_in_a_folder_and_in_s3_are_read_everywhere() {
+fn files_in_s3_are_read_everywhere() {
+    let folder = tempfile::tempdir().expect("a folder");
     runtime().block_on(async {
-        for in_s3 in [false, true] {
-            let folder = tempfile::tempdir().expect("a folder");
-            let s3 = match in_s3 {
-                true => Some(S3::start(folder.path()).await),
-                false => None,
-            };
-            let flags = s3.as_ref().map_or_else(Vec::new, |s3| s3.flags(&s3.at));
-            let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
-            let mut cluster = Cluster::start(&["eu", "us"], &flags);
-            let (lounge, _) = make_group(&cluster.nodes[1], "lounge", "us");
-            let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
-            let ann = ann.group(lounge);
-            // Large enough for several parts.
-            let bytes: Vec<u8> = (0..5_000_000u32).flat_map(u32::to_be_bytes).collect();
-            let path = folder.path().join("numbers");
-            std::fs::write(&path, &bytes).expect("a file");
-            let mut upload = Upload::open(&path).await.expect("a file");
-            let file = ann.upload(&mut upload).await.expect("uploaded");
-            let sent = ann
-                .post(Post::text("all numbers").attach(file.clone()))
-                .await;
-            sent.expect("committed");
-            let node = &cluster.nodes[1];
-            assert!(download(node, lounge, &file.object).await == bytes);
-            if s3.is_some() {
-                cluster.nodes[0].kill();
-                let node = &cluster.nodes[1];
-                assert!(download(node, lounge, &file.object).await == bytes);
-            }
-        }
+        let s3 = S3::start(folder.path()).await;
+        a_file_is_read_everywhere(folder.path(), Some(s3)).await;
     });
 }
 
@@ -251,7 +251,7 @@ fn a_broken_s3_server_delays_files_and_no_messages() {
         let (lounge, group) = make_group(&node, "lounge", "local");
         let ann = connect(&node, "ann", Carrier::Quic).await.group(lounge);
         let web = Web::new(&node, "ann");
-        let numbers: Vec<u8> = (0..3_000_000u32).flat_map(u32::to_be_bytes).collect();
+        let numbers = noise(12_000_000);
         let slow = web.upload(&group, &numbers, "numbers", "").await;
 
         // The upload succeeds as soon as the server works again.
@@ -294,4 +294,15 @@ fn a_broken_s3_server_delays_files_and_no_messages() {
         assert_eq!(status, StatusCode::OK, "the node has kept the upload");
         assert!(web.get(&object).await.2 == numbers);
     });
+}
+
+mod full_size {
+    use super::*;
+
+    /// `media.rs` has the same with smaller files.
+    #[test]
+    fn files_in_a_folder_are_read_everywhere() {
+        let folder = tempfile::tempdir().expect("a folder");
+        runtime().block_on(a_file_is_read_everywhere(folder.path(), None));
+    }
 }

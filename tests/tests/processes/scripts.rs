@@ -43,12 +43,23 @@ fn said(node: &Node, group: &str) -> Vec<String> {
         .collect()
 }
 
+/// Each step has a group of its own.
 #[test]
-fn a_closed_pipe_ends_a_command_in_silence() {
+fn commands_work_in_scripts_pipes_and_terminals() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
-    for args in [&["group", "ls"][..], &["status"], &["log", "lounge"]] {
+    let mut node = node(&folder);
+    a_closed_pipe_ends_a_command_in_silence(&node);
+    chat_shows_recent_entries_and_its_own_before_it_ends(&node);
+    chat_fails_if_something_was_not_sent(&node);
+    a_long_line_is_sent_whole(&node);
+    a_typed_line_that_the_terminal_cuts_is_not_sent(&node);
+    text_of_other_users_does_not_control_the_terminal(&node);
+    names_work_wherever_ids_do(&mut node);
+}
+
+fn a_closed_pipe_ends_a_command_in_silence(node: &Node) {
+    node.json(&["group", "create", "pipes"]);
+    for args in [&["group", "ls"][..], &["status"], &["log", "pipes"]] {
         let mut child = command()
             .args(["--at-admin", &node.at.admin])
             .args(args)
@@ -93,13 +104,10 @@ fn all_groups_are_listed_and_found_by_name() {
     assert_eq!(said(&node, name), ["hello"]);
 }
 
-#[test]
-fn chat_shows_recent_entries_and_its_own_before_it_ends() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
-    let chat = ["chat", "lounge", "--user", "ann"];
-    let first = run(&node, &chat, "one\n\n/me waves\ntwo");
+fn chat_shows_recent_entries_and_its_own_before_it_ends(node: &Node) {
+    node.json(&["group", "create", "recent"]);
+    let chat = ["chat", "recent", "--user", "ann"];
+    let first = run(node, &chat, "one\n\n/me waves\ntwo");
     assert!(first.status.success(), "{}", text(&first.stderr));
     let shown = text(&first.stdout);
     assert!(
@@ -107,37 +115,34 @@ fn chat_shows_recent_entries_and_its_own_before_it_ends() {
         "{shown}"
     );
     for _ in 0..5 {
-        let recent = run(&node, &[&chat[..], &["--recent", "2"]].concat(), "");
+        let recent = run(node, &[&chat[..], &["--recent", "2"]].concat(), "");
         assert!(recent.status.success());
         let shown = text(&recent.stdout);
         let lines: Vec<&str> = shown.lines().map(|line| &line[8..]).collect();
         assert_eq!(lines, ["* ann waves", "<ann> two"]);
     }
-    let none = run(&node, &[&chat[..], &["--recent", "0"]].concat(), "");
+    let none = run(node, &[&chat[..], &["--recent", "0"]].concat(), "");
     assert_eq!(text(&none.stdout), "");
 }
 
-#[test]
-fn chat_fails_if_something_was_not_sent() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
-    let chat = ["chat", "lounge", "--user", "ann"];
+fn chat_fails_if_something_was_not_sent(node: &Node) {
+    node.json(&["group", "create", "refusals"]);
+    let chat = ["chat", "refusals", "--user", "ann"];
     let long = "x".repeat(70_000);
     for refused in [
         format!("/nick {}", "x".repeat(65)),
         "/slap bob".into(),
         long,
     ] {
-        let output = run(&node, &chat, &format!("before\n{refused}\nafter\n"));
+        let output = run(node, &chat, &format!("before\n{refused}\nafter\n"));
         assert_eq!(output.status.code(), Some(1));
         let why = text(&output.stderr);
         assert!(why.contains("one message was not sent"), "{why}");
     }
-    assert_eq!(said(&node, "lounge"), ["before", "after"].repeat(3));
+    assert_eq!(said(node, "refusals"), ["before", "after"].repeat(3));
     let output = run(
-        &node,
-        &["chat", "lounge", "--user", "bob", "--nick", ""],
+        node,
+        &["chat", "refusals", "--user", "bob", "--nick", ""],
         "",
     );
     assert_eq!(output.status.code(), Some(1));
@@ -145,25 +150,19 @@ fn chat_fails_if_something_was_not_sent() {
     assert!(why.contains("a nick must have 1 to 64 characters"), "{why}");
 }
 
-#[test]
-fn a_long_line_is_sent_whole() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
+fn a_long_line_is_sent_whole(node: &Node) {
+    node.json(&["group", "create", "long"]);
     let long = "0123456789".repeat(1_000);
-    let output = run(&node, &["chat", "lounge", "--user", "ann"], &long);
+    let output = run(node, &["chat", "long", "--user", "ann"], &long);
     assert!(output.status.success(), "{}", text(&output.stderr));
-    assert_eq!(said(&node, "lounge"), [long]);
+    assert_eq!(said(node, "long"), [long]);
 }
 
-#[test]
-fn a_typed_line_that_the_terminal_cuts_is_not_sent() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
+fn a_typed_line_that_the_terminal_cuts_is_not_sent(node: &Node) {
+    node.json(&["group", "create", "typed"]);
     let program = env!("CARGO_BIN_EXE_folkmoot-under-test");
     let chat = format!(
-        "{program} --at-admin {} chat lounge --user ann",
+        "{program} --at-admin {} chat typed --user ann",
         node.at.admin
     );
     // `script` runs the command in a terminal, and types its own input there.
@@ -177,42 +176,36 @@ fn a_typed_line_that_the_terminal_cuts_is_not_sent() {
     let mut keys = terminal.stdin.take().expect("a pipe");
     keys.write_all(b"one\r").expect("typed");
     until("the first line", || {
-        (said(&node, "lounge") == ["one"]).then_some(())
+        (said(node, "typed") == ["one"]).then_some(())
     });
     let long = "0123456789".repeat(500);
     keys.write_all(format!("{long}\r/quit\r").as_bytes())
         .expect("typed");
     assert_eq!(terminal.wait().expect("it ends").code(), Some(1));
-    assert_eq!(said(&node, "lounge"), ["one"]);
+    assert_eq!(said(node, "typed"), ["one"]);
 }
 
-#[test]
-fn text_of_other_users_does_not_control_the_terminal() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = node(&folder);
-    node.json(&["group", "create", "lounge"]);
+fn text_of_other_users_does_not_control_the_terminal(node: &Node) {
+    node.json(&["group", "create", "controls"]);
     let bad = "\u{9b}2J\u{202e}\u{2066}\u{2028}\u{7f}";
     let nick = format!("ann{bad}");
-    let chat = ["chat", "lounge", "--user", "ann", "--nick", &nick];
-    let chat = run(&node, &chat, &format!("hi{bad}\n"));
-    let log = run(&node, &["log", "lounge"], "");
-    let json = node.ask(&["log", "lounge"]);
+    let chat = ["chat", "controls", "--user", "ann", "--nick", &nick];
+    let chat = run(node, &chat, &format!("hi{bad}\n"));
+    let log = run(node, &["log", "controls"], "");
+    let json = node.ask(&["log", "controls"]);
     for output in [&chat, &log, &json] {
         let shown = text(&output.stdout);
         assert!(shown.contains("hi"), "{}", text(&output.stderr));
         assert!(!shown.contains(|c: char| bad.contains(c) && !c.is_ascii_graphic()));
     }
     assert_eq!(
-        said(&node, "lounge"),
+        said(node, "controls"),
         [format!("hi{bad}")],
         "nothing is lost"
     );
 }
 
-#[test]
-fn names_work_wherever_ids_do() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut node = node(&folder);
+fn names_work_wherever_ids_do(node: &mut Node) {
     let made = node.json(&["group", "create", "A\u{30a}sa", "--owner", "ann"]);
     let (name, id) = ("\u{c5}sa", made["group"].as_str().expect("an id"));
     assert_eq!(node.json(&["group", "show", name])["group"], id);

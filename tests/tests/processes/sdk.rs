@@ -1,6 +1,5 @@
 //! The calls of the Rust SDK that no other test here makes, on a real node.
 
-use std::path::Path;
 use std::time::Duration;
 
 use folkmoot_client::proto::{MemberSelf, Role};
@@ -13,10 +12,6 @@ use tokio::time::{sleep, timeout};
 use super::node::Node;
 use super::people::{connect, cursor_of, runtime};
 use super::tentative::PATIENCE;
-
-fn start(folder: &Path) -> Node {
-    Node::start(&folder.join("node"), &[], &[])
-}
 
 /// A group of Ann that everybody can join.
 pub async fn open_group(ann: &Client) -> Group {
@@ -57,14 +52,22 @@ pub fn builder(node: &Node) -> ClientBuilder {
 }
 
 #[test]
-fn groups_and_direct_groups_are_made_and_listed() {
+fn the_calls_for_groups_history_members_and_stores_work() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = start(folder.path());
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    // This step counts all unread messages of Bob, so it is the first.
+    groups_and_direct_groups_are_made_and_listed(&node);
+    history_receipts_and_read_positions(&node);
+    members_are_found_changed_and_removed(&node);
+    a_stored_client_continues_after_a_restart(&node);
+}
+
+fn groups_and_direct_groups_are_made_and_listed(node: &Node) {
     runtime().block_on(async {
-        let ann = builder(&node).device(DeviceId(7)).name("test/1");
+        let ann = builder(node).device(DeviceId(7)).name("test/1");
         let ann = ann.connect().await.expect("a session");
         assert_eq!(ann.device(), DeviceId(7));
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        let bob = connect(node, "bob", Carrier::WebSocket).await;
         let mut news = bob.events();
         let group = open_group(&ann).await;
         let info = group.info().await.expect("a member");
@@ -101,13 +104,10 @@ fn groups_and_direct_groups_are_made_and_listed() {
     });
 }
 
-#[test]
-fn history_receipts_and_read_positions() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = start(folder.path());
+fn history_receipts_and_read_positions(node: &Node) {
     runtime().block_on(async {
-        let ann = connect(&node, "ann", Carrier::Quic).await;
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let bob = connect(node, "bob", Carrier::WebSocket).await;
         let anns = open_group(&ann).await;
         let bobs = bob.group(anns.id());
         bobs.join("Bob").await.expect("the group is open");
@@ -159,13 +159,10 @@ fn history_receipts_and_read_positions() {
     });
 }
 
-#[test]
-fn members_are_found_changed_and_removed() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = start(folder.path());
+fn members_are_found_changed_and_removed(node: &Node) {
     runtime().block_on(async {
-        let ann = connect(&node, "ann", Carrier::Quic).await;
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let bob = connect(node, "bob", Carrier::WebSocket).await;
         let anns = open_group(&ann).await;
         let bobs = bob.group(anns.id());
         bobs.join("Bob").await.expect("the group is open");
@@ -197,13 +194,11 @@ fn members_are_found_changed_and_removed() {
 }
 
 /// An application that restarts: it reads on where it was, as the same device.
-#[test]
-fn a_stored_client_continues_after_a_restart() {
+fn a_stored_client_continues_after_a_restart(node: &Node) {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = start(folder.path());
     let store = || FileStore::new(folder.path().join("client"));
     runtime().block_on(async {
-        let ann = builder(&node).store(store()).connect().await;
+        let ann = builder(node).store(store()).connect().await;
         let ann = ann.expect("a session");
         let (device, group) = (ann.device(), open_group(&ann).await);
         let last = group.send("one").await.expect("committed").seq;
@@ -215,7 +210,7 @@ fn a_stored_client_continues_after_a_restart() {
         assert_eq!(next.text().as_deref(), Some("two"));
         ann.close().await;
 
-        let ann = builder(&node).store(store()).connect().await;
+        let ann = builder(node).store(store()).connect().await;
         let ann = ann.expect("a session");
         assert_eq!(ann.device(), device);
         let mut entries = ann.group(group.id()).entries().await.expect("active");

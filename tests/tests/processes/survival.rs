@@ -106,6 +106,7 @@ fn a_folder_from_before_a_change_of_voters_does_not_lead_alone() {
     let wan = Wan::new(REGIONS.len(), 0.0);
     let flags = ["--shards=1", "--voters=1", "--follow=full"];
     let (mut cluster, _sites) = cluster(&runtime, &wan, &flags);
+    an_impossible_survival_goal_is_refused_with_advice(&cluster.nodes[EU]);
     let (id, group) = make_group(&cluster.nodes[EU], "lounge", "eu");
     let mut bob = runtime.block_on(Person::new(&cluster.nodes[US], "bob", id));
     runtime.block_on(async {
@@ -143,12 +144,7 @@ fn a_folder_from_before_a_change_of_voters_does_not_lead_alone() {
     assert_eq!(said, ["alone", "with others", "at home again"]);
 }
 
-#[test]
-fn an_impossible_survival_goal_is_refused_with_advice() {
-    let runtime = runtime();
-    let wan = Wan::new(REGIONS.len(), 0.0);
-    let (cluster, _sites) = cluster(&runtime, &wan, &["--shards=1", "--voters=1"]);
-    let node = &cluster.nodes[EU];
+fn an_impossible_survival_goal_is_refused_with_advice(node: &Node) {
     let refused = |args: &[&str]| {
         let answer = node.ask(args);
         assert!(!answer.status.success());
