@@ -14,21 +14,27 @@ use serde_json::Value;
 
 /// Maximum time for anything; the tests never check how long it takes.
 const PATIENCE: Duration = Duration::from_secs(120);
-const LOOK: Duration = Duration::from_millis(50);
 
 pub fn command() -> Command {
     Command::new(env!("CARGO_BIN_EXE_folkmoot-under-test"))
 }
 
+/// The pause before the next look. It grows with the time waited, because a look costs up to 30 ms of
+/// a processor that the nodes need.
+pub fn pause(waited: Duration) -> Duration {
+    (waited / 4).clamp(Duration::from_millis(50), Duration::from_millis(400))
+}
+
 /// Waits until `look` returns something.
 pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let end = Instant::now() + PATIENCE;
+    let start = Instant::now();
     loop {
         if let Some(found) = look() {
             return found;
         }
-        assert!(Instant::now() < end, "{what}: not within {PATIENCE:?}");
-        std::thread::sleep(LOOK);
+        let waited = start.elapsed();
+        assert!(waited < PATIENCE, "{what}: not within {PATIENCE:?}");
+        std::thread::sleep(pause(waited));
     }
 }
 

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use folkmoot_client::{Carrier, Client, ClientBuilder, Group, GroupId, UserId};
 use tokio::time::{sleep, timeout};
 
-use super::node::{Node, Running};
+use super::node::{Node, Running, pause};
 use super::tentative::PATIENCE;
 
 /// Maximum number of checks for an expected event, and the time between them. The tests
@@ -37,12 +37,13 @@ pub async fn until<T, F: Future<Output = Option<T>>>(
     what: &str,
     mut attempt: impl FnMut() -> F,
 ) -> T {
+    let start = Instant::now();
     let trying = async {
         loop {
             if let Some(done) = attempt().await {
                 return done;
             }
-            sleep(Duration::from_millis(50)).await;
+            sleep(pause(start.elapsed())).await;
         }
     };
     timeout(PATIENCE, trying).await.expect(what)
