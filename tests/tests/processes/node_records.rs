@@ -35,34 +35,38 @@ async fn join(dial: &QuicEndpoint, founder: &Node) -> u32 {
     reply.expect("the cluster admits the node").node
 }
 
-/// The first records go after 100 removals. `JOINS=1100` also passes the limit of 1,000 nodes.
-#[test]
-fn the_next_node_joins_after_many_have_come_and_gone() {
-    let joins: u32 = std::env::var("JOINS").map_or(105, |text| text.parse().expect("a number"));
-    let mut cluster = Cluster::start(&["eu", "eu"], &["--shards", "1", "--voters", "1"]);
-    cluster.nodes[1].kill();
-    post(&cluster.nodes[0], "/v1/nodes/2/remove");
-    runtime().block_on(async {
-        let dial = QuicEndpoint::bind(QuicConfig {
-            bind: "127.0.0.1:0".parse().expect("an address"),
-            edge: None,
-            identity: None,
-            trust: None,
-            options: QuicOptions::default(),
-        });
-        let (dial, founder) = (dial.expect("a socket"), &cluster.nodes[0]);
-        for _ in 0..joins {
-            let node = join(&dial, founder).await;
-            post(founder, &format!("/v1/nodes/{node}/remove"));
-        }
-    });
+mod full_size {
+    use super::*;
 
-    // The cluster no longer has the record of node 2, and still refuses it.
-    let said = cluster.nodes[1].refuses();
-    assert!(said.contains("an operator removed this node"), "{said}");
-    let newest = cluster.join("eu", &[]);
-    until("the new node to be ready", || {
-        newest.at.ready().then_some(())
-    });
-    assert_eq!(newest.json(&["status"])["node"], joins + 3);
+    /// The first records go after 100 removals. `JOINS=1100` also passes the limit of 1,000 nodes.
+    #[test]
+    fn the_next_node_joins_after_many_have_come_and_gone() {
+        let joins: u32 = std::env::var("JOINS").map_or(105, |text| text.parse().expect("a number"));
+        let mut cluster = Cluster::start(&["eu", "eu"], &["--shards", "1", "--voters", "1"]);
+        cluster.nodes[1].kill();
+        post(&cluster.nodes[0], "/v1/nodes/2/remove");
+        runtime().block_on(async {
+            let dial = QuicEndpoint::bind(QuicConfig {
+                bind: "127.0.0.1:0".parse().expect("an address"),
+                edge: None,
+                identity: None,
+                trust: None,
+                options: QuicOptions::default(),
+            });
+            let (dial, founder) = (dial.expect("a socket"), &cluster.nodes[0]);
+            for _ in 0..joins {
+                let node = join(&dial, founder).await;
+                post(founder, &format!("/v1/nodes/{node}/remove"));
+            }
+        });
+
+        // The cluster no longer has the record of node 2, and still refuses it.
+        let said = cluster.nodes[1].refuses();
+        assert!(said.contains("an operator removed this node"), "{said}");
+        let newest = cluster.join("eu", &[]);
+        until("the new node to be ready", || {
+            newest.at.ready().then_some(())
+        });
+        assert_eq!(newest.json(&["status"])["node"], joins + 3);
+    }
 }

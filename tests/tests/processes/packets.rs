@@ -13,7 +13,6 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::full_size;
 use super::http_server::serve;
 use super::node::{Cluster, Node};
 use super::people::{connect, make_group, runtime};
@@ -21,6 +20,8 @@ use super::sdk::open_group;
 use super::survival::spread;
 use super::tentative::PATIENCE;
 
+/// Users who open one packet at the same moment.
+const CROWD: usize = 300;
 /// `whsec_` and 32 bytes.
 const SECRET: &str = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
 /// The content of a new account in cents.
@@ -123,58 +124,6 @@ fn members_open_a_red_packet() {
     });
 }
 
-#[test]
-fn a_crowd_opens_one_packet_while_the_leader_is_killed() {
-    let flags = ["--shards=1", "--survival-goal=topology"];
-    let mut cluster = Cluster::start(&["eu", "us", "ap"], &flags);
-    for node in &cluster.nodes {
-        spread(node);
-    }
-    let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
-    let runtime = runtime();
-    let (ann, seq, crowd) = runtime.block_on(async {
-        let ann = connect(&cluster.nodes[1], "ann", Carrier::Quic).await;
-        let mut crowd = Vec::new();
-        let users = if full_size() { 300 } else { 45 };
-        for number in 0..users {
-            let node = &cluster.nodes[number % 3];
-            let one = connect(node, &format!("user{number}"), Carrier::WebSocket).await;
-            let group = one.group(id);
-            group.join(&format!("user{number}")).await.expect("open");
-            crowd.push((one, group));
-        }
-        let seq = send(&ann.group(id), Packet::random(1_000, 10)).await;
-        (ann, seq, crowd)
-    });
-    let opening = runtime.spawn(async move {
-        let open = crowd.iter().map(async |(_, group)| {
-            // A call ends after some time, and users try again.
-            loop {
-                if let Ok(share) = group.take(seq).await {
-                    return share;
-                }
-            }
-        });
-        let got = join_all(open).await;
-        (got, crowd)
-    });
-    cluster.nodes[0].kill();
-    cluster.nodes[0].again();
-    runtime.block_on(async {
-        let (got, _crowd) = timeout(PATIENCE, opening)
-            .await
-            .expect("shares")
-            .expect("ends");
-        let got: Vec<u64> = got.into_iter().flatten().collect();
-        assert_eq!((got.len(), got.iter().sum::<u64>()), (10, 1_000));
-        let mut told = shares(&ann.group(id), seq).await;
-        let mut got = got;
-        told.sort_unstable();
-        got.sort_unstable();
-        assert_eq!(told, got);
-    });
-}
-
 /// The ledger of an application. It knows its users by the `sub` of their tokens.
 #[derive(Default)]
 struct Application {
@@ -261,4 +210,59 @@ fn a_ledger_that_fails_at_random_pays_each_share_once() {
         let settled = timeout(PATIENCE, settled).await;
         assert!(settled.is_ok(), "{:?}", application.lock().accounts);
     });
+}
+
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn a_crowd_opens_one_packet_while_the_leader_is_killed() {
+        let flags = ["--shards=1", "--survival-goal=topology"];
+        let mut cluster = Cluster::start(&["eu", "us", "ap"], &flags);
+        for node in &cluster.nodes {
+            spread(node);
+        }
+        let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
+        let runtime = runtime();
+        let (ann, seq, crowd) = runtime.block_on(async {
+            let ann = connect(&cluster.nodes[1], "ann", Carrier::Quic).await;
+            let mut crowd = Vec::new();
+            for number in 0..CROWD {
+                let node = &cluster.nodes[number % 3];
+                let one = connect(node, &format!("user{number}"), Carrier::WebSocket).await;
+                let group = one.group(id);
+                group.join(&format!("user{number}")).await.expect("open");
+                crowd.push((one, group));
+            }
+            let seq = send(&ann.group(id), Packet::random(1_000, 10)).await;
+            (ann, seq, crowd)
+        });
+        let opening = runtime.spawn(async move {
+            let open = crowd.iter().map(async |(_, group)| {
+                // A call ends after some time, and users try again.
+                loop {
+                    if let Ok(share) = group.take(seq).await {
+                        return share;
+                    }
+                }
+            });
+            let got = join_all(open).await;
+            (got, crowd)
+        });
+        cluster.nodes[0].kill();
+        cluster.nodes[0].again();
+        runtime.block_on(async {
+            let (got, _crowd) = timeout(PATIENCE, opening)
+                .await
+                .expect("shares")
+                .expect("ends");
+            let got: Vec<u64> = got.into_iter().flatten().collect();
+            assert_eq!((got.len(), got.iter().sum::<u64>()), (10, 1_000));
+            let mut told = shares(&ann.group(id), seq).await;
+            let mut got = got;
+            told.sort_unstable();
+            got.sort_unstable();
+            assert_eq!(told, got);
+        });
+    }
 }

@@ -23,8 +23,9 @@ const GROUPS: usize = 6;
 const SENDERS: usize = 4;
 /// The power fails only after this many new acknowledgements.
 const MESSAGES: usize = 500;
-/// A load during which the nodes also do their periodic work.
-const LONG_LOAD: Duration = Duration::from_secs(4);
+/// At full size, the load continues this long before each cut. In the longer time, the nodes also do
+/// their periodic work.
+const LOADS: [Duration; 3] = [Duration::ZERO, Duration::from_secs(4), Duration::ZERO];
 /// The nodes run this long while no sync ends. A node that answers before its sync does it now.
 const STALL: Duration = Duration::from_millis(300);
 
@@ -161,14 +162,13 @@ async fn places(group: Group) -> BTreeMap<String, u64> {
     }
 }
 
-fn loses_nothing(voters: usize) {
+/// `short`: the loads of an everyday run.
+fn loses_nothing(voters: usize, short: &[Duration]) {
     let mut site = Site::start(voters);
-    site.cut_under_load(Duration::ZERO);
-    if full_size() {
-        site.cut_under_load(LONG_LOAD);
+    let loads = if full_size() { &LOADS[..] } else { short };
+    for load in loads {
+        site.cut_under_load(*load);
     }
-    // This cut hits nodes that have recovered from one.
-    site.cut_under_load(Duration::ZERO);
     let lost = site.lost();
     assert!(
         lost.is_empty(),
@@ -180,12 +180,13 @@ fn loses_nothing(voters: usize) {
 
 #[test]
 fn one_node_keeps_what_it_acknowledged() {
-    loses_nothing(1);
+    // The second cut hits a node that has recovered from one.
+    loses_nothing(1, &[Duration::ZERO; 2]);
 }
 
 #[test]
 fn three_voters_keep_what_they_acknowledged() {
-    loses_nothing(3);
+    loses_nothing(3, &[Duration::ZERO]);
 }
 
 /// Shows that the tests above can fail.

@@ -239,63 +239,6 @@ async fn pass(node: TcpStream, server: String, mut way: watch::Receiver<Way>) {
     }
 }
 
-#[test]
-fn a_broken_s3_server_delays_files_and_no_messages() {
-    runtime().block_on(async {
-        let folder = tempfile::tempdir().expect("a folder");
-        let s3 = S3::start(folder.path()).await;
-        let (way, seen) = watch::channel(Way::Slow);
-        let flags = s3.flags(&stand_before(&s3, seen).await);
-        let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
-        let node = Node::start(&folder.path().join("node"), &flags, &[]);
-        let (lounge, group) = make_group(&node, "lounge", "local");
-        let ann = connect(&node, "ann", Carrier::Quic).await.group(lounge);
-        let web = Web::new(&node, "ann");
-        let numbers = noise(12_000_000);
-        let slow = web.upload(&group, &numbers, "numbers", "").await;
-
-        // The upload succeeds as soon as the server works again.
-        let path = folder.path().join("numbers");
-        std::fs::write(&path, &numbers).expect("a file");
-        way.send_replace(Way::Refuses);
-        let mut upload = Upload::open(&path).await.expect("a file");
-        let repaired = async {
-            ann.send("while it refuses").await.expect("committed");
-            tokio::time::sleep(Duration::from_secs(5)).await;
-            way.send_replace(Way::Slow);
-        };
-        let (file, ()) = tokio::join!(ann.upload(&mut upload), repaired);
-        let file = file.expect("uploaded");
-
-        let waits = web.create(&group, numbers.len(), "more", "").await;
-        let sent = web.send(&waits, 0, &numbers).await;
-        assert_eq!(sent.1, Some(numbers.len()));
-        way.send_replace(Way::Silent);
-        let object = slow["object"].as_str().expect("an id");
-        let object = format!("/{group}/{object}");
-        let talk = async {
-            let post = Post::text("it has the file").attach(file);
-            ann.post(post).await.expect("committed");
-            for n in 0..20 {
-                ann.send(format!("message {n}")).await.expect("committed");
-            }
-        };
-        let (finished, read, ()) = tokio::join!(
-            web.ask(Method::POST, &waits, &[], Vec::new()),
-            web.get(&object),
-            talk
-        );
-        for (status, _, body) in [finished, read] {
-            assert_eq!(status, StatusCode::SERVICE_UNAVAILABLE);
-            assert!(has(&body, "the store for files does not work now"));
-        }
-        way.send_replace(Way::Slow);
-        let (status, ..) = web.ask(Method::POST, &waits, &[], Vec::new()).await;
-        assert_eq!(status, StatusCode::OK, "the node has kept the upload");
-        assert!(web.get(&object).await.2 == numbers);
-    });
-}
-
 mod full_size {
     use super::*;
 
@@ -304,5 +247,62 @@ mod full_size {
     fn files_in_a_folder_are_read_everywhere() {
         let folder = tempfile::tempdir().expect("a folder");
         runtime().block_on(a_file_is_read_everywhere(folder.path(), None));
+    }
+
+    #[test]
+    fn a_broken_s3_server_delays_files_and_no_messages() {
+        runtime().block_on(async {
+            let folder = tempfile::tempdir().expect("a folder");
+            let s3 = S3::start(folder.path()).await;
+            let (way, seen) = watch::channel(Way::Slow);
+            let flags = s3.flags(&stand_before(&s3, seen).await);
+            let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
+            let node = Node::start(&folder.path().join("node"), &flags, &[]);
+            let (lounge, group) = make_group(&node, "lounge", "local");
+            let ann = connect(&node, "ann", Carrier::Quic).await.group(lounge);
+            let web = Web::new(&node, "ann");
+            let numbers = noise(12_000_000);
+            let slow = web.upload(&group, &numbers, "numbers", "").await;
+
+            // The upload succeeds as soon as the server works again.
+            let path = folder.path().join("numbers");
+            std::fs::write(&path, &numbers).expect("a file");
+            way.send_replace(Way::Refuses);
+            let mut upload = Upload::open(&path).await.expect("a file");
+            let repaired = async {
+                ann.send("while it refuses").await.expect("committed");
+                tokio::time::sleep(Duration::from_secs(5)).await;
+                way.send_replace(Way::Slow);
+            };
+            let (file, ()) = tokio::join!(ann.upload(&mut upload), repaired);
+            let file = file.expect("uploaded");
+
+            let waits = web.create(&group, numbers.len(), "more", "").await;
+            let sent = web.send(&waits, 0, &numbers).await;
+            assert_eq!(sent.1, Some(numbers.len()));
+            way.send_replace(Way::Silent);
+            let object = slow["object"].as_str().expect("an id");
+            let object = format!("/{group}/{object}");
+            let talk = async {
+                let post = Post::text("it has the file").attach(file);
+                ann.post(post).await.expect("committed");
+                for n in 0..20 {
+                    ann.send(format!("message {n}")).await.expect("committed");
+                }
+            };
+            let (finished, read, ()) = tokio::join!(
+                web.ask(Method::POST, &waits, &[], Vec::new()),
+                web.get(&object),
+                talk
+            );
+            for (status, _, body) in [finished, read] {
+                assert_eq!(status, StatusCode::SERVICE_UNAVAILABLE);
+                assert!(has(&body, "the store for files does not work now"));
+            }
+            way.send_replace(Way::Slow);
+            let (status, ..) = web.ask(Method::POST, &waits, &[], Vec::new()).await;
+            assert_eq!(status, StatusCode::OK, "the node has kept the upload");
+            assert!(web.get(&object).await.2 == numbers);
+        });
     }
 }

@@ -103,8 +103,14 @@ fn content(body: &[u8]) -> String {
 }
 
 #[test]
-fn members_chat_without_their_home_and_lose_nothing_with_an_edge() {
+fn members_chat_join_and_leave_without_their_home() {
     let mut cluster = Cluster::start(&["eu", "us", "ap", "ap"], &["--shards", "2"]);
+    members_join_and_leave_without_their_home(&mut cluster);
+    // This step stops all nodes.
+    members_chat_without_their_home_and_lose_nothing_with_an_edge(&mut cluster);
+}
+
+fn members_chat_without_their_home_and_lose_nothing_with_an_edge(cluster: &mut Cluster) {
     let (id, group) = make_group(&cluster.nodes[0], "lounge", "us");
     let runtime = runtime();
     let (mut bob, mut cat) = runtime.block_on(async {
@@ -172,9 +178,7 @@ fn topic(document: &[u8], topic: &str) -> ProfileBody {
     }
 }
 
-#[test]
-fn members_join_and_leave_without_their_home() {
-    let mut cluster = Cluster::start(&["eu", "us", "ap", "ap"], &["--shards", "2"]);
+fn members_join_and_leave_without_their_home(cluster: &mut Cluster) {
     let (id, _) = make_group(&cluster.nodes[0], "lounge", "us");
     let runtime = runtime();
     let (mut ann, mut bob, cat, document) = runtime.block_on(async {
@@ -244,9 +248,6 @@ fn members_join_and_leave_without_their_home() {
             client.close().await;
         }
     });
-    for node in &mut cluster.nodes {
-        assert!(node.stop().success(), "{}", node.log());
-    }
 }
 
 /// New messages are accepted as tentative while older ones wait. In a busy group that
