@@ -132,93 +132,97 @@ fn a_plan_can_be_cut_down() {
     );
 }
 
-/// A new replica had published a change of a user's list, and a new session then read the list at a
-/// voter that was behind.
-#[test]
-fn a_session_misses_no_group_that_a_new_replica_has_listed() {
-    assert_eq!(run(&Plan::of(87)).unwrap().findings, []);
-}
-
-/// A snapshot had brought a change of a user's list. The edge compared the session's version with that
-/// of a voter that was behind, and kept the session.
-#[test]
-fn a_session_misses_no_group_that_a_snapshot_has_listed() {
-    let cut = Cut {
-        faults: Some(vec![0, 2, 3, 4, 5, 7, 8, 9, 10, 11, 12]),
-        steps: Some(20),
-    };
-    assert_eq!(run(&Plan::cut_down(2113, &cut)).unwrap().findings, []);
-}
-
-/// The first region was away for long, and the second one got two of its three votes. Then the
-/// second region was cut off, and rightly went on serving the groups of the first.
-#[test]
-fn a_region_with_most_voters_needs_no_contact_to_others() {
-    assert_eq!(run(&Plan::of(9_800_957)).unwrap().findings, []);
-}
-
 /// A node went on delivering after its lease had expired, while its renewals waited for timeouts.
 #[test]
 fn deliveries_end_with_the_lease_while_renewals_wait() {
     assert_eq!(run(&Plan::of(700_810)).unwrap().findings, []);
 }
 
-/// Histories that once failed, with the faults and steps that they need.
-#[test]
-fn histories_that_once_failed_now_hold() {
-    let plans: [(u64, &[usize], usize); 13] = [
-        // A refused message was committed later: by another attempt, or by a device
-        // that forgot the refusal.
-        (1098, &[0, 6, 10, 14], 21),
-        (1429, &[7], 41),
-        (1957, &[], 12),
-        // A fetch from a node that had left the shard.
-        (629, &[9, 12], 43),
-        // A snapshot that contained a ban.
-        (1751, &[2, 5, 6, 7, 11], 25),
-        // Cursors of members who left and returned; users who were removed and added
-        // again at once.
-        (1086, &[1, 6, 10, 11], 38),
-        (1485, &[], 2),
-        // After a move, each of two nodes with tentative messages took the other one
-        // for the relay.
-        (885, &[0, 1, 3, 6], 12),
-        // A move that asked five voters in several regions one after the other.
-        (341, &[7], 1),
-        // A disk that failed after it had returned wrong data, while its machine was
-        // down.
-        (517, &[2, 11, 12], 1),
-        // A voter in a cut-off region answered another one on behalf of its shard.
-        (757, &[2, 3], 9),
-        // A client took a late answer for that of a group that it had opened again.
-        (690_780, &[0, 2, 5, 6, 8, 10], 24),
-        // An edge closed a session during the setup.
-        (690_531, &[], 1),
-    ];
-    for (seed, faults, steps) in plans {
-        let cut = Cut {
-            faults: Some(faults.to_vec()),
-            steps: Some(steps),
-        };
-        let history = run(&Plan::cut_down(seed, &cut)).unwrap();
-        assert_eq!(history.findings, [], "seed {seed}");
+mod full_size {
+    use super::*;
+
+    /// A new replica had published a change of a user's list, and a new session then read the list at a
+    /// voter that was behind.
+    #[test]
+    fn a_session_misses_no_group_that_a_new_replica_has_listed() {
+        assert_eq!(run(&Plan::of(87)).unwrap().findings, []);
     }
-}
 
-/// In this history, a disk changes an entry of a copy that nobody follows, and the home archives it.
-#[test]
-fn a_damaged_copy_is_repaired_from_the_archive() {
-    let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 70)).unwrap();
-    assert!(
-        history.findings.is_empty(),
-        "{}",
-        failure::short_report(&history)
-    );
-}
+    /// A snapshot had brought a change of a user's list. The edge compared the session's version with that
+    /// of a voter that was behind, and kept the session.
+    #[test]
+    fn a_session_misses_no_group_that_a_snapshot_has_listed() {
+        let cut = Cut {
+            faults: Some(vec![0, 2, 3, 4, 5, 7, 8, 9, 10, 11, 12]),
+            steps: Some(20),
+        };
+        assert_eq!(run(&Plan::cut_down(2113, &cut)).unwrap().findings, []);
+    }
 
-/// In this history, an edge reads a user's list of groups again, and gets an older copy of it.
-#[test]
-fn an_older_list_takes_no_group_from_a_session() {
-    let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 159)).unwrap();
-    assert_eq!(history.findings, []);
+    /// The first region was away for long, and the second one got two of its three votes. Then the
+    /// second region was cut off, and rightly went on serving the groups of the first.
+    #[test]
+    fn a_region_with_most_voters_needs_no_contact_to_others() {
+        assert_eq!(run(&Plan::of(9_800_957)).unwrap().findings, []);
+    }
+
+    /// Histories that once failed, with the faults and steps that they need.
+    #[test]
+    fn histories_that_once_failed_now_hold() {
+        let plans: [(u64, &[usize], usize); 13] = [
+            // A refused message was committed later: by another attempt, or by a device
+            // that forgot the refusal.
+            (1098, &[0, 6, 10, 14], 21),
+            (1429, &[7], 41),
+            (1957, &[], 12),
+            // A fetch from a node that had left the shard.
+            (629, &[9, 12], 43),
+            // A snapshot that contained a ban.
+            (1751, &[2, 5, 6, 7, 11], 25),
+            // Cursors of members who left and returned; users who were removed and added
+            // again at once.
+            (1086, &[1, 6, 10, 11], 38),
+            (1485, &[], 2),
+            // After a move, each of two nodes with tentative messages took the other one
+            // for the relay.
+            (885, &[0, 1, 3, 6], 12),
+            // A move that asked five voters in several regions one after the other.
+            (341, &[7], 1),
+            // A disk that failed after it had returned wrong data, while its machine was
+            // down.
+            (517, &[2, 11, 12], 1),
+            // A voter in a cut-off region answered another one on behalf of its shard.
+            (757, &[2, 3], 9),
+            // A client took a late answer for that of a group that it had opened again.
+            (690_780, &[0, 2, 5, 6, 8, 10], 24),
+            // An edge closed a session during the setup.
+            (690_531, &[], 1),
+        ];
+        for (seed, faults, steps) in plans {
+            let cut = Cut {
+                faults: Some(faults.to_vec()),
+                steps: Some(steps),
+            };
+            let history = run(&Plan::cut_down(seed, &cut)).unwrap();
+            assert_eq!(history.findings, [], "seed {seed}");
+        }
+    }
+
+    /// In this history, a disk changes an entry of a copy that nobody follows, and the home archives it.
+    #[test]
+    fn a_damaged_copy_is_repaired_from_the_archive() {
+        let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 70)).unwrap();
+        assert!(
+            history.findings.is_empty(),
+            "{}",
+            failure::short_report(&history)
+        );
+    }
+
+    /// In this history, an edge reads a user's list of groups again, and gets an older copy of it.
+    #[test]
+    fn an_older_list_takes_no_group_from_a_session() {
+        let history = run(&Plan::of(FIRST_WITH_ARCHIVE + 159)).unwrap();
+        assert_eq!(history.findings, []);
+    }
 }

@@ -13,7 +13,11 @@ use folkmoot_transport::tls;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::node::Node;
+use super::node::{Cluster, Node};
+use super::people::{runtime, until};
+
+/// The scopes that allow everything.
+const ALL: &str = "users,groups,messages,moderation";
 
 /// A GIF of one pixel.
 pub const PIXEL: &[u8] =
@@ -29,12 +33,16 @@ pub struct App {
 impl App {
     /// Creates a key with these scopes.
     pub fn new(node: &Node, name: &str, scopes: &str) -> Self {
-        let made = node.json(&["key", "create", "--name", name, "--scope", scopes]);
+        let new = json!({ "name": name, "scopes": Vec::from_iter(scopes.split(',')) });
+        let made = node.at.http("POST /v1/keys", &new.to_string());
+        let (status, made) = made.expect("an answer");
+        assert_eq!(status, 200, "{made}");
+        let made: Value = serde_json::from_str(&made).expect("JSON");
         Self::with_key(node, made["key"].as_str().expect("a key"))
     }
 
     pub fn with_key(node: &Node, key: &str) -> Self {
-        let status = node.json(&["status"]);
+        let status = node.at.get("/v1/status").expect("a status");
         let pin = status["certificate"].as_str().expect("a certificate");
         let trust = Trust::Pinned(pin.parse().expect("a fingerprint"));
         let tls = tls::web_client(&trust).expect("TLS");
@@ -109,4 +117,64 @@ pub fn refused((status, answer): (u16, Value)) -> (u16, String) {
     let error = &answer["error"];
     assert!(error["message"].is_string(), "{answer}");
     (status, error["name"].as_str().expect("a name").to_owned())
+}
+
+#[test]
+fn an_application_manages_keys_users_groups_and_files() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = &Node::start(&folder.path().join("node"), &[], &[]);
+    runtime().block_on(async {
+        // It expects no other key.
+        users::keys_work_until_they_are_revoked_and_only_in_the_header(node).await;
+        let shop = &App::new(node, "shop", ALL);
+        // It expects the first read of a log.
+        groups::keys_need_their_own_scopes_to_read_to_act_as_users_and_for_direct_chats(node, shop)
+            .await;
+        groups::an_application_runs_a_group(node, shop).await;
+        groups::an_application_posts_as_itself_as_a_bot_and_as_a_user(node, shop).await;
+        groups::the_admin_port_and_the_api_clean_or_refuse_a_name_alike(node, shop).await;
+        groups::an_application_needs_scopes_and_existing_groups(node).await;
+        lists::answers_have_the_sub_beside_each_id(shop).await;
+        files::an_application_sends_and_receives_files(node, shop).await;
+        app_data::kind_and_data_of_messages_travel_between_the_api_and_the_sdk(node, shop).await;
+        app_data::groups_and_users_have_data_and_users_a_picture_and_a_status(node, shop).await;
+        examples::everybody_can_read_the_description(node).await;
+        users::bad_requests_get_clear_errors(node).await;
+    });
+}
+
+#[test]
+fn an_application_takes_part_in_conversations() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let flags = ["--shards=1", "--link-previews=off"];
+    let node = &Node::start(&folder.path().join("node"), &flags, &[]);
+    runtime().block_on(async {
+        let shop = &App::new(node, "shop", ALL);
+        // The first one expects no other group, and the second one no other message.
+        conversation::a_group_has_its_data_before_its_members_and_lists_its_bans(shop).await;
+        conversation::direct_chats_and_unread_counts_need_their_scopes(node, shop).await;
+        conversation::a_streamed_answer_keeps_its_data_and_fills_no_page(shop).await;
+        conversation::recalled_and_expired_messages_and_anonymous_voters_stay_hidden(node, shop)
+            .await;
+    });
+}
+
+#[test]
+fn an_application_uses_two_regions() {
+    let cluster = Cluster::start(&["eu", "us"], &["--link-previews=off"]);
+    let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
+    runtime().block_on(async {
+        let shop = &App::new(eu, "shop", ALL);
+        let there = &shop.at(us);
+        until("the key in the other region", || async {
+            (there.get("/v1/users/sub:nobody").await.0 != 401).then_some(())
+        })
+        .await;
+        // It expects no other user or group.
+        lists::lists_have_each_user_and_group_of_all_regions_once(eu, shop, there).await;
+        groups::a_repeated_request_changes_nothing_in_any_region(shop, there).await;
+        conversation::a_bot_types_and_reads_a_message_its_thread_and_its_reactions(eu, shop, there)
+            .await;
+        users::a_disabled_user_is_disconnected_in_all_regions(us, shop, there).await;
+    });
 }

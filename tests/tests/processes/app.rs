@@ -127,6 +127,8 @@ fn the_printed_link_opens_the_app_signed_in() {
 fn users_sign_in_by_name_and_chat_over_a_websocket() {
     let folder = tempfile::tempdir().expect("a folder");
     let (mut node, at) = start(folder.path(), &[]);
+    pages_of_other_websites_get_no_token(&node, &at);
+
     let made = node.json(&["group", "create", "lounge", "--owner", "ann"]);
     let group = made["group"].as_str().expect("an id");
     let signed_in = sign_in(&at, &at, &format!("http://{at}"), "ann");
@@ -145,30 +147,27 @@ fn users_sign_in_by_name_and_chat_over_a_websocket() {
     assert!(node.offline(group).contains("hello"));
 }
 
-#[test]
-fn pages_of_other_websites_get_no_token() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let (node, at) = start(folder.path(), &[]);
+fn pages_of_other_websites_get_no_token(node: &Node, at: &str) {
     let own = format!("http://{at}");
     // The second one has a domain that resolves to this machine.
     for (host, origin) in [
-        (at.as_str(), "http://evil.example"),
+        (at, "http://evil.example"),
         ("evil.example", "http://evil.example"),
     ] {
-        let refused = sign_in(&at, host, origin, "ann");
+        let refused = sign_in(at, host, origin, "ann");
         assert_eq!(refused.status, 403, "{host} {origin}");
         assert!(refused.json()["token"].is_null());
     }
     for name in ["", "a\nb", &"a".repeat(65), &"a".repeat(9_999)] {
-        let refused = sign_in(&at, &at, &own, name);
+        let refused = sign_in(at, at, &own, name);
         assert!((400..500).contains(&refused.status), "{name:?}");
         assert!(refused.json()["error"]["message"].is_string());
     }
     // Everybody can reach the other port.
-    let (_, settings) = super::environment::https(&node, "/v1/app");
+    let (_, settings) = super::environment::https(node, "/v1/app");
     let settings: Value = serde_json::from_str(&settings).expect("JSON");
     assert!(settings["signIn"].is_null(), "{settings}");
-    let (head, _) = super::environment::https(&node, "/");
+    let (head, _) = super::environment::https(node, "/");
     assert!(
         head.contains(" 200 ") && head.contains("text/html"),
         "{head}"

@@ -13,6 +13,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::backups::{Backup, moment};
+use super::full_size;
 use super::media::{has, photo, small_s3};
 use super::node::{Cluster, Node, Running, json, until};
 use super::packs::unzip;
@@ -110,7 +111,7 @@ fn store_bytes(voters: &[Node]) -> f64 {
 
 #[test]
 fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
-    let is_full = std::env::var_os("FULL_SIZE").is_some();
+    let is_full = full_size();
     let messages = if is_full { 100_000 } else { 3_000 };
     runtime().block_on(async {
         let folder = tempfile::tempdir().expect("a folder");

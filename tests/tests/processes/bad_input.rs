@@ -130,10 +130,7 @@ async fn stranger(node: &Node, cluster: &str, key: [u8; 32]) -> Gossip {
     started.expect("it starts")
 }
 
-#[test]
-fn foreign_packets_are_ignored_counted_and_logged_once() {
-    let cluster = Cluster::start(&["eu"], &[]);
-    let node = &cluster.nodes[0];
+fn foreign_packets_are_ignored_counted_and_logged_once(node: &Node) {
     let identity = std::fs::read(node.data.join("identity.json")).expect("an identity");
     let identity: Value = serde_json::from_slice(&identity).expect("JSON");
     let own = identity["cluster"].as_str().expect("a cluster");
@@ -180,36 +177,8 @@ fn refused(folder: &tempfile::TempDir, name: &str, first: &Node, token: &str) ->
 }
 
 #[test]
-fn a_join_request_without_a_valid_token_is_not_forwarded() {
-    let mut cluster = Cluster::start(&["eu", "us"], &["--shards", "1"]);
-    let made = cluster.nodes[0].json(&["token", "create"]);
-    let token = made["token"].as_str().expect("a token");
-    let (ca, _) = token.rsplit_once('_').expect("two parts");
-    let unknown = format!("{ca}_{}", "0".repeat(32));
-    // The node that would admit the new one is down.
-    cluster.nodes[0].kill();
-    let folder = tempfile::tempdir().expect("a folder");
-    let said = refused(&folder, "third", &cluster.nodes[1], &unknown);
-    assert!(said.contains("not known here yet"), "{said}");
-}
-
-#[test]
-fn a_join_with_an_unwritable_folder_does_not_use_up_the_token() {
-    let cluster = Cluster::start(&["eu"], &["--shards", "1"]);
-    let first = &cluster.nodes[0];
-    let folder = tempfile::tempdir().expect("a folder");
-    let made = first.json(&["token", "create", "--region", "us"]);
-    let token = made["token"].as_str().expect("a token");
-    std::fs::write(folder.path().join("file"), b"").expect("written");
-    refused(&folder, "file/node", first, token);
-    let join = ["--join", &first.at.listen, "--token", token];
-    let node = Node::start(&folder.path().join("node"), &["--region", "us"], &join);
-    make_group(&node, "lounge", "us");
-}
-
-#[test]
 fn a_join_token_works_once_and_expires() {
-    let cluster = Cluster::start(&["eu", "us"], &["--shards", "1"]);
+    let mut cluster = Cluster::start(&["eu"], &["--shards", "1"]);
     let first = &cluster.nodes[0];
     let folder = tempfile::tempdir().expect("a folder");
     let token = |args: &[&str]| {
@@ -217,131 +186,138 @@ fn a_join_token_works_once_and_expires() {
         made["token"].as_str().expect("a token").to_owned()
     };
     let once = token(&[]);
-    let flags = ["--region", "us"];
+    // A join with an unwritable folder does not use up the token.
+    std::fs::write(folder.path().join("file"), b"").expect("written");
+    refused(&folder, "file/node", first, &once);
+    let flags = ["--region", "us", "--shards", "1"];
     let join = ["--join", &first.at.listen, "--token", &once];
-    let third = Node::start(&folder.path().join("third"), &flags, &join);
-    drop(third);
-    let said = refused(&folder, "fourth", first, &once);
+    let second = Node::start(&folder.path().join("second"), &flags, &join);
+    make_group(&second, "lounge", "us");
+    let said = refused(&folder, "used", first, &once);
     assert!(said.contains("used"), "{said}");
     let short = token(&["--seconds", "1"]);
     std::thread::sleep(Duration::from_millis(1_100));
-    let said = refused(&folder, "fifth", first, &short);
+    let said = refused(&folder, "late", first, &short);
     assert!(said.contains("expired"), "{said}");
     let other = token(&["--region", "ap"]);
-    let said = refused(&folder, "sixth", first, &other);
+    let said = refused(&folder, "elsewhere", first, &other);
     assert!(said.contains("\"ap\""), "{said}");
     // From another cluster, which has another CA.
-    let foreign = Cluster::start(&["eu"], &[]);
+    let foreign = Cluster::start(&["eu"], &["--shards", "1"]);
     let made = foreign.nodes[0].json(&["token", "create"]);
     let said = refused(
         &folder,
-        "seventh",
+        "foreign",
         first,
         made["token"].as_str().expect("a token"),
     );
     assert!(said.contains("rejected the peer"), "{said}");
+
+    // A request without a valid token is not forwarded: the node that would admit it is down.
+    let (ca, _) = once.rsplit_once('_').expect("two parts");
+    let unknown = format!("{ca}_{}", "0".repeat(32));
+    cluster.nodes[0].kill();
+    let said = refused(&folder, "unknown", &second, &unknown);
+    assert!(said.contains("not known here yet"), "{said}");
 }
 
-#[test]
-fn a_silent_client_is_disconnected() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        for carrier in [Carrier::Quic, Carrier::WebSocket] {
-            let client = Raw::connect(&node, carrier).await;
-            let Raw {
-                connection,
-                mut stream,
-                ..
-            } = client;
-            while let Ok(Some(_)) = stream.rx.recv().await {}
-            match connection.closed().await {
-                TransportError::Closed { code, .. } => {
-                    assert_eq!(code, Code::HelloTimeout as u32);
-                }
-                other => panic!("{other}"),
-            }
+async fn a_silent_client_is_disconnected(node: &Node, carrier: Carrier) {
+    let client = Raw::connect(node, carrier).await;
+    let Raw {
+        connection,
+        mut stream,
+        ..
+    } = client;
+    while let Ok(Some(_)) = stream.rx.recv().await {}
+    match connection.closed().await {
+        TransportError::Closed { code, .. } => {
+            assert_eq!(code, Code::HelloTimeout as u32);
         }
+        other => panic!("{other}"),
+    }
+}
+
+/// Five times the burst of this test's node, and about twice the open requests of a session.
+const FLOOD: u64 = 1_000;
+
+#[test]
+fn a_slow_or_hasty_client_holds_up_nobody_else() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let flags = ["--sends-burst=200", "--sends-per-second=5"];
+    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+    runtime().block_on(async {
+        a_client_that_reads_nothing_is_disconnected_and_others_are_not(&node).await;
+        a_client_that_sends_too_fast_is_refused_and_others_are_not(&node).await;
     });
 }
 
-#[test]
-fn a_client_that_sends_too_fast_is_refused_and_others_are_not() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let (id, group) = make_group(&node, "lounge", "local");
-    runtime().block_on(async {
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
-        bob.group(id).join("Bob").await.expect("the group is open");
-        let Raw {
-            mut stream,
-            connection,
-            ..
-        } = Raw::hello(&node, "ann", Carrier::Quic).await;
-        let writer = tokio::spawn(async move {
-            for n in 0..8_000 {
-                let frame = folkmoot_wire::proto::ClientFrame {
-                    id: n + 100,
-                    request: Some(message(id, n, "hurry")),
-                };
-                let frame = prost::Message::encode_to_vec(&frame);
-                if stream.tx.send(frame.into()).await.is_err() {
-                    break;
-                }
-            }
-            stream.tx
-        });
-        let (mut sent, mut told) = (0, 0);
-        while sent + told < 8_000 {
-            let Ok(Some(frame)) = stream.rx.recv().await else {
-                break;
+async fn a_client_that_sends_too_fast_is_refused_and_others_are_not(node: &Node) {
+    let (id, group) = make_group(node, "busy", "local");
+    let bob = connect(node, "bob", Carrier::WebSocket).await;
+    bob.group(id).join("Bob").await.expect("the group is open");
+    let Raw {
+        mut stream,
+        connection,
+        ..
+    } = Raw::hello(node, "ann", Carrier::Quic).await;
+    let writer = tokio::spawn(async move {
+        for n in 0..FLOOD {
+            let frame = folkmoot_wire::proto::ClientFrame {
+                id: n + 100,
+                request: Some(message(id, n, "hurry")),
             };
-            let frame: folkmoot_wire::proto::ServerFrame =
-                prost::Message::decode(frame).expect("a frame");
-            match frame.body {
-                Some(Body::Sent(_)) => sent += 1,
-                Some(Body::Error(error)) if error.code == Code::TooManyRequests as u32 => told += 1,
-                Some(Body::Error(error)) => panic!("{error:?}"),
-                _ => {}
+            let frame = prost::Message::encode_to_vec(&frame);
+            if stream.tx.send(frame.into()).await.is_err() {
+                break;
             }
         }
-        assert!(sent > 0 && told > 0, "{sent} sent, {told} refused");
-        assert_eq!(sent + told, 8_000, "each was answered");
-        drop(writer);
-        drop(connection);
-        bob.group(id).send("slowly").await.expect("sent");
-        let shown = node.json(&["group", "show", &group]);
-        assert_eq!(shown["count"].as_u64(), Some(sent + 1));
+        stream.tx
     });
+    let (mut sent, mut told) = (0, 0);
+    while sent + told < FLOOD {
+        let Ok(Some(frame)) = stream.rx.recv().await else {
+            break;
+        };
+        let frame: folkmoot_wire::proto::ServerFrame =
+            prost::Message::decode(frame).expect("a frame");
+        match frame.body {
+            Some(Body::Sent(_)) => sent += 1,
+            Some(Body::Error(error)) if error.code == Code::TooManyRequests as u32 => told += 1,
+            Some(Body::Error(error)) => panic!("{error:?}"),
+            _ => {}
+        }
+    }
+    assert!(sent > 0 && told > 0, "{sent} sent, {told} refused");
+    assert_eq!(sent + told, FLOOD, "each was answered");
+    drop(writer);
+    drop(connection);
+    bob.group(id).send("slowly").await.expect("sent");
+    let shown = node.json(&["group", "show", &group]);
+    assert_eq!(shown["count"].as_u64(), Some(sent + 1));
 }
 
-#[test]
-fn a_client_that_reads_nothing_is_disconnected_and_others_are_not() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let (id, _) = make_group(&node, "lounge", "local");
-    runtime().block_on(async {
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
-        bob.group(id).join("Bob").await.expect("the group is open");
-        let mut deaf = Raw::hello(&node, "ann", Carrier::Quic).await;
-        let groups = vec![Resume {
-            group: id.to_bytes(),
-            ..Resume::default()
-        }];
-        deaf.ask(Request::Activate(Activate { groups }))
-            .await
-            .expect("written");
-        let large = "x".repeat(60_000);
-        for n in 0..150 {
-            let sent = bob.group(id).send(format!("{n} {large}")).await;
-            sent.expect("others are not held up");
-        }
-        match deaf.connection.closed().await {
-            TransportError::Closed { code, .. } => assert_eq!(code, Code::SlowConsumer as u32),
-            other => panic!("{other}"),
-        }
-        bob.group(id).send("still here").await.expect("sent");
-    });
+async fn a_client_that_reads_nothing_is_disconnected_and_others_are_not(node: &Node) {
+    let (id, _) = make_group(node, "lounge", "local");
+    let bob = connect(node, "bob", Carrier::WebSocket).await;
+    bob.group(id).join("Bob").await.expect("the group is open");
+    let mut deaf = Raw::hello(node, "ann", Carrier::Quic).await;
+    let groups = vec![Resume {
+        group: id.to_bytes(),
+        ..Resume::default()
+    }];
+    deaf.ask(Request::Activate(Activate { groups }))
+        .await
+        .expect("written");
+    let large = "x".repeat(60_000);
+    for n in 0..150 {
+        let sent = bob.group(id).send(format!("{n} {large}")).await;
+        sent.expect("others are not held up");
+    }
+    match deaf.connection.closed().await {
+        TransportError::Closed { code, .. } => assert_eq!(code, Code::SlowConsumer as u32),
+        other => panic!("{other}"),
+    }
+    bob.group(id).send("still here").await.expect("sent");
 }
 
 /// Whether the other end closes the connection soon.
@@ -355,10 +331,7 @@ fn hung_up(stream: &mut impl Read) -> bool {
     }
 }
 
-#[test]
-fn connections_without_a_request_are_closed() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut node = Node::start(&folder.path().join("node"), &[], &[]);
+fn connections_without_a_request_are_closed(node: &Node) {
     let open = || {
         let socket = TcpStream::connect(&node.at.listen).expect("a connection");
         let long = Some(Duration::from_secs(60));
@@ -379,5 +352,20 @@ fn connections_without_a_request_are_closed() {
     assert!(hung_up(&mut silent), "it said nothing at all");
     let mut asks_nothing = rustls::StreamOwned::new(session, shaken);
     assert!(hung_up(&mut asks_nothing), "it shook hands");
+}
+
+#[test]
+fn a_node_ignores_strangers_and_hangs_up_on_the_silent() {
+    let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
+    let node = &cluster.nodes[0];
+    // Each of them waits for a timer.
+    std::thread::scope(|scope| {
+        for carrier in [Carrier::Quic, Carrier::WebSocket] {
+            scope.spawn(move || runtime().block_on(a_silent_client_is_disconnected(node, carrier)));
+        }
+        scope.spawn(|| connections_without_a_request_are_closed(node));
+        foreign_packets_are_ignored_counted_and_logged_once(node);
+    });
+    let node = &mut cluster.nodes[0];
     assert!(node.stop().success(), "{}", node.log());
 }

@@ -136,38 +136,33 @@ fn other_systems_post_with_a_webhook_at_every_node() {
     });
 }
 
-#[test]
-fn a_webhook_shows_its_name_and_depends_on_its_creator() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let shop = App::new(&node, "shop", "users,groups,read");
-        shop.user("ann", "Ann").await;
-        let new = json!({ "name": "lounge", "members": ["sub:ann"] });
-        let (_, group) = shop.post("/v1/groups", new).await;
-        let group = group["id"].as_str().expect("an id");
-        let member = format!("/v1/groups/{group}/members/sub:ann");
-        shop.patch(&member, json!({ "role": "admin" })).await;
-        let ann = connect(&node, "ann", Carrier::WebSocket).await;
-        let lounge = ann.group(group.parse().expect("an id"));
-        let url = lounge.create_webhook("build").await.expect("an admin");
-        let path = &url[url.find("/v1/in/").expect("a path")..];
-        let json = r#"{"text": "hello", "username": "boss"}"#;
-        assert_eq!(post(&shop, path, json).await, said(200, "ok"));
-        let view = lounge.view().await.expect("a view");
-        assert!(view.messages().any(|shown| shown.nick() == "boss (build)"));
+async fn a_webhook_shows_its_name_and_depends_on_its_creator(node: &Node) {
+    let shop = App::new(node, "office", "users,groups,read");
+    shop.user("ann", "Ann").await;
+    let new = json!({ "name": "builds", "members": ["sub:ann"] });
+    let (_, group) = shop.post("/v1/groups", new).await;
+    let group = group["id"].as_str().expect("an id");
+    let member = format!("/v1/groups/{group}/members/sub:ann");
+    shop.patch(&member, json!({ "role": "admin" })).await;
+    let ann = connect(node, "ann", Carrier::WebSocket).await;
+    let lounge = ann.group(group.parse().expect("an id"));
+    let url = lounge.create_webhook("build").await.expect("an admin");
+    let path = &url[url.find("/v1/in/").expect("a path")..];
+    let json = r#"{"text": "hello", "username": "boss"}"#;
+    assert_eq!(post(&shop, path, json).await, said(200, "ok"));
+    let view = lounge.view().await.expect("a view");
+    assert!(view.messages().any(|shown| shown.nick() == "boss (build)"));
 
-        for (disabled, answer) in [
-            (true, said(403, "action_prohibited")),
-            (false, said(200, "ok")),
-        ] {
-            shop.patch("/v1/users/sub:ann", json!({ "disabled": disabled }))
-                .await;
-            assert_eq!(post(&shop, path, json).await, answer);
-        }
-        assert_eq!(shop.delete(&member).await.0, 204);
-        assert_eq!(post(&shop, path, json).await, said(404, "no_service"));
-    });
+    for (disabled, answer) in [
+        (true, said(403, "action_prohibited")),
+        (false, said(200, "ok")),
+    ] {
+        shop.patch("/v1/users/sub:ann", json!({ "disabled": disabled }))
+            .await;
+        assert_eq!(post(&shop, path, json).await, answer);
+    }
+    assert_eq!(shop.delete(&member).await.0, 204);
+    assert_eq!(post(&shop, path, json).await, said(404, "no_service"));
 }
 
 /// A bot. The command decides about its answer.
@@ -223,7 +218,7 @@ async fn notice(group: &Group, text: &str) -> Notice {
 }
 
 #[test]
-fn bots_answer_commands() {
+fn bots_answer_commands_and_webhooks_show_their_name() {
     let folder = tempfile::tempdir().expect("a folder");
     let local = "--outgoing-networks=127.0.0.0/8";
     let node = Node::start(&folder.path().join("node"), &[local], &[]);
@@ -336,4 +331,5 @@ fn bots_answer_commands() {
         .await;
         assert_eq!(ann.commands().await.expect("a member"), []);
     });
+    runtime().block_on(a_webhook_shows_its_name_and_depends_on_its_creator(&node));
 }

@@ -13,6 +13,7 @@ use tokio::net::TcpListener;
 use tokio::task::block_in_place;
 use tokio_rustls::TlsConnector;
 
+use super::full_size;
 use super::node::{Cluster, Node};
 use super::people::{connect, make_group, runtime, until};
 use super::voters::leader;
@@ -184,6 +185,7 @@ fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
     let mut cluster = Cluster::start(&["ap", "us", "us", "eu"], &["--shards=1", "--voters=1"]);
     let nodes = &mut cluster.nodes;
     let (id, _) = make_group(&nodes[0], "lounge", "ap");
+    let viewer_count = if full_size() { 10 } else { 4 };
     let viewing = |mark| Setup {
         microphone: false,
         voices: 1,
@@ -212,7 +214,7 @@ fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
         let with_one = bytes_for_each_packet(&nodes[3], &at_cid).await;
 
         let mut viewers = Vec::new();
-        for mark in 10..20 {
+        for mark in 10..10 + viewer_count {
             let edge = &nodes[1 + mark as usize % 2];
             let group = member(edge, &format!("viewer{mark}"), id).await;
             let (viewer, _) = join(&group, seq, viewing(mark), None).await;
@@ -231,9 +233,12 @@ fn each_region_meets_at_one_node_and_a_picture_crosses_once() {
         let seats = nodes
             .iter()
             .map(|node| node.at.metric("folkmoot_call_seats", &[]));
-        assert_eq!(Vec::from_iter(seats.flatten()), [1.0, 11.0, 0.0, 1.0]);
-        let with_eleven = bytes_for_each_packet(&nodes[3], &at_cid).await;
-        assert!(with_eleven < 1.5 * with_one, "{with_one}, {with_eleven}");
+        assert_eq!(
+            Vec::from_iter(seats.flatten()),
+            [1.0, f64::from(viewer_count + 1), 0.0, 1.0]
+        );
+        let with_many = bytes_for_each_packet(&nodes[3], &at_cid).await;
+        assert!(with_many < 1.5 * with_one, "{with_one}, {with_many}");
         drop(viewers);
 
         nodes[3].kill();

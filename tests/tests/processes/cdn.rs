@@ -13,13 +13,13 @@ use futures_util::future::join_all;
 use reqwest::Method;
 use serde_json::Value;
 
+use super::full_size;
 use super::media::{Web, has};
 use super::node::{Cluster, Node, until};
 use super::people::{connect, make_group, runtime};
 
 const MANUAL: &str = include_str!("../../../docs/operating/cdn.md");
 const ENSURE_NGINX: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts/ensure-nginx.sh");
-const MEMBERS: usize = 100;
 const ASKS_FOR_OFFER: &[(&str, &str)] = &[("accept", "application/vnd.folkmoot.cdn+json")];
 
 struct Nginx(Child);
@@ -87,7 +87,8 @@ fn logged(folder: &Path, status: &str, count: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_hundred_members_load_a_video_that_the_node_sends_once() {
+fn many_members_load_a_video_that_the_node_sends_once() {
+    let member_count = if full_size() { 100 } else { 20 };
     let temporary = tempfile::tempdir().expect("a folder");
     let folder = temporary.path();
     let write = |name: &str, bytes: &[u8]| {
@@ -123,7 +124,7 @@ fn a_hundred_members_load_a_video_that_the_node_sends_once() {
         let post = ann.post(Post::text("").attach(file.clone())).await;
         post.expect("committed");
         let mut members = Vec::new();
-        for number in 0..MEMBERS {
+        for number in 0..member_count {
             let name = format!("member{number}");
             let member = connect(&node, &name, Carrier::Quic).await.group(lounge);
             member.join(name.as_str()).await.expect("the group is open");
@@ -137,7 +138,7 @@ fn a_hundred_members_load_a_video_that_the_node_sends_once() {
             }
         }
         let parts = video.len().div_ceil(limits::MEDIA_PART);
-        let mut requests = logged(folder, "206", MEMBERS * parts);
+        let mut requests = logged(folder, "206", member_count * parts);
         assert!(requests.iter().all(|line| line.ends_with("[-]")), "a token");
         requests.retain(|line| !line.starts_with("HIT"));
         let different: BTreeSet<_> = requests.iter().collect();

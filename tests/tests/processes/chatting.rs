@@ -45,53 +45,48 @@ async fn shows(view: &mut View, seq: u64, reactions: &[(&str, u64, bool)], repli
     assert!(read.is_ok(), "{:?} instead of {wanted:?}", found(view));
 }
 
-#[test]
-fn members_react_and_answer_in_threads() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let ann = connect(&node, "ann", Carrier::Quic).await;
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
-        name(&ann, "Ann").await;
-        let anns = open_group(&ann).await;
-        let bobs = bob.group(anns.id());
-        bobs.join("bob").await.expect("the group is open");
-        let tea = anns.send("tea?").await.expect("said").seq;
-        let mut view = anns.view().await.expect("a member");
-        bobs.react(tea, "👍", true).await.expect("a member");
-        shows(&mut view, tea, &[("👍", 1, false)], 0).await;
-        anns.react(tea, "👍", true).await.expect("a member");
-        anns.react(tea, "☕", true).await.expect("a member");
-        bobs.react(tea, "👍", false).await.expect("one's own");
-        let all = [("👍", 1, true), ("☕", 1, true)];
-        shows(&mut view, tea, &all, 0).await;
+async fn members_react_and_answer_in_threads(node: &Node) {
+    let ann = connect(node, "ann", Carrier::Quic).await;
+    let bob = connect(node, "bob", Carrier::WebSocket).await;
+    name(&ann, "Ann").await;
+    let anns = open_group(&ann).await;
+    let bobs = bob.group(anns.id());
+    bobs.join("bob").await.expect("the group is open");
+    let tea = anns.send("tea?").await.expect("said").seq;
+    let mut view = anns.view().await.expect("a member");
+    bobs.react(tea, "👍", true).await.expect("a member");
+    shows(&mut view, tea, &[("👍", 1, false)], 0).await;
+    anns.react(tea, "👍", true).await.expect("a member");
+    anns.react(tea, "☕", true).await.expect("a member");
+    bobs.react(tea, "👍", false).await.expect("one's own");
+    let all = [("👍", 1, true), ("☕", 1, true)];
+    shows(&mut view, tea, &all, 0).await;
 
-        let reply = |text: &str| SendOptions {
-            thread: tea,
-            ..SendOptions::text(text)
-        };
-        let yes = bobs.send_with(reply("yes")).await.expect("said").seq;
-        let no = bobs.send_with(reply("no")).await.expect("said").seq;
-        bobs.edit(yes, "yes!").await.expect("one's own");
-        bobs.recall(no).await.expect("one's own");
-        shows(&mut view, tea, &all, 1).await;
-        // A new view asks the edge for what happened before it.
-        let mut view = bobs.view().await.expect("a member");
-        let all = [("👍", 1, false), ("☕", 1, false)];
-        shows(&mut view, tea, &all, 1).await;
+    let reply = |text: &str| SendOptions {
+        thread: tea,
+        ..SendOptions::text(text)
+    };
+    let yes = bobs.send_with(reply("yes")).await.expect("said").seq;
+    let no = bobs.send_with(reply("no")).await.expect("said").seq;
+    bobs.edit(yes, "yes!").await.expect("one's own");
+    bobs.recall(no).await.expect("one's own");
+    shows(&mut view, tea, &all, 1).await;
+    // A new view asks the edge for what happened before it.
+    let mut view = bobs.view().await.expect("a member");
+    let all = [("👍", 1, false), ("☕", 1, false)];
+    shows(&mut view, tea, &all, 1).await;
 
-        let thread = anns.thread(tea, None).await.expect("a page");
-        let texts: Vec<_> = thread.messages.iter().map(|m| m.text.as_deref()).collect();
-        assert_eq!((texts, thread.more), (vec![Some("yes!")], false));
-        let quoted = anns
-            .message(no)
-            .await
-            .expect("an answer")
-            .expect("it stays");
-        assert!(quoted.recalled && quoted.text.is_none());
-        let who = anns.reactors(tea, Bytes::new()).await.expect("a page");
-        assert_eq!(who.reactors.len(), 1);
-    });
+    let thread = anns.thread(tea, None).await.expect("a page");
+    let texts: Vec<_> = thread.messages.iter().map(|m| m.text.as_deref()).collect();
+    assert_eq!((texts, thread.more), (vec![Some("yes!")], false));
+    let quoted = anns
+        .message(no)
+        .await
+        .expect("an answer")
+        .expect("it stays");
+    assert!(quoted.recalled && quoted.text.is_none());
+    let who = anns.reactors(tea, Bytes::new()).await.expect("a page");
+    assert_eq!(who.reactors.len(), 1);
 }
 
 /// Reads changes until the poll has these votes.
@@ -117,90 +112,94 @@ fn code<T: std::fmt::Debug>(refused: Result<T, ClientError>) -> Code {
     }
 }
 
-#[test]
-fn members_vote_in_a_poll() {
+async fn members_vote_in_a_poll(node: &Node) {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
     let store = folder.path().join("store");
-    runtime().block_on(async {
-        let online = || builder(&node).store(SqliteStore::new(&store)).connect();
-        let ann = online().await.expect("a session");
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
-        name(&ann, "Ann").await;
-        let anns = open_group(&ann).await;
-        let bobs = bob.group(anns.id());
-        let lunch = Post::poll(NewPoll::new("Lunch?", ["Soup", "Pizza"]));
-        let seq = anns.post(lunch).await.expect("a poll").seq;
-        assert_eq!(code(bobs.vote(seq, &[0]).await), Code::NotFound);
-        bobs.join("bob").await.expect("the group is open");
+    let online = || builder(node).store(SqliteStore::new(&store)).connect();
+    let ann = online().await.expect("a session");
+    let bob = connect(node, "bob", Carrier::WebSocket).await;
+    name(&ann, "Ann").await;
+    let anns = open_group(&ann).await;
+    let bobs = bob.group(anns.id());
+    let lunch = Post::poll(NewPoll::new("Lunch?", ["Soup", "Pizza"]));
+    let seq = anns.post(lunch).await.expect("a poll").seq;
+    assert_eq!(code(bobs.vote(seq, &[0]).await), Code::NotFound);
+    bobs.join("bob").await.expect("the group is open");
 
-        let mut view = anns.view().await.expect("a member");
-        bobs.vote(seq, &[0]).await.expect("a member");
-        anns.vote(seq, &[1]).await.expect("a member");
-        let poll = counts(&mut view, seq, &[1, 1]).await;
-        assert_eq!(poll.voters, 2);
-        bobs.vote(seq, &[1]).await.expect("another choice");
-        assert!(counts(&mut view, seq, &[0, 2]).await.options[1].own);
-        let who = anns.reactors(seq, Bytes::new()).await.expect("a page");
-        assert!(who.reactors.iter().all(|voter| voter.choices == [1]));
-        assert_eq!(who.reactors.len(), 2);
+    let mut view = anns.view().await.expect("a member");
+    bobs.vote(seq, &[0]).await.expect("a member");
+    anns.vote(seq, &[1]).await.expect("a member");
+    let poll = counts(&mut view, seq, &[1, 1]).await;
+    assert_eq!(poll.voters, 2);
+    bobs.vote(seq, &[1]).await.expect("another choice");
+    assert!(counts(&mut view, seq, &[0, 2]).await.options[1].own);
+    let who = anns.reactors(seq, Bytes::new()).await.expect("a page");
+    assert!(who.reactors.iter().all(|voter| voter.choices == [1]));
+    assert_eq!(who.reactors.len(), 2);
 
-        assert_eq!(code(bobs.vote(seq, &[2]).await), Code::Invalid);
-        assert_eq!(code(bobs.close_poll(seq).await), Code::Forbidden);
-        anns.close_poll(seq).await.expect("one's own");
-        assert_eq!(code(bobs.vote(seq, &[0]).await), Code::Forbidden);
-        ann.close().await;
-        let ann = without_a_connection(&store).await;
-        let mut view = ann.group(anns.id()).view().await.expect("from the store");
-        assert!(counts(&mut view, seq, &[0, 2]).await.options[1].own);
-        ann.close().await;
+    assert_eq!(code(bobs.vote(seq, &[2]).await), Code::Invalid);
+    assert_eq!(code(bobs.close_poll(seq).await), Code::Forbidden);
+    anns.close_poll(seq).await.expect("one's own");
+    assert_eq!(code(bobs.vote(seq, &[0]).await), Code::Forbidden);
+    ann.close().await;
+    let ann = without_a_connection(&store).await;
+    let mut view = ann.group(anns.id()).view().await.expect("from the store");
+    assert!(counts(&mut view, seq, &[0, 2]).await.options[1].own);
+    ann.close().await;
 
-        // A new view asks the edge for the votes.
-        let mut view = bobs.view().await.expect("a member");
-        assert!(counts(&mut view, seq, &[0, 2]).await.closed);
-        let ann = online().await.expect("known");
-        let anns = ann.group(anns.id());
-        anns.recall(seq).await.expect("one's own");
-        while view.get(seq).is_some_and(|message| !message.recalled) {
-            view.next().await.expect("the view has not ended");
+    // A new view asks the edge for the votes.
+    let mut view = bobs.view().await.expect("a member");
+    assert!(counts(&mut view, seq, &[0, 2]).await.closed);
+    let ann = online().await.expect("known");
+    let anns = ann.group(anns.id());
+    anns.recall(seq).await.expect("one's own");
+    while view.get(seq).is_some_and(|message| !message.recalled) {
+        view.next().await.expect("the view has not ended");
+    }
+    assert_eq!(view.get(seq).expect("it stays").poll, None);
+    let empty = Post::poll(NewPoll::new("Lunch?", ["Soup", " "]));
+    assert_eq!(code(anns.post(empty).await), Code::Invalid);
+}
+
+async fn people_find_each_other_and_see_names(node: &Node) {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = folder.path().join("store");
+    let bob = connect(node, "bob", Carrier::WebSocket).await;
+    name(&bob, "Bob").await;
+    let online = || builder(node).store(SqliteStore::new(&store)).connect();
+    let ann = online().await.expect("a session");
+    name(&ann, "Ann").await;
+    let found = ann.people().find("bob").await.expect("an answer");
+    assert_eq!(found, Some((bob.user(), "Bob".into())));
+    let direct = ann.open_direct(bob.user()).await.expect("opened");
+    direct.send("hi").await.expect("said");
+    let mut list = bob.conversations().await.expect("the list");
+    let named = async {
+        while list.list().first().is_none_or(|one| one.name != "Ann") {
+            list.next().await.expect("the client is open");
         }
-        assert_eq!(view.get(seq).expect("it stays").poll, None);
-        let empty = Post::poll(NewPoll::new("Lunch?", ["Soup", " "]));
-        assert_eq!(code(anns.post(empty).await), Code::Invalid);
-    });
+    };
+    timeout(PATIENCE, named)
+        .await
+        .expect("the name of the other user");
+
+    direct.set_draft("how are");
+    ann.close().await;
+    let ann = online().await.expect("a session");
+    assert_eq!(ann.group(direct.id()).draft().await, "how are");
+    ann.group(direct.id()).set_draft("");
+    assert_eq!(ann.group(direct.id()).draft().await, "");
 }
 
 #[test]
-fn people_find_each_other_and_see_names() {
+fn people_find_each_other_react_and_vote() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let store = folder.path().join("store");
     runtime().block_on(async {
-        let bob = connect(&node, "bob", Carrier::WebSocket).await;
-        name(&bob, "Bob").await;
-        let online = || builder(&node).store(SqliteStore::new(&store)).connect();
-        let ann = online().await.expect("a session");
-        name(&ann, "Ann").await;
-        let found = ann.people().find("bob").await.expect("an answer");
-        assert_eq!(found, Some((bob.user(), "Bob".into())));
-        let direct = ann.open_direct(bob.user()).await.expect("opened");
-        direct.send("hi").await.expect("said");
-        let mut list = bob.conversations().await.expect("the list");
-        let named = async {
-            while list.list().first().is_none_or(|one| one.name != "Ann") {
-                list.next().await.expect("the client is open");
-            }
-        };
-        timeout(PATIENCE, named)
-            .await
-            .expect("the name of the other user");
-
-        direct.set_draft("how are");
-        ann.close().await;
-        let ann = online().await.expect("a session");
-        assert_eq!(ann.group(direct.id()).draft().await, "how are");
-        ann.group(direct.id()).set_draft("");
-        assert_eq!(ann.group(direct.id()).draft().await, "");
+        // It expects no other conversation.
+        people_find_each_other_and_see_names(&node).await;
+        members_react_and_answer_in_threads(&node).await;
+        members_vote_in_a_poll(&node).await;
     });
 }
 

@@ -43,15 +43,17 @@ async fn connect(node: &Node, token: &str) -> Result<Client, ClientError> {
 }
 
 #[test]
-fn when_a_fixed_token_expires_messages_fail_with_the_reason() {
+fn an_expired_token_is_reported_or_replaced() {
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--jwt-secret", SECRET];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
-    let (group, _) = people::make_group(&node, "lounge", "local");
+    let node = Node::start(&folder.path().join("node"), &["--jwt-secret", SECRET], &[]);
+    when_a_fixed_token_expires_messages_fail_with_the_reason(&node);
+    chat_fetches_a_new_token_when_the_old_one_expires(&node);
+}
+
+fn when_a_fixed_token_expires_messages_fail_with_the_reason(node: &Node) {
+    let (group, _) = people::make_group(node, "kitchen", "local");
     people::runtime().block_on(async {
-        let client = connect(&node, &short_token("ann"))
-            .await
-            .expect("a session");
+        let client = connect(node, &short_token("ann")).await.expect("a session");
         let (mut events, group) = (client.events(), client.group(group));
         group.send("in time").await.expect("sent");
         let mut last = None;
@@ -67,11 +69,7 @@ fn when_a_fixed_token_expires_messages_fail_with_the_reason() {
     });
 }
 
-#[test]
-fn chat_fetches_a_new_token_when_the_old_one_expires() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--jwt-secret", SECRET];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+fn chat_fetches_a_new_token_when_the_old_one_expires(node: &Node) {
     node.json(&["group", "create", "lounge"]);
     let tokens = Arc::new(AtomicUsize::new(0));
     let (given, at) = (Arc::clone(&tokens), node.at.clone());

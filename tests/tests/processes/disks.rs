@@ -52,8 +52,8 @@ impl Talk {
         let cluster = Cluster::start(&["eu", "eu", "eu"], &FLAGS);
         for node in &cluster.nodes {
             until("the shards", || {
-                let shards = node.json(&["shard", "ls"]);
-                (shards.as_array()?.len() == 2).then_some(())
+                let shards = node.at.get("/v1/shards")?;
+                (shards["shards"].as_array()?.len() == 2).then_some(())
             });
         }
         let (id, group) = make_group(&cluster.nodes[0], "lounge", "eu");
@@ -80,9 +80,8 @@ impl Talk {
     }
 
     fn head(&self, at: usize) -> Option<Value> {
-        let number = (at + 1).to_string();
-        let shown = self.cluster.nodes[at].ask(&["group", "show", &self.group, "--at", &number]);
-        let shown = shown.status.success().then(|| json(&shown))?;
+        let path = format!("/v1/groups/{}?node={}", self.group, at + 1);
+        let shown = self.cluster.nodes[at].at.get(&path)?;
         Some(Value::from(vec![
             shown["seq"].clone(),
             shown["chain"].clone(),
@@ -224,70 +223,41 @@ fn a_restored_folder_is_detected_and_votes_only_after_catching_up() {
     put_back(false);
 }
 
+/// Each fault hits another node, so that the end verifies all repairs.
 #[test]
-fn a_restored_live_copy_is_detected_by_the_entries_that_it_lacks() {
-    put_back(true);
+fn voters_with_a_copied_folder_or_a_changed_entry_are_repaired() {
+    let mut talk = Talk::begin();
+    of_two_processes_on_one_copied_folder_the_earlier_stops(&mut talk);
+    damage::a_changed_entry_is_reported_and_its_shard_fetched_again(&mut talk);
+    talk.end();
 }
 
-/// Neither node can have lost a promise for a shard that did not exist when it was restored.
-#[test]
-fn a_split_ends_after_two_nodes_were_restored_one_after_the_other() {
-    let mut talk = Talk::begin();
-    for at in [2, 1] {
-        let node = &mut talk.cluster.nodes[at];
-        let old = beside(&node.data, "old");
-        assert!(node.stop().success());
-        copy(&node.data, &old);
-        node.again();
-        until("it is ready", || node.at.ready().then_some(()));
-        assert!(node.stop().success());
-        fs::remove_dir_all(&node.data).expect("removed");
-        fs::rename(&old, &node.data).expect("moved");
-        node.again();
-        until("it has caught up", || {
-            (node.log().contains("the data folder is older") && node.at.ready()).then_some(())
-        });
-    }
-    let split = talk.cluster.nodes[0].json(&["shard", "split", "1"]);
-    for node in &talk.cluster.nodes {
-        until("a leader of the new shard", || {
-            let shards = node.json(&["shard", "ls"]);
-            let mut shards = shards.as_array()?.iter();
-            let new = shards.find(|shard| shard["shard"] == split["new_shard"])?;
-            (new["term"] != 0 && new["leader"] != 0 && node.at.ready()).then_some(())
-        });
-    }
-    talk.say("after the split", 3);
-}
-
-#[test]
-fn of_two_processes_on_one_copied_folder_the_earlier_stops() {
-    let mut talk = Talk::begin();
+fn of_two_processes_on_one_copied_folder_the_earlier_stops(talk: &mut Talk) {
     talk.say("said before", 3);
     talk.all_hold_the_same();
-    assert!(talk.cluster.nodes[2].stop().success());
-    let data = talk.cluster.nodes[2].data.clone();
+    assert!(talk.cluster.nodes[1].stop().success());
+    let data = talk.cluster.nodes[1].data.clone();
     // It also has its own log.
     let copied = data.with_file_name("twin");
     copy(&data, &copied);
-    talk.cluster.nodes[2].again();
+    talk.cluster.nodes[1].again();
     until("it is ready", || {
-        talk.cluster.nodes[2].at.ready().then_some(())
+        talk.cluster.nodes[1].at.ready().then_some(())
     });
     let flags = [&["--region", "eu", "--swim", "lan"], &FLAGS[..]].concat();
     let mut twin = Node::start(&copied, &flags, &[]);
-    let ended = talk.cluster.nodes[2].ended();
+    let ended = talk.cluster.nodes[1].ended();
     assert!(!ended.success());
-    let log = talk.cluster.nodes[2].log();
+    let log = talk.cluster.nodes[1].log();
     assert!(
-        log.contains("another process has started as node 3"),
+        log.contains("another process has started as node 2"),
         "{log}"
     );
     until("the other has caught up", || twin.at.ready().then_some(()));
     assert!(twin.stop().success(), "{}", twin.log());
     // It refuses to start until an operator confirms that the other process is gone;
     // its folder then lacks a start.
-    let said = talk.cluster.nodes[2].refuses();
+    let said = talk.cluster.nodes[1].refuses();
     assert!(said.contains("Join this machine as a new node"), "{said}");
     let path = data.to_string_lossy().into_owned();
     let done = json(&offline(&["node", "repair", "--data", &path]));
@@ -298,9 +268,48 @@ fn of_two_processes_on_one_copied_folder_the_earlier_stops() {
             .contains("may start again")
     );
     talk.say("said meanwhile", 3);
-    talk.cluster.nodes[2] = Node::start(&data, &flags, &[]);
+    talk.cluster.nodes[1] = Node::start(&data, &flags, &[]);
     until("it is ready", || {
-        talk.cluster.nodes[2].at.ready().then_some(())
+        talk.cluster.nodes[1].at.ready().then_some(())
     });
-    talk.end();
+}
+
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn a_restored_live_copy_is_detected_by_the_entries_that_it_lacks() {
+        put_back(true);
+    }
+
+    /// Neither node can have lost a promise for a shard that did not exist when it was restored.
+    #[test]
+    fn a_split_ends_after_two_nodes_were_restored_one_after_the_other() {
+        let mut talk = Talk::begin();
+        for at in [2, 1] {
+            let node = &mut talk.cluster.nodes[at];
+            let old = beside(&node.data, "old");
+            assert!(node.stop().success());
+            copy(&node.data, &old);
+            node.again();
+            until("it is ready", || node.at.ready().then_some(()));
+            assert!(node.stop().success());
+            fs::remove_dir_all(&node.data).expect("removed");
+            fs::rename(&old, &node.data).expect("moved");
+            node.again();
+            until("it has caught up", || {
+                (node.log().contains("the data folder is older") && node.at.ready()).then_some(())
+            });
+        }
+        let split = talk.cluster.nodes[0].json(&["shard", "split", "1"]);
+        for node in &talk.cluster.nodes {
+            until("a leader of the new shard", || {
+                let shards = node.at.get("/v1/shards")?;
+                let mut shards = shards["shards"].as_array()?.iter();
+                let new = shards.find(|shard| shard["shard"] == split["new_shard"])?;
+                (new["term"] != 0 && new["leader"] != 0 && node.at.ready()).then_some(())
+            });
+        }
+        talk.say("after the split", 3);
+    }
 }

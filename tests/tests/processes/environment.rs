@@ -69,11 +69,9 @@ fn the_first_process_of_a_container_stops_on_sigterm() {
     assert!(!data.join("running.json").exists());
 }
 
-#[test]
-fn it_also_stops_while_it_waits_for_the_cluster() {
+fn a_first_process_stops_while_it_waits_for_the_cluster(founder: &Node) {
     let folder = tempfile::tempdir().expect("a folder");
-    let founder = Cluster::start(&["eu"], &[]);
-    let token = founder.nodes[0].json(&["token", "create"]);
+    let token = founder.json(&["token", "create"]);
     let token = token["token"].as_str().expect("a token");
     // The node that it should join through never answers.
     let silent = UdpSocket::bind("127.0.0.1:0").expect("a port");
@@ -137,13 +135,9 @@ pub fn https(node: &Node, path: &str) -> (String, String) {
     (head.to_lowercase(), body.to_owned())
 }
 
-#[test]
-fn a_load_balancer_sees_on_the_client_port_whether_a_node_is_ready() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let data = folder.path().join("node");
-    let node = Node::start(&data, &[], &[]);
+fn a_load_balancer_sees_on_the_client_port_whether_a_node_is_ready(node: &Node) {
     until("the node to be ready", || {
-        let (head, body) = https(&node, "/readyz");
+        let (head, body) = https(node, "/readyz");
         match head.split(' ').nth(1) {
             Some("200") => {
                 assert_eq!(body, "ready");
@@ -228,9 +222,13 @@ fn nodes_resolve_advertised_names_themselves() {
 }
 
 #[test]
-fn a_region_keeps_the_spelling_of_its_first_node() {
-    let cluster = Cluster::start(&["eu"], &[]);
-    let first = &cluster.nodes[0];
+fn a_join_can_be_stopped_and_needs_the_spelling_of_its_region() {
+    let cluster = Cluster::start(&["eu"], &["--shards=1"]);
+    a_first_process_stops_while_it_waits_for_the_cluster(&cluster.nodes[0]);
+    a_region_keeps_the_spelling_of_its_first_node(&cluster.nodes[0]);
+}
+
+fn a_region_keeps_the_spelling_of_its_first_node(first: &Node) {
     let token = first.json(&["token", "create"]);
     let folder = tempfile::tempdir().expect("a folder");
     let refused = command()
@@ -261,12 +259,9 @@ fn as_another_user() -> Command {
     other
 }
 
-#[test]
-fn a_missing_permission_is_not_reported_as_a_missing_node() {
+fn a_missing_permission_is_not_reported_as_a_missing_node(node: &Node) {
     use std::os::unix::fs::PermissionsExt;
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut node = Node::start(&folder.path().join("node"), &[], &[]);
-    node.stop();
+
     let allow = |path: &Path, mode| {
         fs::set_permissions(path, fs::Permissions::from_mode(mode)).expect("an own file");
     };
@@ -288,16 +283,22 @@ fn a_missing_permission_is_not_reported_as_a_missing_node() {
     allow(&current, 0o600);
 }
 
-#[test]
-fn a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut start = command();
-    start.env("MIMALLOC_PURGE_DELAY", "7");
-    let mut node = Node::spawn(start, &folder.path().join("node"), &[], &[]);
+fn a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator(node: &Node) {
     let variables = fs::read(format!("/proc/{}/environ", node.at.pid)).expect("its environment");
     for option in ["MIMALLOC_PURGE_DELAY=7", "MIMALLOC_ALLOW_THP=2"] {
         let mut variables = variables.split(|byte| *byte == 0);
         assert!(variables.any(|it| it == option.as_bytes()), "{option}");
     }
+}
+
+#[test]
+fn a_node_fits_in_with_balancers_allocator_options_and_permissions() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut start = command();
+    start.env("MIMALLOC_PURGE_DELAY", "7");
+    let mut node = Node::spawn(start, &folder.path().join("node"), &[], &[]);
+    a_load_balancer_sees_on_the_client_port_whether_a_node_is_ready(&node);
+    a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator(&node);
     assert!(node.stop().success(), "{}", node.log());
+    a_missing_permission_is_not_reported_as_a_missing_node(&node);
 }

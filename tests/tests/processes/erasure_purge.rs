@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::time::Duration;
 
 use folkmoot_client::{Carrier, GroupId, Post, Upload, UserId};
 use serde_json::Value;
@@ -15,6 +16,9 @@ use super::traces::{found_in, unique};
 const STORED: [&str; 8] = [
     "sub", "nick", "new nick", "text", "edit", "draft", "status", "greeting",
 ];
+
+/// Between two requests for a backup, each of which starts a program and a round on all nodes.
+const BACKUP_PAUSE: Duration = Duration::from_millis(500);
 
 fn status(node: &Node, user: &str) -> Value {
     let status = node.at.get(&format!("/v1/people/{user}/erasure"));
@@ -37,6 +41,7 @@ fn status_when(node: &Node, user: &str, is_reached: impl Fn(&Value) -> bool) -> 
         // A purge waits until the backup has the commands, which would take a minute.
         if now["state"] == "purging" {
             node.ask(&["backup", "now"]);
+            std::thread::sleep(BACKUP_PAUSE);
         }
         is_reached(&now).then_some(now)
     })

@@ -144,14 +144,18 @@ fn a_killed_founder_recovers() {
     survives("eu-1", &[]);
 }
 
-/// It is the home of one group, and an edge that follows the two others.
-#[test]
-fn a_killed_node_of_another_region_recovers() {
-    survives("us-1", &[]);
-}
+mod full_size {
+    use super::*;
 
-/// Its neighbour follows the other regions, through it or directly.
-#[test]
-fn a_killed_node_recovers_beside_its_neighbour() {
-    survives("ap-2", &["--nodes-per-region", "2"]);
+    /// It is the home of one group, and an edge that follows the two others.
+    #[test]
+    fn a_killed_node_of_another_region_recovers() {
+        survives("us-1", &[]);
+    }
+
+    /// Its neighbour follows the other regions, through it or directly.
+    #[test]
+    fn a_killed_node_recovers_beside_its_neighbour() {
+        survives("ap-2", &["--nodes-per-region", "2"]);
+    }
 }

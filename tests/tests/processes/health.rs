@@ -9,15 +9,6 @@ const EU: usize = 0;
 const US: usize = 1;
 const AP: usize = 2;
 
-fn three_regions() -> Cluster {
-    let flags = ["--shards=1", "--survival-goal=topology"];
-    let cluster = Cluster::start(&["eu", "us", "ap"], &flags);
-    for node in &cluster.nodes {
-        spread(node);
-    }
-    cluster
-}
-
 /// Runs a command as a person does, without `--json`.
 fn run(node: &Node, args: &[&str]) -> Output {
     let mut command = command();
@@ -47,8 +38,17 @@ fn wait_for_log(node: &Node, line: &str) {
 }
 
 #[test]
-fn every_check_of_the_last_region_says_that_the_majority_is_lost() {
-    let mut cluster = three_regions();
+fn operators_see_a_lost_majority_and_a_clean_handover() {
+    let flags = ["--shards=1", "--survival-goal=topology"];
+    let mut cluster = Cluster::start(&["eu", "us", "ap"], &flags);
+    for node in &cluster.nodes {
+        spread(node);
+    }
+    every_check_of_the_last_region_says_that_the_majority_is_lost(&mut cluster);
+    a_stopping_node_hands_over_every_shard_that_it_leads(&mut cluster);
+}
+
+fn every_check_of_the_last_region_says_that_the_majority_is_lost(cluster: &mut Cluster) {
     wait_until_healthy(&cluster.nodes[EU]);
 
     let refused = run(&cluster.nodes[EU], &["region", "goal", "eu", "node"]);
@@ -106,16 +106,14 @@ fn every_check_of_the_last_region_says_that_the_majority_is_lost() {
 }
 
 /// The stopping node sees the new leader itself: after an election it would be gone by then.
-#[test]
-fn a_stopping_node_hands_over_every_shard_that_it_leads() {
-    let mut cluster = three_regions();
+fn a_stopping_node_hands_over_every_shard_that_it_leads(cluster: &mut Cluster) {
+    for node in &cluster.nodes {
+        wait_until_healthy(node);
+    }
     let leader = until("a node that leads a shard", || {
         let leads = |node: &Node| node.at.metric("folkmoot_shard_leads", &[]) > Some(0.0);
         cluster.nodes.iter().position(leads)
     });
-    for node in &cluster.nodes {
-        wait_until_healthy(node);
-    }
     let node = &mut cluster.nodes[leader];
     assert!(node.stop().success(), "{}", node.log());
 

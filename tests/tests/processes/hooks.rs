@@ -12,6 +12,7 @@ use folkmoot_outgoing::SigningKey;
 use parking_lot::Mutex;
 use serde_json::Value;
 
+use super::full_size;
 use super::http_server::{Request, respond, serve_with};
 use super::node::{Cluster, Node, until};
 use super::people::{connect, make_group, runtime, talk};
@@ -28,6 +29,8 @@ struct Call {
     signature: (String, u64, String),
     body: String,
     event: Value,
+    /// The group, if the event has a text.
+    message_in: Option<String>,
 }
 
 /// Another system. Its answers depend on the path.
@@ -50,15 +53,23 @@ impl Receiver {
         let path = request.what.trim_start_matches("POST ").to_owned();
         let header = |name: &str| request.headers[name].clone();
         let seconds = header("webhook-timestamp").parse().expect("a number");
+        let event: Value = serde_json::from_str(&request.body).expect("JSON");
+        let data = &event["data"];
+        let message_in = data["text"]
+            .as_str()
+            .and(data["group"].as_str())
+            .map(str::to_owned);
         let first = {
             let mut calls = self.calls.lock();
+            let first = !calls.iter().any(|call| call.path == path);
             calls.push(Call {
                 path: path.clone(),
                 signature: (header("webhook-id"), seconds, header("webhook-signature")),
                 body: request.body.clone(),
-                event: serde_json::from_str(&request.body).expect("JSON"),
+                event,
+                message_in,
             });
-            calls.iter().filter(|call| call.path == path).count() == 1
+            first
         };
         let repaired = self.repaired.lock().contains(&path);
         match path.as_str() {
@@ -101,6 +112,15 @@ impl Receiver {
             events.push(call.event.clone());
         }
         by_group
+    }
+
+    /// The number of different messages of a group at this path; much cheaper than their texts.
+    fn count(&self, path: &str, group: &str) -> usize {
+        let calls = self.calls.lock();
+        let messages = calls
+            .iter()
+            .filter(|call| call.path == path && call.message_in.as_deref() == Some(group));
+        BTreeSet::from_iter(messages.map(|call| &call.signature.0)).len()
     }
 
     fn texts(&self, path: &str, group: &str) -> Vec<String> {
@@ -422,12 +442,13 @@ fn every_event_arrives_in_order_although_leaders_are_killed() {
         .collect();
     let heard = |at_least: usize| {
         until("more events", || {
-            (receiver.texts("/all", &id).len() >= at_least).then_some(())
+            (receiver.count("/all", &id) >= at_least).then_some(())
         });
     };
     heard(100);
-    for killed in [led.1, 1 - led.1, led.1] {
-        let before = receiver.texts("/all", &id).len();
+    let kills = if full_size() { 3 } else { 2 };
+    for killed in [led.1, 1 - led.1, led.1].into_iter().take(kills) {
+        let before = receiver.count("/all", &id);
         cluster.nodes[killed].kill();
         heard(before + 200);
         cluster.nodes[killed].again();
@@ -441,7 +462,7 @@ fn every_event_arrives_in_order_although_leaders_are_killed() {
         sent.extend(runtime.block_on(talk).expect("no panic"));
     }
     until("all messages", || {
-        (receiver.texts("/all", &id).len() == sent.len()).then_some(())
+        (receiver.count("/all", &id) == sent.len()).then_some(())
     });
     let mut texts = receiver.texts("/all", &id);
     texts.sort();

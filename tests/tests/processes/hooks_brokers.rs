@@ -8,6 +8,7 @@ use std::time::Duration;
 use folkmoot_client::Carrier;
 use folkmoot_tests::brokers::{Broker, Kind, in_order};
 
+use super::full_size;
 use super::node::{Node, until};
 use super::people::{connect, make_group, runtime, talk};
 
@@ -30,7 +31,7 @@ fn brokers_receive_all_events_in_order() {
     });
     let missing = brokers[0].url().replace("/events", "/other");
     assert!(node.ask(&["hook", "add", &missing]).status.success());
-    let groups: Vec<_> = (0..4)
+    let groups: Vec<_> = (0..if full_size() { 4 } else { 2 })
         .map(|n| make_group(&node, &format!("group {n}"), "local"))
         .collect();
     let stop = Arc::new(AtomicBool::new(false));

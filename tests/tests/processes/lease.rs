@@ -71,48 +71,52 @@ fn a_group_with_an_absent_home_is_not_served_until_the_home_returns() {
     }
 }
 
-#[test]
-fn deliveries_end_when_no_voter_confirms_the_session_any_more() {
-    let mut cluster = Cluster::start(&["eu", "eu", "eu"], &["--shards=1", "--voters=3"]);
-    cluster.join("ap", &["--shards=1"]);
-    // Only this node's lease ends.
-    cluster.join("ap", &["--shards=1", "--authority-lease=10"]);
-    let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
-    let runtime = runtime();
-    let [mut cat, mut bob] = [(3, "cat"), (4, "bob")].map(|(place, name)| {
-        let node = &cluster.nodes[place];
-        until("the new node", || node.at.ready().then_some(()));
-        let client = runtime.block_on(connect(node, name, Carrier::Quic));
-        runtime.block_on(Person::new(client, id, name))
-    });
-    runtime.block_on(async {
-        cat.group.send("before").await.expect("committed");
-        assert_eq!(cat.read("before").await, bob.read("before").await);
-    });
-    let mut texts = Vec::new();
-    let mut reaches_bob = || {
-        let text = format!("message {}", texts.len());
-        texts.push(text.clone());
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn deliveries_end_when_no_voter_confirms_the_session_any_more() {
+        let mut cluster = Cluster::start(&["eu", "eu", "eu"], &["--shards=1", "--voters=3"]);
+        cluster.join("ap", &["--shards=1"]);
+        // Only this node's lease ends.
+        cluster.join("ap", &["--shards=1", "--authority-lease=10"]);
+        let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
+        let runtime = runtime();
+        let [mut cat, mut bob] = [(3, "cat"), (4, "bob")].map(|(place, name)| {
+            let node = &cluster.nodes[place];
+            until("the new node", || node.at.ready().then_some(()));
+            let client = runtime.block_on(connect(node, name, Carrier::Quic));
+            runtime.block_on(Person::new(client, id, name))
+        });
         runtime.block_on(async {
-            // Thousands of waiting messages would delay the next one.
-            sleep(Duration::from_millis(500)).await;
-            drop(cat.say(&text).await);
-            let heard = timeout(Duration::from_secs(2), bob.hear(&text));
-            heard.await.is_ok()
-        })
-    };
-    cluster.nodes[0].kill();
-    cluster.nodes[1].kill();
-    until("the lease to end", ended(&cluster.nodes[4], 1.0));
-    until("the last voter to confirm Bob's session", || {
-        reaches_bob().then_some(())
-    });
-    cluster.nodes[2].kill();
-    // A session that is being checked misses single messages too.
-    until("the deliveries to end", || {
-        (0..3).all(|_| !reaches_bob()).then_some(())
-    });
-    cluster.nodes[..3].iter_mut().for_each(Node::again);
-    let last = texts.last().expect("a message");
-    assert_eq!(runtime.block_on(bob.read(last)), texts);
+            cat.group.send("before").await.expect("committed");
+            assert_eq!(cat.read("before").await, bob.read("before").await);
+        });
+        let mut texts = Vec::new();
+        let mut reaches_bob = || {
+            let text = format!("message {}", texts.len());
+            texts.push(text.clone());
+            runtime.block_on(async {
+                // Thousands of waiting messages would delay the next one.
+                sleep(Duration::from_millis(500)).await;
+                drop(cat.say(&text).await);
+                let heard = timeout(Duration::from_secs(2), bob.hear(&text));
+                heard.await.is_ok()
+            })
+        };
+        cluster.nodes[0].kill();
+        cluster.nodes[1].kill();
+        until("the lease to end", ended(&cluster.nodes[4], 1.0));
+        until("the last voter to confirm Bob's session", || {
+            reaches_bob().then_some(())
+        });
+        cluster.nodes[2].kill();
+        // A session that is being checked misses single messages too.
+        until("the deliveries to end", || {
+            (0..3).all(|_| !reaches_bob()).then_some(())
+        });
+        cluster.nodes[..3].iter_mut().for_each(Node::again);
+        let last = texts.last().expect("a message");
+        assert_eq!(runtime.block_on(bob.read(last)), texts);
+    }
 }

@@ -9,6 +9,8 @@ use super::log::{check_one_log, said_in};
 use super::node::{Cluster, Node, Running, until};
 use super::people::{connect, make_group, runtime};
 
+const NAMES: [&str; 4] = ["2", "chat", "chat", "spare"];
+
 /// The voters of each shard, when no change is under way.
 fn settled(node: &Node) -> Option<Vec<BTreeSet<u64>>> {
     let shards = node.at.get("/v1/shards")?;
@@ -35,9 +37,7 @@ fn none_of(node: u64) -> impl Fn(&[BTreeSet<u64>]) -> bool {
 }
 
 fn holds(node: &Node, group: &str, number: u64) -> Option<(Value, Value)> {
-    let at = number.to_string();
-    let shown = node.ask(&["group", "show", group, "--at", &at]);
-    let shown = shown.status.success().then(|| super::node::json(&shown))?;
+    let shown = node.at.get(&format!("/v1/groups/{group}?node={number}"))?;
     Some((shown["seq"].clone(), shown["chain"].clone()))
 }
 
@@ -55,10 +55,14 @@ fn a_dead_voter_is_replaced_and_the_region_survives_another_loss() {
         "--replace-after",
         "2",
     ];
-    let mut cluster = Cluster::start(&["eu", "eu", "eu", "eu"], &flags);
+    let mut cluster = Cluster::start_at(&["eu"; 4], |place| {
+        let flags = flags.into_iter().chain(["--name", NAMES[place]]);
+        (Running::anywhere(), flags.map(str::to_owned).collect())
+    });
     placed(&cluster.nodes[0], "the shards", |voters| {
         voters.len() == 2 && voters.iter().all(|voters| voters.len() == 3)
     });
+    a_number_comes_before_a_name_and_a_name_that_two_have_is_refused(&cluster.nodes[0]);
     let (id, group) = make_group(&cluster.nodes[0], "lounge", "eu");
     let runtime = runtime();
     let client = runtime.block_on(connect(&cluster.nodes[0], "ann", Carrier::Quic));
@@ -171,14 +175,8 @@ fn a_node_gets_its_share_drains_and_leaves() {
     assert_eq!(said, wanted);
 }
 
-#[test]
-fn a_number_comes_before_a_name_and_a_name_that_two_have_is_refused() {
-    let names = ["2", "chat", "chat"];
-    let cluster = Cluster::start_at(&["eu", "eu", "eu"], |place| {
-        let flags = ["--shards", "1", "--name", names[place]];
-        (Running::anywhere(), flags.map(str::to_owned).to_vec())
-    });
-    let node = &cluster.nodes[0];
+/// The nodes have the [`NAMES`].
+fn a_number_comes_before_a_name_and_a_name_that_two_have_is_refused(node: &Node) {
     assert_eq!(node.json(&["node", "drain", "2", "--undo"])["node"], 2);
     let refused = node.ask(&["node", "drain", "chat", "--undo"]);
     assert!(!refused.status.success());

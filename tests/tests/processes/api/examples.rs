@@ -51,21 +51,27 @@ fn example(name: &str, node: &Node, key: &str) -> Command {
 }
 
 #[test]
-fn a_bot_answers_what_users_write() {
+fn the_examples_work() {
     let folder = tempfile::tempdir().expect("a folder");
     let flags = [
-        "--local-http",
-        "127.0.0.1:0",
+        "--local-http=127.0.0.1:0",
         "--outgoing-networks=127.0.0.0/8",
         "--link-previews=off",
     ];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
+    the_example_of_a_client_works(&node);
+    the_example_of_an_application_server_works(&node);
+    // The last one, because its bot answers in every group.
+    a_bot_answers_what_users_write(&node);
+}
+
+fn a_bot_answers_what_users_write(node: &Node) {
     let port = ports::free().expect("a port").port().to_string();
     runtime().block_on(async {
-        let shop = App::new(&node, "shop", "users,groups,messages");
+        let shop = App::new(node, "echo", "users,groups,messages");
         let url = format!("http://127.0.0.1:{port}");
         let hook = node.json(&["hook", "add", &url, "--kind", "message"]);
-        let mut bot = example("bot.py", &node, &shop.key);
+        let mut bot = example("bot.py", node, &shop.key);
         bot.env(
             "CHAT_HOOK_SECRET",
             hook["secret"].as_str().expect("a secret"),
@@ -97,15 +103,11 @@ fn a_bot_answers_what_users_write() {
     });
 }
 
-#[test]
-fn the_example_of_an_application_server_works() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--local-http", "127.0.0.1:0"];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+fn the_example_of_an_application_server_works(node: &Node) {
     let scopes = "users,groups,messages,moderation";
     let key = node.json(&["key", "create", "--name", "shop", "--scope", scopes]);
     let key = key["key"].as_str().expect("a key");
-    let output = example("server.py", &node, key).output();
+    let output = example("server.py", node, key).output();
     let output = output.expect("python runs");
     let said = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{output:?}");
@@ -116,8 +118,7 @@ fn the_example_of_an_application_server_works() {
     assert!(said.contains("mute shop"), "{said}");
 }
 
-#[test]
-fn the_example_of_a_client_works() {
+fn the_example_of_a_client_works(node: &Node) {
     let folder = tempfile::tempdir().expect("a folder");
     let schema = std::fs::read_dir(root().join("wire/proto/folkmoot/v1")).expect("the schema");
     let schema = schema.map(|file| file.expect("a file").file_name());
@@ -129,9 +130,7 @@ fn the_example_of_a_client_works() {
         .output()
         .expect("python runs");
     assert!(generated.status.success(), "{generated:?}");
-    let flags = ["--local-http", "127.0.0.1:0"];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
-    let output = example("client.py", &node, "")
+    let output = example("client.py", node, "")
         .env("CHAT_TOKEN", node.at.token("ann"))
         .env("PYTHONPATH", folder.path())
         .env("PYTHONUTF8", "1")
@@ -155,20 +154,15 @@ fn no_example_reads_a_variable_of_the_node() {
     }
 }
 
-#[test]
-fn everybody_can_read_the_description() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let nobody = App::with_key(&node, "");
-        let (status, document) = nobody.get("/v1/openapi.json").await;
-        assert_eq!((status, &document["openapi"]), (200, &Value::from("3.1.0")));
-        let page = nobody
-            .request(reqwest::Method::GET, "/v1/docs")
-            .send()
-            .await;
-        let page = page.expect("a page").text().await.expect("text");
-        assert!(page.contains("/v1/groups/{group}/messages"), "{page}");
-        assert!(!page.contains("src="), "{page}");
-    });
+pub async fn everybody_can_read_the_description(node: &Node) {
+    let nobody = App::with_key(node, "");
+    let (status, document) = nobody.get("/v1/openapi.json").await;
+    assert_eq!((status, &document["openapi"]), (200, &Value::from("3.1.0")));
+    let page = nobody
+        .request(reqwest::Method::GET, "/v1/docs")
+        .send()
+        .await;
+    let page = page.expect("a page").text().await.expect("text");
+    assert!(page.contains("/v1/groups/{group}/messages"), "{page}");
+    assert!(!page.contains("src="), "{page}");
 }

@@ -3,10 +3,10 @@
 use folkmoot_client::Carrier;
 use serde_json::json;
 
-use super::groups::{ALL, id};
+use super::groups::id;
 use super::{App, refused};
-use crate::node::{Cluster, Node};
-use crate::people::{connect, runtime, until};
+use crate::node::Node;
+use crate::people::{connect, until};
 
 /// One field of all items of a list, sorted. Reads pages of two. `None`: a shard is not ready.
 async fn all(app: &App, path: &str, list: &str, field: &str) -> Option<Vec<String>> {
@@ -32,137 +32,128 @@ async fn all(app: &App, path: &str, list: &str, field: &str) -> Option<Vec<Strin
     Some(found)
 }
 
-#[test]
-fn lists_have_each_user_and_group_of_all_regions_once() {
-    let cluster = Cluster::start(&["eu", "us"], &[]);
-    let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
-    runtime().block_on(async {
-        let shop = App::new(eu, "shop", ALL);
-        let in_us = shop.at(us);
-        let ann = shop.user("ann", "Ann Önal").await;
-        shop.user("bob", "Bob").await;
-        let cid = json!({ "sub": "cid@example.org", "name": "Cid" });
-        until("a user in the other region", || async {
-            (in_us.post("/v1/users", cid.clone()).await.0 == 200).then_some(())
+pub async fn lists_have_each_user_and_group_of_all_regions_once(
+    eu: &Node,
+    shop: &App,
+    in_us: &App,
+) {
+    let ann = shop.user("ann", "Ann Önal").await;
+    shop.user("bob", "Bob").await;
+    let cid = json!({ "sub": "cid@example.org", "name": "Cid" });
+    until("a user in the other region", || async {
+        (in_us.post("/v1/users", cid.clone()).await.0 == 200).then_some(())
+    })
+    .await;
+    let mut groups = Vec::new();
+    for (name, region) in [
+        ("Tea", "eu"),
+        ("Teachers", "us"),
+        ("Coffee", "eu"),
+        ("Milk", "us"),
+    ] {
+        let new = json!({ "name": name, "region": region, "members": ["sub:ann"] });
+        groups.push(id(shop.post("/v1/groups", new).await));
+    }
+    eu.json(&["group", "rehome", &groups[0], "us"]);
+    shop.delete(&format!("/v1/groups/{}/members/sub:ann", groups[3]))
+        .await;
+    let bob = connect(eu, "bob", Carrier::Quic).await;
+    bob.open_direct(ann.parse().expect("an id"))
+        .await
+        .expect("a chat");
+
+    let without_direct = App::new(eu, "other", "groups");
+    let of_ann = "/v1/users/sub:ann/groups?";
+    let lists: [(&App, &str, &str, &str, &[&str]); 8] = [
+        (
+            shop,
+            "/v1/users?",
+            "users",
+            "sub",
+            &["ann", "bob", "cid@example.org"],
+        ),
+        (
+            in_us,
+            "/v1/users?search=%C3%B6NAL",
+            "users",
+            "sub",
+            &["ann"],
+        ),
+        (shop, "/v1/users?search=example", "users", "name", &["Cid"]),
+        (
+            shop,
+            "/v1/groups?",
+            "groups",
+            "name",
+            &["Coffee", "Milk", "Tea", "Teachers"],
+        ),
+        (
+            in_us,
+            "/v1/groups?",
+            "groups",
+            "name",
+            &["Coffee", "Milk", "Tea", "Teachers"],
+        ),
+        (
+            shop,
+            "/v1/groups?search=tea",
+            "groups",
+            "name",
+            &["Tea", "Teachers"],
+        ),
+        (
+            shop,
+            of_ann,
+            "groups",
+            "name",
+            &["", "Coffee", "Tea", "Teachers"],
+        ),
+        (
+            &without_direct,
+            of_ann,
+            "groups",
+            "name",
+            &["Coffee", "Tea", "Teachers"],
+        ),
+    ];
+    for (app, path, list, field, expected) in lists {
+        until(path, || async {
+            all(app, path, list, field)
+                .await
+                .filter(|found| found == expected)
         })
         .await;
-        let mut groups = Vec::new();
-        for (name, region) in [
-            ("Tea", "eu"),
-            ("Teachers", "us"),
-            ("Coffee", "eu"),
-            ("Milk", "us"),
-        ] {
-            let new = json!({ "name": name, "region": region, "members": ["sub:ann"] });
-            groups.push(id(shop.post("/v1/groups", new).await));
-        }
-        eu.json(&["group", "rehome", &groups[0], "us"]);
-        shop.delete(&format!("/v1/groups/{}/members/sub:ann", groups[3]))
-            .await;
-        let bob = connect(eu, "bob", Carrier::Quic).await;
-        bob.open_direct(ann.parse().expect("an id"))
-            .await
-            .expect("a chat");
+    }
 
-        let without_direct = App::new(eu, "other", "groups");
-        let of_ann = "/v1/users/sub:ann/groups?";
-        let lists: [(&App, &str, &str, &str, &[&str]); 8] = [
-            (
-                &shop,
-                "/v1/users?",
-                "users",
-                "sub",
-                &["ann", "bob", "cid@example.org"],
-            ),
-            (
-                &in_us,
-                "/v1/users?search=%C3%B6NAL",
-                "users",
-                "sub",
-                &["ann"],
-            ),
-            (&shop, "/v1/users?search=example", "users", "name", &["Cid"]),
-            (
-                &shop,
-                "/v1/groups?",
-                "groups",
-                "name",
-                &["Coffee", "Milk", "Tea", "Teachers"],
-            ),
-            (
-                &in_us,
-                "/v1/groups?",
-                "groups",
-                "name",
-                &["Coffee", "Milk", "Tea", "Teachers"],
-            ),
-            (
-                &shop,
-                "/v1/groups?search=tea",
-                "groups",
-                "name",
-                &["Tea", "Teachers"],
-            ),
-            (
-                &shop,
-                of_ann,
-                "groups",
-                "name",
-                &["", "Coffee", "Tea", "Teachers"],
-            ),
-            (
-                &without_direct,
-                of_ann,
-                "groups",
-                "name",
-                &["Coffee", "Tea", "Teachers"],
-            ),
-        ];
-        for (app, path, list, field, expected) in lists {
-            until(path, || async {
-                all(app, path, list, field)
-                    .await
-                    .filter(|found| found == expected)
-            })
-            .await;
-        }
-
-        assert_eq!(refused(without_direct.get("/v1/users").await).0, 403);
-        for wrong in [
-            "/v1/users?limit=101",
-            "/v1/groups?page=x",
-            "/v1/users/sub:ann/groups?page=06",
-        ] {
-            assert_eq!(refused(shop.get(wrong).await).0, 400, "{wrong}");
-        }
-    });
+    assert_eq!(refused(without_direct.get("/v1/users").await).0, 403);
+    for wrong in [
+        "/v1/users?limit=101",
+        "/v1/groups?page=x",
+        "/v1/users/sub:ann/groups?page=06",
+    ] {
+        assert_eq!(refused(shop.get(wrong).await).0, 400, "{wrong}");
+    }
 }
 
-#[test]
-fn answers_have_the_sub_beside_each_id() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let shop = App::new(&node, "shop", ALL);
-        shop.user("ann", "Ann").await;
-        shop.user("bob", "Bob").await;
-        let new = json!({ "name": "orders", "owner": "sub:ann", "members": ["sub:bob"] });
-        let path = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
-        let get = async |rest: &str| shop.get(&format!("{path}{rest}")).await.1;
-        let hello = json!({ "text": "hello", "mentions": ["sub:bob"] });
-        shop.post(&format!("{path}/messages?as=sub:ann"), hello)
-            .await;
+pub async fn answers_have_the_sub_beside_each_id(shop: &App) {
+    shop.user("ann", "Ann").await;
+    shop.user("bob", "Bob").await;
+    let new = json!({ "name": "orders", "owner": "sub:ann", "members": ["sub:bob"] });
+    let path = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
+    let get = async |rest: &str| shop.get(&format!("{path}{rest}")).await.1;
+    let hello = json!({ "text": "hello", "mentions": ["sub:bob"] });
+    shop.post(&format!("{path}/messages?as=sub:ann"), hello)
+        .await;
 
-        assert_eq!(get("").await["owner_sub"], "ann");
-        assert_eq!(get("/members/sub:bob").await["sub"], "bob");
-        let members = &get("/members").await["members"];
-        assert_eq!([&members[0]["sub"], &members[1]["sub"]], ["ann", "bob"]);
-        let entries = &get("/messages?limit=2").await["entries"];
-        let subs = json!([
-            entries[0]["subject_sub"],
-            entries[1]["sub"],
-            entries[1]["mention_subs"]
-        ]);
-        assert_eq!(subs, json!(["bob", "ann", ["bob"]]));
-    });
+    assert_eq!(get("").await["owner_sub"], "ann");
+    assert_eq!(get("/members/sub:bob").await["sub"], "bob");
+    let members = &get("/members").await["members"];
+    assert_eq!([&members[0]["sub"], &members[1]["sub"]], ["ann", "bob"]);
+    let entries = &get("/messages?limit=2").await["entries"];
+    let subs = json!([
+        entries[0]["subject_sub"],
+        entries[1]["sub"],
+        entries[1]["mention_subs"]
+    ]);
+    assert_eq!(subs, json!(["bob", "ann", ["bob"]]));
 }

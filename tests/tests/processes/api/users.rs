@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{App, answer, refused};
-use crate::node::{Cluster, Node};
-use crate::people::{connect, runtime};
+use crate::node::Node;
+use crate::people::connect;
 
 /// Connects a user as soon as the node knows that the user is enabled.
 async fn connect_again(node: &Node, subject: &str) -> Client {
@@ -26,125 +26,103 @@ async fn connect_again(node: &Node, subject: &str) -> Client {
     }
 }
 
-#[test]
-fn keys_work_until_they_are_revoked_and_only_in_the_header() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let shop = App::new(&node, "shop", "users");
-        let listed = node.json(&["key", "ls"]);
-        assert_eq!(listed[0]["name"], "shop");
-        assert_eq!(listed[0]["scopes"], json!(["users"]));
-        assert!(!listed.to_string().contains("fmk_"), "{listed}");
-        let again = node.ask(&["key", "create", "--name", "shop", "--scope", "users"]);
-        assert!(!again.status.success());
+pub async fn keys_work_until_they_are_revoked_and_only_in_the_header(node: &Node) {
+    let made = node.json(&["key", "create", "--name", "brief", "--scope", "users"]);
+    let shop = App::with_key(node, made["key"].as_str().expect("a key"));
+    let listed = node.json(&["key", "ls"]);
+    assert_eq!(listed[0]["name"], "brief");
+    assert_eq!(listed[0]["scopes"], json!(["users"]));
+    assert!(!listed.to_string().contains("fmk_"), "{listed}");
+    let again = node.ask(&["key", "create", "--name", "brief", "--scope", "users"]);
+    assert!(!again.status.success());
 
-        let ann = shop.user("ann", "Ann").await;
-        let in_url = shop.request(Method::GET, &format!("/v1/users/{ann}?key={}", shop.key));
-        assert_eq!(
-            refused(answer(in_url).await),
-            (401, "token_malformed".into())
-        );
-        let path = format!("{}/v1/users/{ann}", shop.at);
-        let without = answer(shop.http.get(&path)).await;
-        assert_eq!(refused(without), (401, "token_missing".into()));
+    let ann = shop.user("ann", "Ann").await;
+    let in_url = shop.request(Method::GET, &format!("/v1/users/{ann}?key={}", shop.key));
+    assert_eq!(
+        refused(answer(in_url).await),
+        (401, "token_malformed".into())
+    );
+    let path = format!("{}/v1/users/{ann}", shop.at);
+    let without = answer(shop.http.get(&path)).await;
+    assert_eq!(refused(without), (401, "token_missing".into()));
 
-        node.json(&["key", "revoke", "shop"]);
-        while shop.get(&format!("/v1/users/{ann}")).await.0 == 200 {
-            sleep(Duration::from_millis(50)).await;
-        }
-        let revoked = shop.get(&format!("/v1/users/{ann}")).await;
-        assert_eq!(refused(revoked), (401, "token_signature".into()));
-    });
+    node.json(&["key", "revoke", "brief"]);
+    while shop.get(&format!("/v1/users/{ann}")).await.0 == 200 {
+        sleep(Duration::from_millis(50)).await;
+    }
+    let revoked = shop.get(&format!("/v1/users/{ann}")).await;
+    assert_eq!(refused(revoked), (401, "token_signature".into()));
 }
 
-#[test]
-fn bad_requests_get_clear_errors() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &[], &[]);
-    runtime().block_on(async {
-        let shop = App::new(&node, "shop", "users");
-        let bad = [
-            json!({}),
-            json!({ "sub": "" }),
-            json!({ "sub": "ann", "nmae": "Ann" }),
-            json!({ "sub": "ann", "name": "x".repeat(65) }),
-            json!([]),
-        ];
-        for body in bad {
-            let refusal = refused(shop.post("/v1/users", body.clone()).await);
-            assert_eq!(refusal, (400, "invalid".into()), "{body}");
-        }
-        let unknown = "u000000000000000000000000";
-        for (user, status) in [(unknown, 404), ("sub:nobody", 404), ("ann", 400)] {
-            let path = format!("/v1/users/{user}");
-            assert_eq!(refused(shop.get(&path).await).0, status, "{user}");
-        }
-        assert_eq!(refused(shop.get("/v1/user").await).0, 404);
-        assert_eq!(refused(shop.delete("/v1/users").await).0, 405);
-        let large = json!({ "sub": "ann", "name": "x".repeat(300_000) });
-        assert_eq!(refused(shop.post("/v1/users", large).await).0, 413);
+pub async fn bad_requests_get_clear_errors(node: &Node) {
+    let shop = App::new(node, "careless", "users");
+    let bad = [
+        json!({}),
+        json!({ "sub": "" }),
+        json!({ "sub": "ann", "nmae": "Ann" }),
+        json!({ "sub": "ann", "name": "x".repeat(65) }),
+        json!([]),
+    ];
+    for body in bad {
+        let refusal = refused(shop.post("/v1/users", body.clone()).await);
+        assert_eq!(refusal, (400, "invalid".into()), "{body}");
+    }
+    let unknown = "u000000000000000000000000";
+    for (user, status) in [(unknown, 404), ("sub:nobody", 404), ("ann", 400)] {
+        let path = format!("/v1/users/{user}");
+        assert_eq!(refused(shop.get(&path).await).0, status, "{user}");
+    }
+    assert_eq!(refused(shop.get("/v1/user").await).0, 404);
+    assert_eq!(refused(shop.delete("/v1/users").await).0, 405);
+    let large = json!({ "sub": "ann", "name": "x".repeat(300_000) });
+    assert_eq!(refused(shop.post("/v1/users", large).await).0, 413);
 
-        let mut limited = None;
-        while limited.is_none() {
-            let asked = (0..200).map(|_| shop.request(Method::GET, "/v1/users/ann").send());
-            let answers = futures_util::future::join_all(asked).await;
-            let mut answers = answers.into_iter().map(|one| one.expect("an answer"));
-            limited = answers.find(|one| one.status() == StatusCode::TOO_MANY_REQUESTS);
-        }
-        let headers = limited.expect("found").headers().clone();
-        assert!(headers.contains_key(header::RETRY_AFTER));
-    });
+    let mut limited = None;
+    while limited.is_none() {
+        let asked = (0..200).map(|_| shop.request(Method::GET, "/v1/users/ann").send());
+        let answers = futures_util::future::join_all(asked).await;
+        let mut answers = answers.into_iter().map(|one| one.expect("an answer"));
+        limited = answers.find(|one| one.status() == StatusCode::TOO_MANY_REQUESTS);
+    }
+    let headers = limited.expect("found").headers().clone();
+    assert!(headers.contains_key(header::RETRY_AFTER));
 }
 
-#[test]
-fn a_disabled_user_is_disconnected_in_all_regions() {
-    let cluster = Cluster::start(&["eu", "us"], &[]);
-    let [eu, us] = &cluster.nodes[..] else {
-        panic!("two nodes");
+pub async fn a_disabled_user_is_disconnected_in_all_regions(us: &Node, shop: &App, there: &App) {
+    let dan = shop.user("dan", "Dan").await;
+    let seen = there.get("/v1/users/sub:dan").await;
+    assert_eq!(seen, shop.get(&format!("/v1/users/{dan}")).await);
+    assert_eq!([&seen.1["name"], &seen.1["sub"]], ["Dan", "dan"]);
+
+    let client = connect(us, "dan", Carrier::Quic).await;
+    assert_eq!(client.user().to_string(), dan);
+    let mut events = client.events();
+    let disabled = json!({ "disabled": true });
+    let path = format!("/v1/users/{dan}");
+    let (status, user) = shop.patch(&path, disabled).await;
+    assert_eq!((status, &user["disabled"]), (200, &Value::Bool(true)));
+    let mut last = None;
+    while let Some(event) = events.next().await {
+        last = Some(event);
+    }
+    let Some(Event::Disconnected { reason, .. }) = last else {
+        panic!("no reason: {last:?}");
     };
-    runtime().block_on(async {
-        let shop = App::new(eu, "shop", "users");
-        let ann = shop.user("ann", "Ann").await;
-        let there = shop.at(us);
-        // A new key arrives at the other nodes a moment later.
-        while there.get("/v1/users/sub:ann").await.0 == 401 {
-            sleep(Duration::from_millis(50)).await;
-        }
-        let seen = there.get("/v1/users/sub:ann").await;
-        assert_eq!(seen, shop.get(&format!("/v1/users/{ann}")).await);
-        assert_eq!([&seen.1["name"], &seen.1["sub"]], ["Ann", "ann"]);
+    assert_eq!(reason.code(), Some(Code::UserDisabled));
 
-        let client = connect(us, "ann", Carrier::Quic).await;
-        assert_eq!(client.user().to_string(), ann);
-        let mut events = client.events();
-        let disabled = json!({ "disabled": true });
-        let path = format!("/v1/users/{ann}");
-        let (status, user) = shop.patch(&path, disabled).await;
-        assert_eq!((status, &user["disabled"]), (200, &Value::Bool(true)));
-        let mut last = None;
-        while let Some(event) = events.next().await {
-            last = Some(event);
-        }
-        let Some(Event::Disconnected { reason, .. }) = last else {
-            panic!("no reason: {last:?}");
-        };
-        assert_eq!(reason.code(), Some(Code::UserDisabled));
-
-        let enabled = json!({ "disabled": false, "name": "Ann B." });
-        let (status, user) = there.patch(&path, enabled).await;
-        assert_eq!((status, &user["name"]), (200, &json!("Ann B.")));
-        let client = connect_again(us, "ann").await;
-        let mut events = client.events();
-        let ended = shop.delete(&format!("{path}/sessions")).await;
-        assert_eq!(ended, (204, Value::Null));
-        let ended = async {
-            loop {
-                if let Some(Event::Disconnected { reason, .. }) = events.next().await {
-                    return reason;
-                }
+    let enabled = json!({ "disabled": false, "name": "Dan B." });
+    let (status, user) = there.patch(&path, enabled).await;
+    assert_eq!((status, &user["name"]), (200, &json!("Dan B.")));
+    let client = connect_again(us, "dan").await;
+    let mut events = client.events();
+    let ended = shop.delete(&format!("{path}/sessions")).await;
+    assert_eq!(ended, (204, Value::Null));
+    let ended = async {
+        loop {
+            if let Some(Event::Disconnected { reason, .. }) = events.next().await {
+                return reason;
             }
-        };
-        assert_eq!(ended.await.code(), Some(Code::TokenExpired));
-    });
+        }
+    };
+    assert_eq!(ended.await.code(), Some(Code::TokenExpired));
 }

@@ -31,9 +31,16 @@ fn flip(path: &Path) {
     fs::write(path, bytes).expect("written");
 }
 
+/// Each fault hits another node, so that the end verifies both repairs.
 #[test]
-fn changed_bytes_are_refused_set_aside_and_fetched_again() {
+fn voters_with_changed_bytes_or_an_outdated_journal_are_repaired() {
     let mut talk = Talk::begin();
+    changed_bytes_are_refused_set_aside_and_fetched_again(&mut talk);
+    a_voter_with_an_outdated_journal_starts_only_after_a_repair(&mut talk);
+    talk.end();
+}
+
+fn changed_bytes_are_refused_set_aside_and_fetched_again(talk: &mut Talk) {
     talk.say("said before", 20);
     talk.all_hold_the_same();
     // After a start, the data of the store's log is in tables.
@@ -62,25 +69,22 @@ fn changed_bytes_are_refused_set_aside_and_fetched_again() {
         talk.cluster.nodes[2].at.ready().then_some(())
     });
     talk.say("said afterwards", 5);
-    talk.end();
 }
 
-#[test]
-fn a_voter_with_an_outdated_journal_starts_only_after_a_repair() {
-    let mut talk = Talk::begin();
+fn a_voter_with_an_outdated_journal_starts_only_after_a_repair(talk: &mut Talk) {
     talk.say("said before", 5);
-    let data = talk.cluster.nodes[2].data.clone();
+    let data = talk.cluster.nodes[1].data.clone();
     let (journal, old) = (data.join("db/journal"), beside(&data, "journal"));
     copy(&journal, &old);
     talk.say("forgotten by one", 5);
     talk.all_hold_the_same();
-    assert!(talk.cluster.nodes[2].stop().success());
+    assert!(talk.cluster.nodes[1].stop().success());
     fs::remove_dir_all(&journal).expect("removed");
     fs::rename(&old, &journal).expect("moved");
 
     let path = data.to_string_lossy().into_owned();
     let verified = failed(&offline(&["node", "verify", "--data", &path]));
-    for said in [talk.cluster.nodes[2].refuses(), verified] {
+    for said in [talk.cluster.nodes[1].refuses(), verified] {
         assert!(said.contains("older than the rest of the store"), "{said}");
         assert!(said.contains("folkmoot node repair"), "{said}");
     }
@@ -88,14 +92,13 @@ fn a_voter_with_an_outdated_journal_starts_only_after_a_repair() {
     let repaired = json(&offline(&["node", "repair", "--data", &path]));
     assert!(repaired["aside"].is_string(), "{repaired}");
     talk.say("said meanwhile", 5);
-    let node = &mut talk.cluster.nodes[2];
+    let node = &mut talk.cluster.nodes[1];
     node.again();
     until("it is ready", || node.at.ready().then_some(()));
     until("it has asked the other voters", || {
         node.log().contains("received the promises").then_some(())
     });
     talk.say("said afterwards", 5);
-    talk.end();
 }
 
 #[test]
@@ -179,9 +182,7 @@ fn unique_data_is_set_aside_only_if_the_loss_is_accepted() {
     assert!(node.stop().success());
 }
 
-#[test]
-fn a_changed_entry_is_reported_and_its_shard_fetched_again() {
-    let mut talk = Talk::begin();
+pub(super) fn a_changed_entry_is_reported_and_its_shard_fetched_again(talk: &mut Talk) {
     talk.say("said before", 10);
     talk.all_hold_the_same();
     assert!(talk.cluster.nodes[2].stop().success());
@@ -227,5 +228,4 @@ fn a_changed_entry_is_reported_and_its_shard_fetched_again() {
     until("it is ready", || {
         talk.cluster.nodes[0].at.ready().then_some(())
     });
-    talk.end();
 }
