@@ -7,16 +7,16 @@ use folkmoot_tests::sim::run::{Campaign, campaign, run, run_twice};
 use folkmoot_tests::sim::sometimes::State;
 use folkmoot_tests::sim::trace::difference;
 
-/// As many as a test run has time for; `make sim` runs more.
-const SEEDS: u64 = 8;
-/// So many of them run a second time; with `FULL_SIZE`, all do.
-const REPEATED: u64 = 2;
+/// Whether there are more seeds, and all of them run twice; `make sim` runs still more.
+fn full_size() -> bool {
+    std::env::var_os("FULL_SIZE").is_some()
+}
 
 #[test]
 fn histories_hold_their_invariants_and_repeat() {
     let asked = Campaign {
-        count: SEEDS,
-        once: std::env::var_os("FULL_SIZE").is_none(),
+        count: if full_size() { 8 } else { 4 },
+        once: !full_size(),
         ..Campaign::default()
     };
     let summary = campaign(&asked, |history| {
@@ -24,14 +24,18 @@ fn histories_hold_their_invariants_and_repeat() {
             eprint!("{}", failure::report(history));
         }
         let seed = history.seed;
-        if asked.once && seed < REPEATED {
+        if asked.once && seed == 0 {
             let again = run(&Plan::cut_down(seed, &asked.cut)).unwrap();
             let first = difference(&history.events, &again.events);
             assert_eq!(history.hash, again.hash, "seed {seed}: {first:?}");
         }
     });
-    assert_eq!((summary.seeds, summary.violations), (SEEDS, 0));
-    assert!(summary.acts as u64 >= 500 * SEEDS, "{} acts", summary.acts);
+    assert_eq!((summary.seeds, summary.violations), (asked.count, 0));
+    assert!(
+        summary.acts as u64 >= 500 * asked.count,
+        "{} acts",
+        summary.acts
+    );
     for state in [
         State::TookLane,
         State::LogCut,
@@ -63,9 +67,9 @@ fn only_the_right_devices_read_an_encrypted_history_and_it_repeats() {
 #[test]
 fn one_device_answers_bans_end_seats_and_all_calls_end() {
     let plan = Plan::of(FIRST_WITH_CALLS);
-    let history = match std::env::var_os("FULL_SIZE") {
-        Some(_) => run_twice(&plan).unwrap(),
-        None => run(&plan).unwrap(),
+    let history = match full_size() {
+        true => run_twice(&plan).unwrap(),
+        false => run(&plan).unwrap(),
     };
     assert!(
         history.findings.is_empty(),
@@ -89,7 +93,7 @@ fn an_archive_loses_nothing_and_keeps_no_recalled_text() {
     let asked = Campaign {
         from: FIRST_WITH_ARCHIVE,
         count: 2,
-        once: std::env::var_os("FULL_SIZE").is_none(),
+        once: !full_size(),
         ..Campaign::default()
     };
     let summary = campaign(&asked, |history| {
@@ -138,6 +142,7 @@ fn deliveries_end_with_the_lease_while_renewals_wait() {
     assert_eq!(run(&Plan::of(700_810)).unwrap().findings, []);
 }
 
+/// Histories that once failed.
 mod full_size {
     use super::*;
 

@@ -122,7 +122,8 @@ pub fn refused((status, answer): (u16, Value)) -> (u16, String) {
 #[test]
 fn an_application_manages_keys_users_groups_and_files() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = &Node::start(&folder.path().join("node"), &[], &[]);
+    let flags = ["--local-http=127.0.0.1:0"];
+    let node = &Node::start(&folder.path().join("node"), &flags, &[]);
     runtime().block_on(async {
         // It expects no other key.
         users::keys_work_until_they_are_revoked_and_only_in_the_header(node).await;

@@ -241,83 +241,86 @@ async fn a_silent_client_is_disconnected(node: &Node, carrier: Carrier) {
 const FLOOD: u64 = 1_000;
 
 #[test]
-fn a_slow_or_hasty_client_holds_up_nobody_else() {
+fn a_client_that_sends_too_fast_is_refused_and_others_are_not() {
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--sends-burst=200", "--sends-per-second=5"];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+    let node = Node::start(
+        &folder.path().join("node"),
+        &["--sends-burst=200", "--sends-per-second=20"],
+        &[],
+    );
+    let (id, group) = make_group(&node, "lounge", "local");
     runtime().block_on(async {
-        a_client_that_reads_nothing_is_disconnected_and_others_are_not(&node).await;
-        a_client_that_sends_too_fast_is_refused_and_others_are_not(&node).await;
-    });
-}
-
-async fn a_client_that_sends_too_fast_is_refused_and_others_are_not(node: &Node) {
-    let (id, group) = make_group(node, "busy", "local");
-    let bob = connect(node, "bob", Carrier::WebSocket).await;
-    bob.group(id).join("Bob").await.expect("the group is open");
-    let Raw {
-        mut stream,
-        connection,
-        ..
-    } = Raw::hello(node, "ann", Carrier::Quic).await;
-    let writer = tokio::spawn(async move {
-        for n in 0..FLOOD {
-            let frame = folkmoot_wire::proto::ClientFrame {
-                id: n + 100,
-                request: Some(message(id, n, "hurry")),
-            };
-            let frame = prost::Message::encode_to_vec(&frame);
-            if stream.tx.send(frame.into()).await.is_err() {
+        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        bob.group(id).join("Bob").await.expect("the group is open");
+        let Raw {
+            mut stream,
+            connection,
+            ..
+        } = Raw::hello(&node, "ann", Carrier::Quic).await;
+        let writer = tokio::spawn(async move {
+            for n in 0..FLOOD {
+                let frame = folkmoot_wire::proto::ClientFrame {
+                    id: n + 100,
+                    request: Some(message(id, n, "hurry")),
+                };
+                let frame = prost::Message::encode_to_vec(&frame);
+                if stream.tx.send(frame.into()).await.is_err() {
+                    break;
+                }
+            }
+            stream.tx
+        });
+        let (mut sent, mut told) = (0, 0);
+        while sent + told < FLOOD {
+            let Ok(Some(frame)) = stream.rx.recv().await else {
                 break;
+            };
+            let frame: folkmoot_wire::proto::ServerFrame =
+                prost::Message::decode(frame).expect("a frame");
+            match frame.body {
+                Some(Body::Sent(_)) => sent += 1,
+                Some(Body::Error(error)) if error.code == Code::TooManyRequests as u32 => told += 1,
+                Some(Body::Error(error)) => panic!("{error:?}"),
+                _ => {}
             }
         }
-        stream.tx
+        assert!(sent > 0 && told > 0, "{sent} sent, {told} refused");
+        assert_eq!(sent + told, FLOOD, "each was answered");
+        drop(writer);
+        drop(connection);
+        bob.group(id).send("slowly").await.expect("sent");
+        let shown = node.json(&["group", "show", &group]);
+        assert_eq!(shown["count"].as_u64(), Some(sent + 1));
     });
-    let (mut sent, mut told) = (0, 0);
-    while sent + told < FLOOD {
-        let Ok(Some(frame)) = stream.rx.recv().await else {
-            break;
-        };
-        let frame: folkmoot_wire::proto::ServerFrame =
-            prost::Message::decode(frame).expect("a frame");
-        match frame.body {
-            Some(Body::Sent(_)) => sent += 1,
-            Some(Body::Error(error)) if error.code == Code::TooManyRequests as u32 => told += 1,
-            Some(Body::Error(error)) => panic!("{error:?}"),
-            _ => {}
-        }
-    }
-    assert!(sent > 0 && told > 0, "{sent} sent, {told} refused");
-    assert_eq!(sent + told, FLOOD, "each was answered");
-    drop(writer);
-    drop(connection);
-    bob.group(id).send("slowly").await.expect("sent");
-    let shown = node.json(&["group", "show", &group]);
-    assert_eq!(shown["count"].as_u64(), Some(sent + 1));
 }
 
-async fn a_client_that_reads_nothing_is_disconnected_and_others_are_not(node: &Node) {
-    let (id, _) = make_group(node, "lounge", "local");
-    let bob = connect(node, "bob", Carrier::WebSocket).await;
-    bob.group(id).join("Bob").await.expect("the group is open");
-    let mut deaf = Raw::hello(node, "ann", Carrier::Quic).await;
-    let groups = vec![Resume {
-        group: id.to_bytes(),
-        ..Resume::default()
-    }];
-    deaf.ask(Request::Activate(Activate { groups }))
-        .await
-        .expect("written");
-    let large = "x".repeat(60_000);
-    for n in 0..150 {
-        let sent = bob.group(id).send(format!("{n} {large}")).await;
-        sent.expect("others are not held up");
-    }
-    match deaf.connection.closed().await {
-        TransportError::Closed { code, .. } => assert_eq!(code, Code::SlowConsumer as u32),
-        other => panic!("{other}"),
-    }
-    bob.group(id).send("still here").await.expect("sent");
+#[test]
+fn a_client_that_reads_nothing_is_disconnected_and_others_are_not() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    let (id, _) = make_group(&node, "lounge", "local");
+    runtime().block_on(async {
+        let bob = connect(&node, "bob", Carrier::WebSocket).await;
+        bob.group(id).join("Bob").await.expect("the group is open");
+        let mut deaf = Raw::hello(&node, "ann", Carrier::Quic).await;
+        let groups = vec![Resume {
+            group: id.to_bytes(),
+            ..Resume::default()
+        }];
+        deaf.ask(Request::Activate(Activate { groups }))
+            .await
+            .expect("written");
+        let large = "x".repeat(60_000);
+        for n in 0..150 {
+            let sent = bob.group(id).send(format!("{n} {large}")).await;
+            sent.expect("others are not held up");
+        }
+        match deaf.connection.closed().await {
+            TransportError::Closed { code, .. } => assert_eq!(code, Code::SlowConsumer as u32),
+            other => panic!("{other}"),
+        }
+        bob.group(id).send("still here").await.expect("sent");
+    });
 }
 
 /// Whether the other end closes the connection soon.

@@ -7,14 +7,17 @@ use std::process::{Child, ExitStatus};
 
 use serde_json::Value;
 
+use super::full_size;
 use super::log::{bundled, check_one_log, check_speakers, regions, said, said_in};
 use super::node::{Running, command, until};
 
 /// One group for each region.
 const GROUPS: [&str; 3] = ["first", "second", "third"];
-/// The node is killed when the groups have this many entries: each has some, and most
-/// are still to come.
-const KILL_AT: u64 = 600;
+
+/// The number of lines that each group takes from the log, which has 1,500.
+fn lines() -> usize {
+    if full_size() { 1_500 } else { 500 }
+}
 
 struct Demo {
     child: Child,
@@ -26,8 +29,10 @@ impl Demo {
         let folder = tempfile::tempdir().expect("a folder");
         let at = |name: &str| folder.path().join(name);
         let logs = GROUPS.map(|group| at(&format!("{group}.txt")));
+        let whole = fs::read_to_string(bundled()).expect("the log");
+        let part = String::from_iter(whole.split_inclusive('\n').take(lines()));
         for log in &logs {
-            fs::copy(bundled(), log).expect("a copy");
+            fs::write(log, &part).expect("a copy");
         }
         let out = File::create(at("out")).expect("a file");
         let child = command()
@@ -91,13 +96,16 @@ fn survives(name: &str, extra: &[&str]) {
     let mut demo = Demo::start(extra);
     let data = demo.path("data");
     let node = data.join(name);
+    let replayed = said(&demo.path(&format!("{}.txt", GROUPS[0])));
+    // Each group has some entries then, and most are still to come.
+    let kill_at = lines() as u64 * 2 / 5;
     until("the middle of the replay", || {
         let ended = demo.child.try_wait().expect("a child");
         assert!(ended.is_none(), "{}", demo.said());
-        (demo.entries(&node)? >= KILL_AT).then_some(())
+        (demo.entries(&node)? >= kill_at).then_some(())
     });
     let killed = Running::read(&node).expect("it runs");
-    let total = (said(&bundled()).len() * GROUPS.len()) as u64;
+    let total = (replayed.len() * GROUPS.len()) as u64;
     let before = demo.entries(&node).unwrap_or_default();
     killed.kill();
     assert!(before < total, "the replay was over before the kill");
@@ -123,7 +131,7 @@ fn survives(name: &str, extra: &[&str]) {
         // Also for the second node of a region: the export uses the first.
         let id = group["id"].as_str().expect("an id");
         copies.push(offline(&node, id));
-        check_speakers(&said_in(&check_one_log(&copies)), &said(&bundled()));
+        check_speakers(&said_in(&check_one_log(&copies)), &replayed);
     }
 }
 

@@ -1,9 +1,11 @@
 //! Keys, and users.
 
+use std::io::{BufRead, BufReader, Write};
+use std::net::{Shutdown, TcpStream};
 use std::time::Duration;
 
 use folkmoot_client::{Carrier, Client, Code, Event};
-use reqwest::{Method, StatusCode, header};
+use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
@@ -77,15 +79,29 @@ pub async fn bad_requests_get_clear_errors(node: &Node) {
     let large = json!({ "sub": "ann", "name": "x".repeat(300_000) });
     assert_eq!(refused(shop.post("/v1/users", large).await).0, 413);
 
-    let mut limited = None;
-    while limited.is_none() {
-        let asked = (0..200).map(|_| shop.request(Method::GET, "/v1/users/ann").send());
-        let answers = futures_util::future::join_all(asked).await;
-        let mut answers = answers.into_iter().map(|one| one.expect("an answer"));
-        limited = answers.find(|one| one.status() == StatusCode::TOO_MANY_REQUESTS);
-    }
-    let headers = limited.expect("found").headers().clone();
-    assert!(headers.contains_key(header::RETRY_AFTER));
+    assert!(first_refusal(node, &shop.key).contains("\nretry-after: "));
+}
+
+/// Sends requests until the node limits them; returns the head of that answer in lower case. They
+/// share one connection and wait for no answer, because a busy machine would otherwise be too slow
+/// to reach the limit.
+fn first_refusal(node: &Node, key: &str) -> String {
+    let status = node.at.get("/v1/status").expect("a status");
+    let at = status["local_http"].as_str().expect("an address");
+    let mut stream = TcpStream::connect(at).expect("it listens");
+    let answers = BufReader::new(stream.try_clone().expect("a socket"));
+    let request =
+        format!("GET /v1/users/ann HTTP/1.1\r\nhost: {at}\r\nauthorization: Bearer {key}\r\n\r\n");
+    let closer = stream.try_clone().expect("a socket");
+    std::thread::spawn(move || while stream.write_all(request.as_bytes()).is_ok() {});
+    let lines = answers.lines().map(|line| line.expect("an answer"));
+    // A body has no end of line, so the next answer begins in its line.
+    let head = lines
+        .skip_while(|line| !line.contains("HTTP/1.1 429"))
+        .take_while(|line| !line.is_empty());
+    let head = Vec::from_iter(head).join("\n").to_lowercase();
+    closer.shutdown(Shutdown::Both).expect("it is open");
+    head
 }
 
 pub async fn a_disabled_user_is_disconnected_in_all_regions(us: &Node, shop: &App, there: &App) {
