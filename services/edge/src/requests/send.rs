@@ -1,9 +1,11 @@
 //! Sends messages, and everything else that becomes an entry.
 //!
-//! This module checks only the form of an entry. The home of the group checks the permissions,
-//! because the rows on this node may be older: a user who has just joined must not get the
-//! reply that the group does not exist. An outsider gets the same reply for an existing group
-//! as for a missing one.
+//! This module checks the form of an entry, and in `check_rights` what the kind of the user
+//! allows. Apply never checks that: the kind is in the user's self group, which may be on another
+//! shard. The home of the group checks membership and roles, because the rows on this node may be
+//! older: a user who has just joined must not get the reply that the group does not exist. An
+//! outsider gets the same reply for an existing group as for a missing one.
+//! `docs/design/permissions.md` lists all checks.
 
 use std::sync::Arc;
 
