@@ -88,7 +88,8 @@ pub struct RollbackDetector {
     /// The nodes that have sent their placement since.
     placed_by: BTreeSet<NodeId>,
     remembered: BTreeSet<ShardId>,
-    /// The first shard that did not exist yet when this node lost its promises.
+    /// The first shard that did not exist yet when this node lost its promises. Without it, two
+    /// nodes that were both restored at some time would wait for each other after every split.
     horizon: Option<ShardId>,
 }
 

@@ -28,7 +28,9 @@ const PIECE_BYTES: usize = 4 * 1024 * 1024;
 /// With so many unsaved entries, the next piece does not wait for its minute: the replica keeps
 /// only five times as many.
 const UNSAVED_MAX: u64 = 10_000;
-/// A restore applies at most about so many batches again. Then a new state is due.
+/// A restore applies at most about so many batches again. Then a new state is due. More states
+/// would cost much and save little: active groups lie all over the keys, so most pages change
+/// within a day.
 const REPLAY_MAX: u64 = 5_000_000;
 /// Pages of a state that travel at the same time.
 const PAGES_AT_ONCE: usize = 4;

@@ -30,6 +30,10 @@ const NEIGHBOURS: &str = "memtable_batch_lookup_optimization=true";
 
 /// The manifest has the first and the last key of each file, also of deleted files, and some keys
 /// contain nicks. With these options, each change of the files begins a new manifest.
+///
+/// Each flush and compaction then writes and syncs the list of all files, also on a node that
+/// never erases anybody: by estimate 200 bytes for each file, or 3 MB for a terabyte. The Rust
+/// binding cannot change these options while the store is open.
 const SHORT_MANIFEST: &str =
     "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=0";
 

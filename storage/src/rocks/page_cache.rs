@@ -1,4 +1,7 @@
 //! Removes the synced write-ahead log (WAL) from the page cache, because only a recovery reads it.
+//!
+//! New table files stay there. Direct I/O would save processor time, but apply would then wait for
+//! the disk to read recent rows and entries.
 
 use std::fs::File;
 use std::io;

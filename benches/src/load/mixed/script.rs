@@ -1,4 +1,4 @@
-//! What one member does next. `docs/benchmarks.md` has the shares.
+//! What one member does next. The shares estimate a team's chat; nobody has measured one.
 
 #[cfg(test)]
 mod tests;

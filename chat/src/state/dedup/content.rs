@@ -13,7 +13,8 @@ use crate::state::group::Group;
 use crate::state::request::Request;
 
 /// Whether `hash` is that of the request. A record keeps its hash through upgrades and moves, so
-/// the apply version of the shard does not say which one it has.
+/// the apply version of the shard does not say which one it has. A build before apply version 16
+/// knows only BLAKE3, and answers the retry of a record with XXH3 with `conflict`.
 pub(super) fn matches(request: &Request, hash: &[u8]) -> bool {
     let mut content = Vec::new();
     write(request, &mut content);
