@@ -5,7 +5,7 @@ import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { startProvider } from "./mock_provider.mjs";
-import { step, User } from "./user.mjs";
+import { fullSizeStep, step, User } from "./user.mjs";
 
 const PAGE = ".account-page";
 const PASSWORDS = { ada: "analytical engine", bob: "correct horse battery", changed: "a better secret", linked: "the third secret" };
@@ -205,8 +205,8 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await closeDialogs(bob);
   });
 
-  await step("a sign-out without a connection still ends the session", async () => {
-    await bob.sees("navigator.serviceWorker.controller", "the service worker");
+  await fullSizeStep("a sign-out without a connection still ends the session", async () => {
+    await bob.browser.keepsApp();
     server.cut = true;
     await signOut(bob);
     server.cut = false;
@@ -216,7 +216,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.deepEqual((await bob.browser.call("Storage.getCookies")).cookies, []);
   });
 
-  await step("the sign-in page speaks Chinese, and refuses the old password", async () => {
+  await fullSizeStep("the sign-in page speaks Chinese, and refuses the old password", async () => {
     await bob.press("中文");
     await submit(bob, { name: "Bob", password: PASSWORDS.bob });
     await bob.reads("名字或密码不正确", ".problem");
@@ -282,7 +282,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.equal(provider.signOuts, 1);
   });
 
-  await step("a person with a password attaches the provider", async () => {
+  await fullSizeStep("a person with a password attaches the provider", async () => {
     Object.assign(atProvider, { sub: "8", email: "ada@example.org" });
     await open(ada, url);
     await openSettings(ada, "Sign-in providers");
@@ -294,7 +294,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await ada.reads("Attached as ada@example.org", ".account-list");
   });
 
-  await step("the console keeps groups with commas, asks about a new client, and leaves passwords to owners", async () => {
+  await fullSizeStep("the console keeps groups with commas, asks about a new client, and leaves passwords to owners", async () => {
     const groups = { allow: ["CN=Staff,DC=example"], roles: { "CN=Admins,DC=example": "owner" } };
     await node.post("/v1/providers", { name: "company", ...groups });
     await open(ada, new URL("/console/#/rules", url).href);
@@ -329,7 +329,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await user.reads("Cleo", "main");
   }
 
-  await step("the answer of a provider asks before it replaces a user, whose console then closes", async () => {
+  await fullSizeStep("the answer of a provider asks before it replaces a user, whose console then closes", async () => {
     await openConsole(bob);
     await inspect(bob, "console-people");
     await open(bob, `${url}#provider_answer=unasked`);
@@ -351,7 +351,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.equal(await consoleStatus(bob), 401);
   });
 
-  await step("signing out of the app closes the console, also without a connection", async () => {
+  await fullSizeStep("signing out of the app closes the console, also without a connection", async () => {
     await open(ada, url);
     assert.equal(await consoleStatus(ada), 200);
     await signOut(ada);

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import test from "node:test";
 import { AppServer } from "./app_server.mjs";
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { dist } from "./bundle.mjs";
 import { Firefox } from "./firefox.mjs";
 import { casts, makeGroup, step, User, WRITE } from "./user.mjs";
@@ -30,7 +30,7 @@ async function startRegions(t) {
   return { eu, us, ap };
 }
 
-for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and bob in ${Bob.title} use every part of the app`, { timeout: 600_000 }, async (t) => {
+for (const [Ann, Bob] of casts(WholeBrowser, Firefox)) test(`ann in ${Ann.title} and bob in ${Bob.title} use every part of the app`, { timeout: 600_000 }, async (t) => {
   const { eu, us, ap } = await startRegions(t);
   const [ann, bob] = await Promise.all([User.start(t, Ann, eu.url, 1280, 800), User.start(t, Bob, `${us.url}#name=bob`, 390, 780, true)]);
   const shot = (user, name) => user.shot(`${name}-${user.browser.constructor.title.toLowerCase()}`);
@@ -143,7 +143,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
     await ann.press("Send", ".conversation .composer");
     await bob.reads("Our new sign", ".timeline");
     await bob.sees(preview, "the photo");
-    await bob.sees("navigator.serviceWorker.controller", "the service worker");
+    await bob.browser.keepsApp();
     us.cut = true;
     await bob.reload();
     await bob.sees(preview, "the photo without the network");
@@ -270,7 +270,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
   });
 
   await step("without a connection, the app opens, shows everything and sends later", async () => {
-    await ann.sees("navigator.serviceWorker.controller", "the service worker");
+    await ann.browser.keepsApp();
     eu.cut = true;
     await ann.reload();
     await ann.reads("Good morning", ".timeline");
@@ -299,7 +299,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
   });
 
   await step("the app can be installed", async () => {
-    const { browser } = [ann, bob].find((user) => user.browser instanceof Browser); // Firefox does not tell
+    const { browser } = [ann, bob].find((user) => user.browser instanceof WholeBrowser); // Firefox does not tell
     assert.deepEqual((await browser.call("Page.getInstallabilityErrors")).installabilityErrors, []);
   });
 

@@ -5,13 +5,13 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { office, step, User } from "./user.mjs";
 
 /** Opens the app with notifications on and a subscription at this address. The page records its own notifications in `shown`. */
 async function subscribed(t, url, endpoint) {
   const keys = { p256dh: [...createECDH("prime256v1").generateKeys()], auth: [...randomBytes(16)] };
-  const user = await User.start(t, Browser, "about:blank", 1280, 800);
+  const user = await User.start(t, WholeBrowser, "about:blank", 1280, 800);
   await user.browser.call("Browser.grantPermissions", { permissions: ["notifications"] });
   // The app clears `isPushRefused` when the node has the subscription.
   await user.browser.call("Page.addScriptToEvaluateOnNewDocument", { source: `

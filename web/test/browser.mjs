@@ -3,11 +3,46 @@ import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { require } from "./bundle.mjs";
+import { isFullSize } from "./size.mjs";
 
 const { WebSocket } = require("ws");
 const KEY_CODES = { Tab: 9, Enter: 13, Escape: 27, ArrowUp: 38, ArrowDown: 40 };
 const MODIFIERS = { Alt: 1, Control: 2 };
+/** Chromium without its own interface, as Debian installs it. It starts and opens a page with a third of the work. */
+const HEADLESS_SHELL = "/usr/lib/chromium/chromium-headless-shell";
+/** Time between two looks at a page, in milliseconds. */
+const LOOK_MS = 50;
+
+/** Runs in the page. Of a promise, the result counts. */
+async function becomesTrue(look, looks, pause) {
+  for (let turn = 0; turn < looks; turn++) {
+    if (await look()) return true;
+    await new Promise((resolve) => setTimeout(resolve, pause));
+  }
+  return false;
+}
+
+/** Runs in the page. The app's service worker stores 200 files, which costs more than most tests: it waits for `allowWorker`. */
+function delayWorker() {
+  if (navigator.serviceWorker === undefined) return;
+  const { register } = ServiceWorkerContainer.prototype;
+  const allowed = new Promise((resolve) => (window.allowWorker = resolve));
+  ServiceWorkerContainer.prototype.register = function (...all) {
+    return allowed.then(() => register.apply(this, all));
+  };
+}
+
+/** Runs in the page. Without a graphics card, each frame of an animation takes the processor. */
+function shortenAnimations() {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(":root { --slide: 1ms !important; --quick: 1ms !important }");
+  document.adoptedStyleSheets.push(sheet);
+}
+
+/** The browser has refused a command. */
+class CommandError extends Error {}
 
 /** A new profile is many small databases, and each waits for the disk. So it lies in memory if that has space. */
 function folderOfProfiles() {
@@ -21,6 +56,8 @@ export class Driver {
   profile = mkdtempSync(join(folderOfProfiles(), "folkmoot-browser-"));
   /** Errors of the page. */
   faults = [];
+  /** How often the page looks before it answers. A command costs more than a look. */
+  looksPerCommand = 1;
   #open = new Map();
   #next = 1;
 
@@ -56,17 +93,29 @@ export class Driver {
     const answer = new Promise((resolve) => this.#open.set(id, resolve));
     this.socket.send(JSON.stringify({ id, method, params }));
     const { error, message, result } = await answer;
-    if (error) throw new Error(`${method}: ${error.message ?? message}`);
+    if (error) throw new CommandError(`${method}: ${error.message ?? message}`);
     return result;
   }
 
   /** Waits until the expression is true on the page. Of a promise, the result counts. */
   async until(expression, what, seconds = 60) {
-    for (let turn = 0; turn < 20 * seconds; turn++) {
-      if (await this.value(`((value) => (typeof value?.then === "function" ? value.then(Boolean) : Boolean(value)))(${expression})`)) return;
-      await new Promise((resolve) => setTimeout(resolve, 50));
+    let cause;
+    for (let waited = 0; waited < 1_000 * seconds; waited += this.looksPerCommand * LOOK_MS) {
+      try {
+        if (await this.value(`(${becomesTrue})(() => (${expression}), ${this.looksPerCommand}, ${LOOK_MS})`)) return;
+      } catch (error) {
+        // A command fails if its document ends. The next one goes to the new document.
+        if (!(error instanceof CommandError)) throw error;
+        cause = error;
+        await sleep(LOOK_MS);
+      }
     }
-    throw new Error(`did not happen on the page within ${seconds} seconds: ${what}`);
+    throw new Error(`did not happen on the page within ${seconds} seconds: ${what}`, cause && { cause });
+  }
+
+  /** Waits until the service worker has the app, which then opens without a connection. */
+  keepsApp() {
+    return this.until("(window.allowWorker?.(), navigator.serviceWorker.controller)", "the service worker");
   }
 
   async click(selector) {
@@ -83,13 +132,21 @@ export class Driver {
   }
 }
 
+/**
+ * Unless FULL_SIZE is set, this is the headless shell where it is installed, the app's animations take one frame, and its
+ * service worker waits for `keepsApp`.
+ */
 export class Browser extends Driver {
   static title = "Chromium";
+  static isWhole = isFullSize;
+  looksPerCommand = 20;
   #heard = new Map();
 
   static async start(...flags) {
     const browser = new this();
-    const address = await browser.launch(process.env.CHROMIUM ?? "chromium", [
+    const isShell = !this.isWhole && process.env.CHROMIUM === undefined && existsSync(HEADLESS_SHELL);
+    const address = await browser.launch(isShell ? HEADLESS_SHELL : (process.env.CHROMIUM ?? "chromium"), [
+      ...(isShell ? ["--no-zygote", "--in-process-gpu", "--enable-features=NetworkServiceInProcess2"] : []),
       "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--ignore-certificate-errors",
       "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
       // Pages of the browser's own interface, and spare processes: two thirds of what a start costs.
@@ -99,16 +156,20 @@ export class Browser extends Driver {
       `--user-data-dir=${browser.profile}`, ...flags, "about:blank",
     ], /DevTools listening on (ws:\S+)/);
     const pages = await (await fetch(`http://127.0.0.1:${new URL(address).port}/json/list`)).json();
-    await browser.connect(pages.find((page) => page.type === "page").webSocketDebuggerUrl);
-    await browser.call("Page.enable");
-    await browser.call("Runtime.enable");
-    await browser.call("Log.enable");
+    await browser.attach(pages.find((page) => page.type === "page").webSocketDebuggerUrl);
     return browser;
+  }
+
+  /** Takes control of the page with this address. */
+  async attach(address) {
+    await this.connect(address);
+    for (const domain of ["Page", "Runtime", "Log"]) await this.call(`${domain}.enable`);
+    if (!this.constructor.isWhole) await this.call("Page.addScriptToEvaluateOnNewDocument", { source: `(${delayWorker})(); (${shortenAnimations})()` });
   }
 
   /** Starts a browser with this view, and with a microphone that beeps. */
   static async withView(width, height, dark) {
-    const browser = await Browser.start("--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", "--autoplay-policy=no-user-gesture-required");
+    const browser = await this.start("--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", "--autoplay-policy=no-user-gesture-required");
     await browser.view(width, height, dark);
     return browser;
   }
@@ -194,4 +255,9 @@ export class Browser extends Driver {
     const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: full, ...(path.endsWith(".webp") && { format: "webp", quality: 75 }) });
     writeFileSync(path, Buffer.from(data, "base64"));
   }
+}
+
+/** Chromium as people have it, in each size: for notifications and installation, and for measurements. */
+export class WholeBrowser extends Browser {
+  static isWhole = true;
 }

@@ -12,7 +12,8 @@ export const fakeDemo = () => bundled(join(here, "fake_demo.ts"));
 /** Imports a module of the app that needs no browser. */
 export const appModule = (name) => bundled(join(here, "../src/app", name));
 export const sdkModule = (name, plugins) => bundled(join(sdk, "src", name), plugins);
-export const realNode = () => bundled(join(sdk, "test/support/real_node.ts"));
+let realNodeModule;
+export const realNode = () => (realNodeModule ??= bundled(join(sdk, "test/support/real_node.ts")));
 
 /** Returns a script for a page, as text. */
 export async function pageScript(name) {

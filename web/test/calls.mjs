@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { hears, watches, withCamera } from "./calls/media.mjs";
-import { office, step, User, WRITE } from "./user.mjs";
+import { hears, SMALL_CAMERA, watches, withCamera } from "./calls/media.mjs";
+import { size } from "./size.mjs";
+import { fullSizeStep, office, step, User, WRITE } from "./user.mjs";
 
-const WithCamera = withCamera(Browser);
+const WithCamera = withCamera(Browser, size({ ...SMALL_CAMERA, width: 320, height: 180 }, SMALL_CAMERA));
 
 const portsOf = (user, side) =>
   user.browser.value(`stats("${side}-candidate").then((all) => all.map(({ port }) => port))`);
@@ -76,7 +77,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await hears(bob);
   });
 
-  await step("Ann unplugs her microphone, and is heard again after she has plugged it in", async () => {
+  await fullSizeStep("Ann unplugs her microphone, and is heard again after she has plugged it in", async () => {
     await ann.browser.value(`window.lacksDevices = true;
       tracks.findLast(({ kind }) => kind === "audio").dispatchEvent(new Event("ended"))`);
     await ann.reads("nobody hears you", ".call");
@@ -99,7 +100,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await ann.browser.press("Escape");
   });
 
-  await step("Bob declines a call, and misses another", async () => {
+  await fullSizeStep("Bob declines a call, and misses another", async () => {
     await ann.press("Voice call", ".conversation-head");
     await bob.reads("Ann is calling", ".incoming");
     await third.press("Decline", ".incoming");
@@ -118,7 +119,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
   });
 
   const cem = third;
-  await step("Bob calls the group, Ann accepts, and Cem joins without a microphone", async () => {
+  await fullSizeStep("Bob calls the group, Ann accepts, and Cem joins without a microphone", async () => {
     // Another origin has another user.
     await cem.browser.go(`${server.url.replace("127.0.0.1", "localhost")}#name=cem`);
     await bob.browser.value(`void (location.hash = "#/${group}")`);
@@ -160,7 +161,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await Promise.all([ann.shot("call-speaker"), bob.shot("call-speaker-phone")]);
   });
 
-  await step("a ban ends the call for Cem, and the owner mutes Ann and ends it for all", async () => {
+  await fullSizeStep("a ban ends the call for Cem, and the owner mutes Ann and ends it for all", async () => {
     await api("PUT", `groups/${group}/bans/sub:cem`, {});
     await isOut(cem);
     await bob.press("In the call: 2", ".call");
@@ -178,7 +179,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await ann.lacks(".call-banner");
   });
 
-  await step("the owner lets only admins call", async () => {
+  await fullSizeStep("the owner lets only admins call", async () => {
     await ann.sees(`document.querySelector('.conversation-head [aria-label="Voice call"]')`, "the button");
     await api("PATCH", `groups/${group}`, { callers: "admins" });
     await ann.lacks('.conversation-head [aria-label="Voice call"]');

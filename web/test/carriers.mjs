@@ -11,6 +11,7 @@ import test, { after, before } from "node:test";
 import { Browser } from "./browser.mjs";
 import { Firefox } from "./firefox.mjs";
 import { realNode, require } from "./bundle.mjs";
+import { size } from "./size.mjs";
 
 const { RealNode } = await realNode();
 const LOOPBACK = "127.0.0.1";
@@ -108,7 +109,7 @@ async function chat(t, Kind, url, ...flags) {
   await browser.until(`document.body?.textContent.includes("hello from a browser")`, "the message");
 }
 
-for (const Kind of [Browser, Firefox]) {
+for (const Kind of size([Browser], [Browser, Firefox])) {
   test(`a browser chats over a WebSocket where UDP is blocked, in ${Kind.title}`, { timeout: 180_000 }, async (t) => {
     await chat(t, Kind, await tcpOnly(t));
   });

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { realNode } from "./bundle.mjs";
-import { step, User } from "./user.mjs";
+import { fullSizeStep, step, User } from "./user.mjs";
 
 const PASSWORD = "a long enough secret";
 const json = JSON.stringify;
@@ -204,7 +204,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.reads("eu-4", ".table");
   });
 
-  await step("an owner's link allows a passkey, and then nothing else opens the console", async () => {
+  await fullSizeStep("an owner's link allows a passkey, and then nothing else opens the console", async () => {
     await ada.browser.call("WebAuthn.enable");
     await ada.browser.call("WebAuthn.addVirtualAuthenticator", {
       options: { protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true, isUserVerified: true },

@@ -1,12 +1,12 @@
 // The page with a large group on real nodes, in a headless Chromium. MEMBERS sets the number of simulated users who
 // join the group and talk. FOLKMOOT is the path of the program. Screenshots are written to the folder in SCREENSHOTS.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { Browser } from "./browser.mjs";
-import { Demo } from "./program.mjs";
+import { WholeBrowser } from "./browser.mjs";
+import { Demo, shortReplay } from "./program.mjs";
+import { fullSizeTest, size } from "./size.mjs";
 import { Work } from "./work.mjs";
 
 const shots = process.env.SCREENSHOTS;
@@ -18,6 +18,7 @@ const patience = 180 + members / 10_000;
 /** Maximum processor time of a task on the page, in milliseconds: only if MEMBERS is set, as `make test` also runs on
  * slow machines. */
 const longest = process.env.MEMBERS === undefined ? Infinity : 50;
+const crowdTest = process.env.MEMBERS === undefined ? fullSizeTest : test;
 const pane = `document.querySelector("#pane-0")`;
 const list = `${pane}.querySelector(".member-list")`;
 const log = `${pane}.querySelector(".timeline")`;
@@ -31,20 +32,10 @@ const scroll = (what, by, frames) => `new Promise((resolve) => {
   requestAnimationFrame(step);
 })`;
 
-/** Flags that replay only the start of the log, unless FULL_SIZE is set. It goes to a group that this test does not open. */
-function shortReplay(t) {
-  if (process.env.FULL_SIZE !== undefined) return [];
-  const folder = mkdtempSync(join(tmpdir(), "folkmoot-log-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const lines = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8").split("\n");
-  const file = join(folder, "start.txt");
-  writeFileSync(file, lines.slice(0, 60).join("\n"));
-  return ["--replay", file];
-}
-
-test(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
-  const demo = await Demo.start("--members", String(members), ...shortReplay(t));
-  const browser = await Browser.start();
+crowdTest(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
+  // The replay goes to a group that this test does not open.
+  const demo = await Demo.start("--members", String(members), ...size(shortReplay(t), []));
+  const browser = await WholeBrowser.start();
   t.after(async () => {
     await demo.stop();
     await browser.close();

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { ALL_SAME, chain, inOrder, place, said, seqs } from "./panes.mjs";
-import { Demo } from "./program.mjs";
+import { Demo, shortReplay } from "./program.mjs";
+import { size } from "./size.mjs";
 
 const shots = process.env.SCREENSHOTS;
 const panes = [0, 1, 2];
@@ -14,7 +15,7 @@ const panes = [0, 1, 2];
 const accepted = `[...document.querySelectorAll("#pane-2 .is-pending:has([aria-label^=Stored])")]`;
 
 test("users in three regions see one order of messages, also after a region was cut off", { timeout: 300_000 }, async (t) => {
-  const demo = await Demo.start();
+  const demo = await Demo.start(...size(shortReplay(t, 200), []));
   const browser = await Browser.start();
   t.after(async () => {
     await demo.stop();
@@ -90,7 +91,7 @@ test("users in three regions see one order of messages, also after a region was 
   }
   // A link opens the app in this region, signed in as a user with several conversations.
   await browser.go(await browser.value(`document.querySelector("#pane-1 .edge a").href`));
-  for (const name of ["#ubuntu", "Dr_Willis and friends", "CardinalFang"]) {
+  for (const name of size(["start"], ["#ubuntu", "Dr_Willis and friends", "CardinalFang"])) {
     await browser.until(`document.body.textContent.includes(${JSON.stringify(name)})`, `the conversation ${name}`);
   }
   assert.deepEqual(browser.faults, []);

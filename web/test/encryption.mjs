@@ -1,12 +1,13 @@
 // Encrypted conversations in the app, with a real node. Ann has a desk and a phone; the others use the SDK. FOLKMOOT
-// is the path of the program. If SCREENSHOTS is set, each screen is checked for accessibility and written to that folder.
+// is the path of the program. If SCREENSHOTS is set, each screen is written to that folder.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { groupIdBytes } from "../../client-sdk/web/dist/folkmoot.js";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { person, servePage } from "./encryption_page.mjs";
-import { step, User } from "./user.mjs";
+import { isFullSize, size } from "./size.mjs";
+import { fullSizeStep, step, User } from "./user.mjs";
 
 const PASSWORD = "analytical engine";
 /** Every text that must stay on the devices has this word. */
@@ -28,9 +29,8 @@ async function openPage(t, first, url, view, isDevice) {
   const { targetId } = await whole.call("Target.createTarget", { url: "about:blank", newWindow: true, ...context });
   whole.socket.close();
   const user = Object.assign(new User(), { browser: new Browser(), view });
-  await user.browser.connect(`ws://127.0.0.1:${port}/devtools/page/${targetId}`);
+  await user.browser.attach(`ws://127.0.0.1:${port}/devtools/page/${targetId}`);
   t.after(() => user.browser.socket.close());
-  for (const domain of ["Page", "Runtime", "Log"]) await user.browser.call(`${domain}.enable`);
   await user.browser.view(...view, false);
   await record(user);
   await user.browser.go(url);
@@ -82,8 +82,9 @@ async function keepsOnlyKeys(user) {
   await until(async () => !/previews/.test((await kept(user)).others.join()));
 }
 
+/** Checks a screen for accessibility: as the user has it, or with FULL_SIZE=1 in both widths and both themes. */
 async function look(user, name) {
-  if (process.env.SCREENSHOTS === undefined) return;
+  if (!isFullSize) return user.shot(`encryption-${name}`).then(() => user.audit(name));
   for (const [size, view] of Object.entries({ desk: DESK, phone: PHONE })) {
     for (const theme of ["light", "dark"]) {
       await user.browser.view(...view, theme === "dark");
@@ -226,7 +227,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     }
   });
 
-  await step("two tabs add members at once, and an open page writes its keys again", async () => {
+  await fullSizeStep("two tabs add members at once, and an open page writes its keys again", async () => {
     const page = await servePage(node, "Fay");
     t.after(() => page.close());
     const { browser } = await openPage(t, desk, `${page.origin}/tabs`, DESK, false);
@@ -276,7 +277,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await closeDialogs(desk);
   });
 
-  await step("the worker opens a push", async () => {
+  await fullSizeStep("the worker opens a push", async () => {
     const seqs = [BigInt(await chat.send(`pushed ${SECRET}`).done)];
     const value = { group: groupIdBytes(chat.id), seqs };
     const [{ header, body }] = (await bob.client.request({ case: "getMessages", value }, "messages")).entries;
@@ -402,7 +403,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await look(desk, "new-device");
   });
 
-  await step("a message with former keys keeps its mark outside of the timeline", async () => {
+  await fullSizeStep("a message with former keys keeps its mark outside of the timeline", async () => {
     await phone.menu(".message", "with old keys");
     await phone.press("Forward", ".popover");
     await phone.reads("It is not certain who wrote", "dialog");
@@ -428,7 +429,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await phone.sees(`document.querySelector(".account-page")`, "the end of the session");
   });
 
-  await step("the last device signs out only with the recovery key", async () => {
+  await fullSizeStep("the last device signs out only with the recovery key", async () => {
     await openSettings(desk, "Encrypted conversations");
     await desk.reads("This device has your keys", "dialog");
     await look(desk, "manage");
@@ -475,37 +476,40 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await user.browser.go(link);
   };
 
-  await step("a password link ends all sessions, and no keys; a device without a session is no other one", async () => {
-    await submit(phone, { name: "Ann", password: PASSWORD }, ".account-page");
-    await phone.press("Get your keys");
-    await phone.choose("dialog .key-way", "Enter the recovery key");
-    await submit(phone, { key: newKey });
-    await desk.reads("A new device has your keys", ".sidebar");
-    await phone.reads("This device has your keys now");
-    // As a frozen tab hears of a sign-out from before this session.
-    const store = (await kept(desk)).databases.find((name) => name.startsWith("folkmoot of"));
-    const reloaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
-    await desk.browser.value(
-      `new BroadcastChannel("sign-out of ${store}").postMessage({ ending: "signed out", at: 1 })`,
-    );
-    await reloaded;
-    await desk.reads("better answer", ".timeline");
-    const link = await passwordLink(desk);
-    for (const user of [desk, phone]) {
-      await user.reads("You were signed out on this device", ".account-page");
-      await keepsOnlyKeys(user);
-    }
-    await follow(desk, link);
-    await submit(desk, { password: `${PASSWORD} 2` }, ".account-page");
-    await desk.choose(".entry", "Bob");
-    await desk.reads("better answer", ".timeline");
-    await desk.say(`again ${SECRET}`);
-    await receives(chat, "again");
-    await beginSignOut(desk);
-    await closeDialogs(desk);
-  });
+  await fullSizeStep(
+    "a password link ends all sessions, and no keys; a device without a session is no other one",
+    async () => {
+      await submit(phone, { name: "Ann", password: PASSWORD }, ".account-page");
+      await phone.press("Get your keys");
+      await phone.choose("dialog .key-way", "Enter the recovery key");
+      await submit(phone, { key: newKey });
+      await desk.reads("A new device has your keys", ".sidebar");
+      await phone.reads("This device has your keys now");
+      // As a frozen tab hears of a sign-out from before this session.
+      const store = (await kept(desk)).databases.find((name) => name.startsWith("folkmoot of"));
+      const reloaded = new Promise((resolve) => desk.browser.on("Page.domContentEventFired", resolve));
+      await desk.browser.value(
+        `new BroadcastChannel("sign-out of ${store}").postMessage({ ending: "signed out", at: 1 })`,
+      );
+      await reloaded;
+      await desk.reads("better answer", ".timeline");
+      const link = await passwordLink(desk);
+      for (const user of [desk, phone]) {
+        await user.reads("You were signed out on this device", ".account-page");
+        await keepsOnlyKeys(user);
+      }
+      await follow(desk, link);
+      await submit(desk, { password: `${PASSWORD} 2` }, ".account-page");
+      await desk.choose(".entry", "Bob");
+      await desk.reads("better answer", ".timeline");
+      await desk.say(`again ${SECRET}`);
+      await receives(chat, "again");
+      await beginSignOut(desk);
+      await closeDialogs(desk);
+    },
+  );
 
-  await step("the sign-in of another user leaves the keys", async () => {
+  await fullSizeStep("the sign-in of another user leaves the keys", async () => {
     await follow(phone, invitation);
     await submit(phone, { name: "Eve", password: PASSWORD }, ".account-page");
     await phone.reads("Practice", ".conversation-head");
@@ -520,7 +524,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   });
 
   const bare = (text) => text.replace(/[ +-]|%20/g, "").toUpperCase();
-  assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => bare(text).includes(bare(key)))));
+  const keys = size([recoveryKey], [recoveryKey, newKey]);
+  assert.ok(!sent.some((text) => keys.some((key) => bare(text).includes(bare(key)))));
   assert.ok(sent.some((text) => text.includes("plain toucan")));
   assert.deepEqual(
     sent.filter((text) => text.includes(SECRET)),

@@ -1,6 +1,6 @@
 // Measures in Chromium and Firefox how long an encrypted timeline takes to open, beside a normal one, and how long it
 // takes to add a person to a full group. FOLKMOOT is the path of the program. Usage: npm run bench
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { person, servePage, startNode } from "./encryption_page.mjs";
 import { Firefox } from "./firefox.mjs";
 
@@ -20,7 +20,7 @@ while (users.length < MEMBERS - 1) {
 
 const median = (times) => times.toSorted((a, b) => a - b)[times.length >> 1];
 const table = {};
-for (const Kind of [Browser, Firefox]) {
+for (const Kind of [WholeBrowser, Firefox]) {
   const [page, browser] = [await servePage(node, Kind.title), await Kind.start()];
   const timed = (work) =>
     browser.value(`(async () => { const start = performance.now(); ${work}; return performance.now() - start; })()`);

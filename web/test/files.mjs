@@ -7,6 +7,7 @@ import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { realNode } from "./bundle.mjs";
 import { Firefox } from "./firefox.mjs";
+import { size } from "./size.mjs";
 
 const json = JSON.stringify;
 const PENDING = ".timeline .message.is-pending";
@@ -31,7 +32,7 @@ const has = (part, text) => `[...document.querySelectorAll(${json(part)})].some(
 /** Whether the browser lets the user leave without a question. */
 const MAY_LEAVE = "dispatchEvent(new Event('beforeunload', { cancelable: true }))";
 
-for (const Kind of [Browser, Firefox]) {
+for (const Kind of size([Browser], [Browser, Firefox])) {
   test(`a reload during an upload loses nothing in ${Kind.title}`, { timeout: 300_000 }, async (t) => {
     const server = await AppServer.start();
     t.after(() => server.stop());
@@ -76,7 +77,7 @@ for (const Kind of [Browser, Firefox]) {
     const offsets = asked.filter((one) => one.startsWith("PATCH")).map((one) => Number(one.slice("PATCH ".length)));
     assert.ok(offsets.some((offset) => offset > 0 && offset < 8 * 1_048_576), `it continues where it was: ${asked.join(", ")}`);
 
-    await browser.until("navigator.serviceWorker.controller", "the service worker");
+    await browser.keepsApp();
     server.cut = true;
     await browser.until("document.querySelector('.connection')", "the lost connection");
     await send(browser, zeros("offline.bin", 1_000));

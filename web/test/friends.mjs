@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { annAndBob, step, User } from "./user.mjs";
+import { annAndBob, fullSizeStep, step, User } from "./user.mjs";
 
 const friend = (name) => `[...document.querySelectorAll(".friend")].find((one) => one.innerText.includes(${JSON.stringify(name)}))`;
 
@@ -61,8 +61,10 @@ test("two users become friends, and one blocks the other", { timeout: 300_000 },
     await ann.reads("Hi Ann", ".timeline");
   });
 
-  await step("without a connection, the friends stay", async () => {
-    await ann.press("Friends", ".sidebar-head");
+  await ann.press("Friends", ".sidebar-head");
+
+  await fullSizeStep("without a connection, the friends stay", async () => {
+    await ann.browser.keepsApp();
     server.cut = true;
     await ann.reload();
     await ann.reads("Bob from the market", ".friend");

@@ -6,9 +6,10 @@ import { join } from "node:path";
 import test from "node:test";
 import { open } from "./fake_page.mjs";
 import { seqs } from "./panes.mjs";
+import { size } from "./size.mjs";
 
 const shots = process.env.SCREENSHOTS;
-const PEOPLE = 3_000;
+const PEOPLE = size(1_000, 3_000);
 const name = (n) => `person-${String(n).padStart(4, "0")}`;
 const panel = `document.querySelector("#pane-0 .panel")`;
 const names = `[...${panel}.querySelectorAll(".person .grow")].map((one) => one.firstChild.textContent)`;
@@ -18,7 +19,7 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 test("users can scroll through the members of a large group, and search them", { timeout: 120_000 }, async (t) => {
   const { demo, browser } = await open(t, (demo) => demo.people(0, PEOPLE, name));
 
-  assert.match(await browser.value(`document.querySelector("#pane-0 button.members").textContent`), /^3,0\d\d$/);
+  assert.match(await browser.value(`document.querySelector("#pane-0 button.members").textContent`), size(/^1,0\d\d$/, /^3,0\d\d$/));
   await browser.click("#pane-0 button.members");
   await browser.until(`${names}.length > 5`, "the first names");
   const sorted = (list) => list.every((nick, i) => i === 0 || nick.toLowerCase() >= list[i - 1].toLowerCase());

@@ -89,8 +89,9 @@ test("ann finds her way", { timeout: 300_000 }, async (t) => {
     await ann.reads("Office", ".entry");
     assert.equal(await subject(), "ann");
     await follow("again");
+    const loaded = new Promise((resolve) => browser.on("Page.domContentEventFired", resolve));
     await ann.press("Use this account", "dialog");
-    await new Promise((resolve) => browser.on("Page.domContentEventFired", resolve));
+    await loaded;
     await ann.reads("“eve” is new here", ".sidebar");
     await ann.shot("new-name");
     assert.equal(await subject(), "eve");

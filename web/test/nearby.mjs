@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { annAndBob, step, User } from "./user.mjs";
+import { annAndBob, fullSizeStep, step, User } from "./user.mjs";
 
 const DIGITS = "dialog input.digits";
 /** A place this many metres north of the others. */
@@ -75,7 +75,7 @@ test("people nearby make a group through two nodes, and somebody 200 m away does
     await cat.reads("Nobody else is here yet", "dialog");
   });
 
-  await step("the page is also in Chinese", async () => {
+  await fullSizeStep("the page is also in Chinese", async () => {
     await cat.browser.value(`localStorage.setItem("folkmoot preferences", JSON.stringify({ language: "zh" }))`);
     await cat.reload();
     await cat.press("新建会话", ".sidebar .empty");

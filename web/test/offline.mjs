@@ -8,6 +8,7 @@ import test, { after, before } from "node:test";
 import { Browser } from "./browser.mjs";
 import { Firefox } from "./firefox.mjs";
 import { realNode, require } from "./bundle.mjs";
+import { size } from "./size.mjs";
 
 const { RealNode } = await realNode();
 const LOOPBACK = "127.0.0.1";
@@ -96,7 +97,7 @@ async function reload(browser) {
   await browser.until("!window.old", "the new page");
 }
 
-for (const Kind of [Browser, Firefox]) {
+for (const Kind of size([Browser], [Browser, Firefox])) {
   test(`a page reads, searches and writes without a connection, and sends each message once, in ${Kind.title}`, { timeout: 180_000 }, async (t) => {
     const way = await cable(t);
     const { browser, user, bob, room } = await visit(t, Kind, way.url);

@@ -60,7 +60,9 @@ test("three panes show one conversation without gaps", { timeout: 120_000 }, asy
   demo.cut();
   demo.step(25);
   for (const pane of [0, 1, 2]) {
-    await browser.until(`${seqs(pane)}.at(-1) === ${demo.replays[0].log.entries.length}`, `pane ${pane} shows the missed messages`);
+    // The pane leads to the first message that its user has missed, from where the last one is out of sight.
+    const toEnd = `document.querySelector("#pane-${pane} .jump-down")?.click()`;
+    await browser.until(`(${toEnd}, ${seqs(pane)}.at(-1) === ${demo.replays[0].log.entries.length})`, `pane ${pane} shows the missed messages`);
     assert.ok(inOrder(await browser.value(seqs(pane))));
   }
 

@@ -2,13 +2,13 @@
 // screenshots are written to that folder.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { annAndBob, makeGroup, step } from "./user.mjs";
+import { annAndBob, fullSizeStep, makeGroup, step } from "./user.mjs";
 
 const vote = (user, option) => user.click(`.poll-option:nth-of-type(${option})`);
 const votes = "[...document.querySelectorAll('.poll-votes')].map((one) => one.textContent).join()";
 
 test("two users vote", { timeout: 300_000 }, async (t) => {
-  const { server, ann, bob } = await annAndBob(t);
+  const { far, ann, bob } = await annAndBob(t);
 
   await step("ann creates a group, and bob joins it", async () => {
     await makeGroup(ann, bob, "Lunch");
@@ -59,12 +59,13 @@ test("two users vote", { timeout: 300_000 }, async (t) => {
     await bob.shot("poll-phone");
   });
 
-  await step("without a connection, the poll and its votes stay", async () => {
+  await fullSizeStep("without a connection, the poll and its votes stay", async () => {
     await bob.browser.value("new Promise((resolve) => setTimeout(resolve, 1500))"); // the store keeps votes once a second
-    server.cut = true;
+    await bob.browser.keepsApp();
+    far.cut = true;
     await bob.reload();
     await bob.sees(`${votes} === "1,0,1"`, "the votes from the store");
-    server.cut = false;
+    far.cut = false;
     await bob.sees("document.querySelector('.poll-option.is-own')", "the own vote");
   });
 

@@ -1,8 +1,21 @@
 // Runs `folkmoot demo` with real nodes. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 
 const program = process.env.FOLKMOOT;
+
+/** Flags that replay only the first lines of the demo's log. */
+export function shortReplay(t, lines = 60) {
+  const folder = mkdtempSync(join(tmpdir(), "folkmoot-log-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const log = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8");
+  const file = join(folder, "start.txt");
+  writeFileSync(file, log.split("\n").slice(0, lines).join("\n"));
+  return ["--replay", file];
+}
 
 export class Demo {
   // The simulated delays between the regions are a tenth of the usual ones: this keeps the replay short.

@@ -9,6 +9,7 @@ import { Browser } from "./browser.mjs";
 import { require } from "./bundle.mjs";
 import { withCamera } from "./calls/media.mjs";
 import { Firefox } from "./firefox.mjs";
+import { fullSizeTest } from "./size.mjs";
 import { makeGroup, step, User } from "./user.mjs";
 
 /** A push service for Firefox: the browser connects with a WebSocket, and the node posts notifications. */
@@ -106,7 +107,7 @@ test("bob closes the app, and a notification leads him back to the conversation"
   assert.deepEqual([...ann.faults, ...bob.faults], []);
 });
 
-test("the app asks once whether the user wants notifications", { timeout: 300_000 }, async (t) => {
+fullSizeTest("the app asks once whether the user wants notifications", { timeout: 300_000 }, async (t) => {
   const eu = await AppServer.start({ region: "eu", flags: ["--sign-in-by-name", "loopback"] });
   t.after(() => eu.stop());
   const ann = await User.start(t, Firefox, `${eu.url}#name=ann`, 1280, 800);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { office, step, User } from "./user.mjs";
+import { fullSizeStep, office, step, User } from "./user.mjs";
 
 /** More messages than the timeline loads by itself. */
 const MANY = 2_400;
@@ -68,7 +68,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.press("Close", ".notes");
   });
 
-  await step("a button leads to the first of very many unread messages", async () => {
+  await fullSizeStep("a button leads to the first of very many unread messages", async () => {
     await ann.reload(); // an open group would receive all of them
     await post("The first of many");
     await fill(group, MANY);
@@ -81,7 +81,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.sees(hasUnread, "that the rest is unread");
   });
 
-  await step("in the background, a large group notifies only about mentions", async () => {
+  await fullSizeStep("in the background, a large group notifies only about mentions", async () => {
     const large = await newGroup("Large", ["ann"]);
     for (const part of [0, 1]) {
       const guests = await Promise.all(Array.from({ length: 100 }, (_, at) => api("POST", "users", { sub: `guest-${part}-${at}`, name: "Guest" })));

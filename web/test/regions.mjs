@@ -1,13 +1,14 @@
-// Two regions, and two people in them: one in Chromium, one in Firefox. They share the nodes and the browsers of a test file.
+// Two regions, and two people in them. They share the nodes and the browsers of a test file.
 import assert from "node:assert/strict";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { Firefox } from "./firefox.mjs";
+import { size } from "./size.mjs";
 import { apiOf, casts, step, User } from "./user.mjs";
 
 /**
- * Ann sits at a desk in Europe and uses Chromium. Bob has a dark phone in America and uses Firefox. `others` are more people,
- * without a browser, by their ids. Each user has `sub`, `name`, `id`, `server` and `open(group)`.
+ * Ann sits at a desk in Europe and uses Chromium. Bob has a dark phone in America and uses Firefox with FULL_SIZE=1.
+ * `others` are more people, without a browser, by their ids. Each user has `sub`, `name`, `id`, `server` and `open(group)`.
  */
 export async function twoRegions(t, { others = {}, flags = [] } = {}) {
   const start = async (options) => {
@@ -20,7 +21,7 @@ export async function twoRegions(t, { others = {}, flags = [] } = {}) {
     return [near, await start({ region: "us", join: near.node })];
   };
   // Whatever has started must also end, even if the rest fails.
-  const started = await Promise.allSettled([startNodes(), User.start(t, Browser, "about:blank", 1280, 800), User.start(t, Firefox, "about:blank", 390, 780, true)]);
+  const started = await Promise.allSettled([startNodes(), User.start(t, Browser, "about:blank", 1280, 800), User.start(t, size(Browser, Firefox), "about:blank", 390, 780, true)]);
   const [[server, far], ann, bob] = started.map(({ status, value, reason }) => (status === "fulfilled" ? value : assert.fail(reason)));
   const api = await apiOf(server);
   const ids = {};

@@ -3,7 +3,7 @@
 // Usage: npm run bench:scroll [MESSAGES] [MEMBERS]
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { dist, fakeDemo } from "./bundle.mjs";
 import { Work } from "./work.mjs";
 
@@ -45,7 +45,7 @@ const lines = log.split("\n").filter((line) => line.startsWith("["));
 const demo = new FakeDemo(Array.from({ length: messages }, (_, at) => lines[at % lines.length]).join("\n"));
 demo.people(0, members, (n) => `member ${n}`);
 demo.step(messages);
-const browser = await Browser.withView(1280, 800, false);
+const browser = await WholeBrowser.withView(1280, 800, false);
 try {
   await browser.go(`${await demo.listen(join(dist, "app"))}#token=${appToken("guest-eu")}`);
   await browser.until("document.querySelector('dialog button')", "the question about the account");

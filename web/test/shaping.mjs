@@ -6,7 +6,7 @@ import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { require } from "./bundle.mjs";
 import { bundle, component, folder, place, serve } from "./package.mjs";
-import { office, step, User } from "./user.mjs";
+import { fullSizeStep, office, step, User } from "./user.mjs";
 
 const PAGE = `<!doctype html><html lang="en"><title>Shop</title><link rel="icon" href="data:,">
   <style>main { --accent: rgb(1, 2, 3); display: grid; grid-template: 760px / 280px 1fr } main .order { color: var(--accent); height: 90px }</style>
@@ -221,7 +221,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await list.lacks(".is-unread");
   });
 
-  await step("taps on a card are the card's, and a swipe answers it", async () => {
+  await fullSizeStep("taps on a card are the card's, and a swipe answers it", async () => {
     const seq = await post("A card", { kind: "shop.card" });
     await ann.reads("A card", ".card");
     await settle();
@@ -238,7 +238,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     assert.deepEqual(await browser.value(`client.group("${group}").view.get(${seq}).reactions`), []);
   });
 
-  await step("inline texts change nothing until their words do", async () => {
+  await fullSizeStep("inline texts change nothing until their words do", async () => {
     await settle();
     await browser.value(`counts.cardRenders = 0, markList("again")`);
     await ann.sees(`document.querySelector(".again") !== null`, "the list's render");
@@ -296,7 +296,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     );
   });
 
-  await step("typing does not reach the page's shortcuts", async () => {
+  await fullSizeStep("typing does not reach the page's shortcuts", async () => {
     await browser.value(
       `window.heard = []; for (const name of ["keydown", "keypress", "keyup"]) document.addEventListener(name, ({ key }) => heard.push(key))`,
     );
@@ -312,7 +312,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     assert.deepEqual(await browser.value("heard"), ["m", "m", "Escape", "Escape"]);
   });
 
-  await step("the composer's height follows its width", async () => {
+  await fullSizeStep("the composer's height follows its width", async () => {
     const field = readme.find("textarea");
     await browser.view(1100, 780, false);
     await browser.insert("These words need more lines on a narrow screen than on a wide one.");
@@ -326,7 +326,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await readme.reads("[data-seq]", "These words");
   });
 
-  await step("Escape closes one layer of the chat, and the page's dialog only after the last", async () => {
+  await fullSizeStep("Escape closes one layer of the chat, and the page's dialog only after the last", async () => {
     await browser.value(`
       window.modal = document.body.appendChild(document.createElement("dialog"));
       modal.style.width = "1000px";

@@ -1,7 +1,7 @@
 // Measures the client's store in Chromium and Firefox: how long a user waits for conversations and timelines, and how
 // many requests the list needs after a day offline. FOLKMOOT is the path of the program. Usage: npm run bench
 import { createServer } from "node:http";
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { pageScript, realNode } from "./bundle.mjs";
 import { Firefox } from "./firefox.mjs";
 
@@ -62,7 +62,7 @@ async function dayOffline(browser, node, user) {
 // With the usual limit for a user, writing the messages takes minutes.
 const node = await RealNode.start({ flags: ["--sends-per-second", "100000"] });
 const table = {};
-for (const Kind of [Browser, Firefox]) {
+for (const Kind of [WholeBrowser, Firefox]) {
   const browser = await Kind.start();
   try {
     const { conversations, timeline } = await openings(browser);

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
+import { size } from "./size.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const shots = process.env.SCREENSHOTS;
@@ -33,9 +34,13 @@ export class User {
     return this.sees(`[...document.querySelectorAll(${json(part)})].some((one) => one.innerText.includes(${json(text)}))`, `${text} in ${part}`);
   }
 
-  async click(selector) {
-    await this.sees(`document.querySelector(${json(selector)})`, selector);
-    await this.browser.click(selector);
+  /** Waits for an element, and acts on it in the same task: in between, the page could replace it. */
+  #act(element, action, what) {
+    return this.sees(`((one) => one && (${action}, true))(${element})`, what);
+  }
+
+  click(selector) {
+    return this.#act(`document.querySelector(${json(selector)})`, "one.click()", selector);
   }
 
   /** Presses the button with this text or label. */
@@ -43,21 +48,18 @@ export class User {
     const button = `[...document.querySelectorAll(${json(part)})].flatMap((one) => [...one.querySelectorAll("button, a")]).find((one) => one.offsetParent !== null && !one.disabled && (one.getAttribute("aria-label") === ${json(text)} || one.innerText.trim() === ${json(text)}))`;
     // On phones, the menu of a message has its other commands behind "More".
     const more = /popover|menu/.test(part) ? `[...document.querySelectorAll(".quick-reactions + * + [role=menu] > :last-child")].forEach((one) => one.click())` : "false";
-    await this.sees(`${button} ?? ${more}`, `the button ${text}`);
-    await this.browser.value(`${button}.click()`);
+    await this.#act(`${button} ?? ${more}`, "one.click()", `the button ${text}`);
   }
 
   /** Chooses the entry of a list that has this text. */
   async choose(selector, text) {
     const found = `[...document.querySelectorAll(${json(selector)})].find((one) => one.innerText.includes(${json(text)}))`;
-    await this.sees(found, `${selector} with ${text}`);
-    await this.browser.value(`${found}.click()`);
+    await this.#act(found, "one.click()", `${selector} with ${text}`);
   }
 
   /** Replaces the text of a field. */
   async write(text, place = WRITE) {
-    await this.sees(`document.querySelector(${json(place)})`, place);
-    await this.browser.value(`(() => { const place = document.querySelector(${json(place)}); place.focus(); place.select(); })()`);
+    await this.#act(`document.querySelector(${json(place)})`, "one.focus(), one.select()", place);
     if (text === "") await this.browser.value(`void document.execCommand("delete")`);
     else await this.browser.insert(text);
   }
@@ -89,8 +91,8 @@ export class User {
   /** Opens the menu of something with this text, as the right mouse button does. */
   async menu(selector, text) {
     const found = `[...document.querySelectorAll(${json(selector)})].findLast((one) => one.innerText.includes(${json(text)}))`;
-    await this.sees(found, `${selector} with ${text}`);
-    await this.browser.value(`void ${found}.dispatchEvent(new MouseEvent("contextmenu", { bubbles: true, cancelable: true, clientX: 200, clientY: 200 }))`);
+    const event = `new MouseEvent("contextmenu", { bubbles: true, cancelable: true, clientX: 200, clientY: 200 })`;
+    await this.#act(found, `one.dispatchEvent(${event})`, `${selector} with ${text}`);
   }
 
   /** Waits until screens and sheets have arrived at their places. */
@@ -103,7 +105,16 @@ export class User {
     const found = `[...document.querySelectorAll(${json(selector)})].findLast((one) => one.innerText.includes(${json(text)}))`;
     await this.sees(found, `${selector} with ${text}`);
     await this.settled();
-    return this.browser.value(`(({ x, y, width, height }) => ({ x: Math.round(x + width / 2), y: Math.round(y + height / 2) }))(${found}.getBoundingClientRect())`);
+    // New rows get their places some frames after they appear.
+    return this.browser.value(`(async () => {
+      const middle = ({ x, y, width, height }) => ({ x: Math.round(x + width / 2), y: Math.round(y + height / 2) });
+      for (let last; ; ) {
+        const point = middle(${found}.getBoundingClientRect());
+        if (point.x === last?.x && point.y === last.y) return point;
+        last = point;
+        await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+      }
+    })()`);
   }
 
   async tap(selector, text = "", times = 1) {
@@ -120,7 +131,9 @@ export class User {
   async audit(what) {
     if (await this.browser.value("window.axe === undefined")) await this.browser.value(`${axe}; void 0`);
     await this.settled();
-    const found = await this.browser.value(`axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
+    // The rule for contrast is slow. Firefox and the whole Chromium check it.
+    const rules = this.browser.constructor.isWhole === false ? { "color-contrast": { enabled: false } } : {};
+    const found = await this.browser.value(`axe.run(${json({ resultTypes: ["violations"], rules })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
     assert.deepEqual(found, [], what);
   }
 
@@ -138,9 +151,10 @@ export class User {
   }
 
   async shot(name) {
+    // Also without a picture, so that a test goes the same way.
+    await this.settled();
     if (shots === undefined) return;
     mkdirSync(shots, { recursive: true });
-    await this.settled();
     await this.browser.screenshot(join(shots, `app-${name}.png`));
   }
 
@@ -223,6 +237,9 @@ export async function step(name, work) {
     throw error;
   }
 }
+
+/** A step that runs only with FULL_SIZE=1. No later step may need it. */
+export const fullSizeStep = size(async () => {}, step);
 
 /** The casts in which two browsers play a scene: as given, and with BROWSERS=both also swapped. */
 export const casts = (first, second) => [[first, second], ...(process.env.BROWSERS === "both" ? [[second, first]] : [])];

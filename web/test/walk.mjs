@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { AppServer } from "./app_server.mjs";
-import { Browser } from "./browser.mjs";
+import { WholeBrowser } from "./browser.mjs";
 import { apiOf, command, User } from "./user.mjs";
 
 /** Draws a landscape, and pastes it into the message. */
@@ -59,7 +59,7 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
   t.after(() => server.stop());
   const { ids, post, offsite, design, zoe } = await makeTeam(server);
-  const mia = await User.start(t, Browser, "about:blank", 390, 780);
+  const mia = await User.start(t, WholeBrowser, "about:blank", 390, 780);
   const { browser } = mia;
   // Where it is morning now. The names of these zones have the opposite sign.
   const behind = ((new Date().getUTCHours() + 2) % 24) - 11;

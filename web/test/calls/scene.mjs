@@ -2,7 +2,7 @@
 // have a direct conversation there.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Browser } from "../browser.mjs";
+import { WholeBrowser } from "../browser.mjs";
 import { Firefox } from "../firefox.mjs";
 import { apiOf, User } from "../user.mjs";
 import { admin, ChatNode, until } from "./chat_node.mjs";
@@ -93,7 +93,7 @@ export async function startScene(t, flags = [[]]) {
     const computer = await network.addComputer();
     const Kind = isFirefox
       ? firefoxIn(computer)
-      : withCamera(inside(computer, Browser, trusting(files.authority)), camera);
+      : withCamera(inside(computer, WholeBrowser, trusting(files.authority)), camera);
     return Object.assign(await User.start(t, Kind, "about:blank", 1280, height), { computer });
   }
 

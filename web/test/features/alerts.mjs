@@ -1,7 +1,7 @@
 // The notifications of the page, and the way back to a draft in a thread. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Browser } from "../browser.mjs";
+import { WholeBrowser } from "../browser.mjs";
 import { office, step, User } from "../user.mjs";
 
 /** A browser without a push service, whose page is hidden while `isHidden` is set. It lists its notifications in `shown`. */
@@ -29,13 +29,13 @@ test("notifications follow their messages, and a draft outlasts its thread", { t
   await group.moderation.add(ids.ann, "Ann");
   const post = async (text, more = {}, sub = "bob") =>
     (await api("POST", `groups/${group.id}/messages?as=sub:${sub}`, { text, ...more })).seq;
-  const ann = await User.start(t, Browser, "about:blank", 390, 780);
+  const ann = await User.start(t, WholeBrowser, "about:blank", 390, 780);
   const { browser } = ann;
   await browser.call("Browser.grantPermissions", { permissions: ["notifications"] });
   await browser.call("Page.addScriptToEvaluateOnNewDocument", { source: WITHOUT_PUSH });
   await browser.go(`${server.url}#name=ann`);
   await ann.reads("Design", ".entry");
-  await ann.sees("navigator.serviceWorker.controller", "the worker");
+  await ann.browser.keepsApp();
   const hide = (isHidden) =>
     browser.value(`window.isHidden = ${isHidden}, void document.dispatchEvent(new Event("visibilitychange"))`);
   const notified = (text) => ann.sees(`shown.map(({ body }) => body).join() === "${text}"`, `the notification ${text}`);

@@ -180,7 +180,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
   });
 
   await step("without a connection and after a reload, a text and a forward stay behind their photo", async () => {
-    await ann.sees("navigator.serviceWorker.controller", "the service worker");
+    await ann.browser.keepsApp();
     server.cut = true;
     await ann.sees(`document.querySelector(".connection")`, "the lost connection");
     await choosePicture(ann, "wrong.png", 300, 200);

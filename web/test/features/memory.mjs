@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { twoRegions } from "../regions.mjs";
+import { size } from "../size.mjs";
 
 const noteCopies = "void (navigator.clipboard.writeText = async (text) => void (window.copied = text))";
 /** Whether a message with this text is on the screen. */
@@ -104,21 +105,22 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
   await Promise.all([ann, bob].map((user) => user.reload()));
   const busy = await newGroup("Busy");
   const roots = [];
-  await several(200, async (number) => (roots[number] = await post(busy, "cat", `Question ${number}`)));
-  await several(2_999, (number) => post(busy, "cat", `Answer ${number}`, { thread: roots[number % 200] }));
+  const [threads, replies] = size([20, 60], [200, 3_000]);
+  await several(threads, async (number) => (roots[number] = await post(busy, "cat", `Question ${number}`)));
+  await several(replies - 1, (number) => post(busy, "cat", `Answer ${number}`, { thread: roots[number % threads] }));
   await post(busy, "cat", "The last answer", { thread: roots[7] });
-  for (const user of [ann, bob]) {
+  for (const user of size([ann], [ann, bob])) {
     await user.open(busy);
     await user.choose(".unread-thread .above-text", " threads");
     // On a phone, the list covers this line.
     const hint = (text) => user.sees(`document.querySelector(".unread-thread")?.textContent.includes("${text}")`, text);
-    await hint("3,000 new replies in 200 threads");
+    await hint(`${replies.toLocaleString("en")} new replies in ${threads} threads`);
     await user.reads("The last answer", ".thread-list li:first-child");
-    await user.audit("200 threads");
+    await user.audit("many threads");
     await user.shot(`threads-${user.sub}`);
     await user.click(".thread-list .found-item");
     await user.reads("Question 7", ".thread");
-    await hint("in 199 threads");
+    await hint(`in ${threads - 1} threads`);
     await user.browser.value("history.back()");
     await user.press("Mark all threads as read", ".thread-list");
     await user.lacks(".unread-thread, .thread-list .badge");

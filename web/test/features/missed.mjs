@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "../browser.mjs";
+import { fullSizeTest, isFullSize } from "../size.mjs";
 import { office, step, User } from "../user.mjs";
 
 /** Longer than the app takes to mark the screen as read. */
@@ -68,14 +69,18 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     });
   await miss("hidden", hide, 80);
   await miss("offline", cut, 80);
-  await miss("alone", hide, 0);
-  await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });
-  await miss("few and high in a closed group", close, 4, { tail: "\nx".repeat(12) });
+  if (isFullSize) {
+    await miss("alone", hide, 0);
+    await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });
+    await miss("few and high in a closed group", close, 4, { tail: "\nx".repeat(12) });
+  }
   await miss("behind a panel", cover, 40);
   await cover(true);
   await miss("offline in a thread", cut, 40, { thread: root });
-  await miss("hidden in a thread", hide, 40, { thread: root });
-  await miss("offline for long in a thread", cut, 1_100, { thread: root });
+  if (isFullSize) {
+    await miss("hidden in a thread", hide, 40, { thread: root });
+    await miss("offline for long in a thread", cut, 1_100, { thread: root });
+  }
   await cover(false);
   await ann.give("paste", "logo.png");
   await ann.say("Our logo");
@@ -85,11 +90,11 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     await ann.sees(`document.querySelector(".viewer[open]")`, "the photo");
   };
   await miss("behind a photo", view, 40);
-  await miss("offline for long", cut, 1_100);
+  if (isFullSize) await miss("offline for long", cut, 1_100);
   assert.deepEqual(ann.faults, []);
 });
 
-test("captions, marks, pushes and removals follow what has changed", { timeout: 300_000 }, async (t) => {
+fullSizeTest("captions, marks, pushes and removals follow what has changed", { timeout: 300_000 }, async (t) => {
   const { server, api, group, newGroup, post, root, ann, hide, open } = await start(t);
   await step("an edit removes a caption and keeps the photo", async () => {
     await ann.give("paste", "logo.png");

@@ -17,6 +17,9 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
     const hasTicks = (user, ticks, part = FIELD) =>
       user.sees(`[...document.querySelectorAll("${part} input")].map(({ checked }) => Number(checked)).join("") === "${ticks}"`, `the ticks ${ticks}`);
 
+    // The worker keeps automerge when it sees the page load it.
+    await actor.browser.keepsApp();
+
     await step("the timeline and the list show a new note", async () => {
       await newNote(actor, "Shopping\nmilk\n🍞");
       await other.reads("Shopping", ".page-message");
@@ -118,7 +121,6 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
     });
 
     await step("edits wait without a connection, and across a reload", async () => {
-      await actor.sees("navigator.serviceWorker.controller", "the service worker");
       actor.server.cut = true;
       await typeInNote(actor, "rice", " 1kg");
       await actor.reads("Saved on this device", ".page-bar");

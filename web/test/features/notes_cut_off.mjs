@@ -1,22 +1,15 @@
 // A note in two regions of the demo that are cut off from each other. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import test from "node:test";
 import { AppServer } from "../app_server.mjs";
 import { Browser } from "../browser.mjs";
 import { Firefox } from "../firefox.mjs";
 import { NOTE_TEXT, newNote, showsNote, typeInNote } from "../note_editor.mjs";
-import { Demo } from "../program.mjs";
+import { Demo, shortReplay } from "../program.mjs";
+import { fullSizeTest } from "../size.mjs";
 import { User } from "../user.mjs";
 
-test("two people write a note in regions that are cut off, and both get one text with everything", { timeout: 600_000 }, async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "folkmoot-notes-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const log = join(folder, "team.txt");
-  writeFileSync(log, readFileSync(new URL("../../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8").split("\n").slice(0, 60).join("\n"));
-  const demo = await Demo.start("--replay", log, "--shards", "1", "--port", "0");
+fullSizeTest("two people write a note in regions that are cut off, and both get one text with everything", { timeout: 600_000 }, async (t) => {
+  const demo = await Demo.start(...shortReplay(t), "--shards", "1", "--port", "0");
   t.after(() => demo.stop());
   const { panes, groups: [group] } = await (await fetch(new URL("demo.json", demo.address))).json();
   const [home, away] = [panes.findIndex((pane) => pane.home), panes.findLastIndex((pane) => !pane.home)];

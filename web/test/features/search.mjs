@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sdkModule } from "../bundle.mjs";
 import { twoRegions } from "../regions.mjs";
-import { step } from "../user.mjs";
+import { size } from "../size.mjs";
+import { fullSizeStep, step } from "../user.mjs";
 
 const { Folkmoot } = await sdkModule("index.ts");
 const SEARCH = ".search-box input";
@@ -30,7 +31,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
   await post(archive, "cat", "我家在上海东边");
   await post(platform, "cat", "We move to Kubernetes on Friday");
   await post(platform, "cat", "The plan: https://example.org/plan");
-  await Promise.all([chatter(platform, 300), chatter(archive, 2_400)]);
+  await Promise.all([chatter(platform, 300), chatter(archive, size(0, 2_400))]);
   await api("POST", `groups/${archive}/members`, { members: ["sub:ann", "sub:bob"] });
   await post(archive, "cat", "The last word");
   const isIndexed = async () => (await api("GET", "search?q=last+word&as=sub:ann")).hits.length === 1;
@@ -46,7 +47,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
     await assert.rejects(cat.search("word ".repeat(1_000)), { name: "too_large" });
   });
 
-  for (const user of [ann, bob]) {
+  for (const user of size([ann], [ann, bob])) {
     await step(`${user.name} finds a message in spite of a typo, and sees it in its place`, async () => {
       await user.write("kuberntes", SEARCH);
       await user.reads("With similar words", ".hits");
@@ -72,7 +73,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
       await user.reads("At least 60 messages", ".panel");
       await user.browser.value(`void (location.hash = "#/")`);
     });
-    await step(`${user.name} opens a message that is thousands of messages back`, async () => {
+    await fullSizeStep(`${user.name} opens a message that is thousands of messages back`, async () => {
       await user.write("上海", SEARCH);
       await user.choose(".hit", "我家在上海东边");
       await user.reads("我家在上海东边", ".panel .message.is-marked");
@@ -80,8 +81,8 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
       await user.shot(`search-around-${user.sub}`);
       await user.press("Later messages", ".panel");
       await user.reads("chatter 60", ".panel");
-      assert.deepEqual(user.faults, []);
     });
+    assert.deepEqual(user.faults, []);
   }
 
   await step("without a server, the device finds what it has, and says so", async () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { AppServer } from "../app_server.mjs";
-import { Browser } from "../browser.mjs";
+import { Browser, WholeBrowser } from "../browser.mjs";
 import { command, office, step, User } from "../user.mjs";
 
 test("ann moves between conversations, and misses nothing", { timeout: 300_000 }, async (t) => {
@@ -14,7 +14,7 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
   const bobsOffice = bob.group(group);
   const password = await post("The door code is 1234");
   await bobsOffice.set({ pin: password, announcement: "Offsite in January", topic: "All things office" });
-  const ann = await User.start(t, Browser, `${server.url}#name=ann`, 390, 780);
+  const ann = await User.start(t, WholeBrowser, `${server.url}#name=ann`, 390, 780);
   const { browser } = ann;
   await browser.call("Emulation.setTouchEmulationEnabled", { enabled: true });
   const isAt = (path) => ann.sees(`location.hash === "#/${path}"`, `the address ${path}`);

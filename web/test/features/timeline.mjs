@@ -89,6 +89,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.reads("Thanks", ".timeline .message");
     await new Promise((resolve) => setTimeout(resolve, 1_500)); // the page shows a message before its store has it
     await ann.sees(`document.querySelectorAll(".timeline .status.is-good").length === 1`, "the receipt");
+    await browser.keepsApp();
     server.cut = true;
     await ann.reload();
     await ann.sees(`document.querySelector(".timeline .status.is-good")`, "the receipt without a connection");
