@@ -89,16 +89,30 @@ fn cursors_members_and_profile_are_the_same_in_all_regions() {
         anns.rename("Ann", "Anna").await.expect("free");
         bob.group(id).leave().await.expect("a member");
     });
+    // Bob was the only member in ap. That region no longer follows the group, so it does not hear
+    // that the home deletes the tombstones of his membership and of his cursor.
+    until("the home to delete Bob's tombstones", || {
+        let deleted = cluster.nodes[1].metric("folkmoot_tombstones_total", &["collected"])?;
+        (deleted >= 2.0).then_some(())
+    });
+    let _reopened = runtime.block_on(async {
+        let cid = connect(&cluster.nodes[2], "cid", Carrier::Quic).await;
+        cid.group(id).activate().await.expect("a member");
+        cid
+    });
     let after = until("the changes in all regions", || {
         let after = agreed(&cluster, &group);
         (after[5] != before[5] && after[7] != before[7]).then_some(after)
     });
     assert_ne!(before[4], after[4], "the rows changed");
+    assert_eq!((&before[2], &after[2]), (&3.into(), &2.into()), "members");
     runtime.block_on(async {
-        let cid = connect(&cluster.nodes[1], "cid", Carrier::Quic).await;
-        let held = cid.group(id).profile().await.expect("a member");
-        let profile = Profile::load(&held, limits::PROFILE_MAX).expect("a profile");
-        assert_eq!(profile.topic(), "tea");
+        for node in &cluster.nodes[1..] {
+            let cid = connect(node, "cid", Carrier::Quic).await;
+            let held = cid.group(id).profile().await.expect("a member");
+            let profile = Profile::load(&held, limits::PROFILE_MAX).expect("a profile");
+            assert_eq!(profile.topic(), "tea");
+        }
     });
 }
 
