@@ -194,7 +194,7 @@ fn a_join_token_works_once_and_expires() {
     let second = Node::start(&folder.path().join("second"), &flags, &join);
     make_group(&second, "lounge", "us");
     let said = refused(&folder, "used", first, &once);
-    assert!(said.contains("used"), "{said}");
+    assert!(said.contains("already used"), "{said}");
     let short = token(&["--seconds", "1"]);
     std::thread::sleep(Duration::from_millis(1_100));
     let said = refused(&folder, "late", first, &short);

@@ -4,6 +4,7 @@
 use std::fs::{self, File};
 use std::path::Path;
 use std::process::{Child, ExitStatus};
+use std::time::Duration;
 
 use serde_json::Value;
 
@@ -99,11 +100,12 @@ fn survives(name: &str, extra: &[&str]) {
     let replayed = said(&demo.path(&format!("{}.txt", GROUPS[0])));
     // Each group has some entries then, and most are still to come.
     let kill_at = lines() as u64 * 2 / 5;
-    until("the middle of the replay", || {
+    // Not with `until`, in whose growing pauses a fast machine would finish the replay.
+    while demo.entries(&node).is_none_or(|entries| entries < kill_at) {
         let ended = demo.child.try_wait().expect("a child");
         assert!(ended.is_none(), "{}", demo.said());
-        (demo.entries(&node)? >= kill_at).then_some(())
-    });
+        std::thread::sleep(Duration::from_millis(50));
+    }
     let killed = Running::read(&node).expect("it runs");
     let total = (replayed.len() * GROUPS.len()) as u64;
     let before = demo.entries(&node).unwrap_or_default();

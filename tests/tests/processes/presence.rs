@@ -1,6 +1,8 @@
 //! Presence and typing, across regions, and after the end of the node that manages
 //! them.
 
+use std::time::Duration;
+
 use folkmoot_client::{Carrier, Client, Event, Presence};
 
 use super::node::{Cluster, Running, until};
@@ -19,6 +21,20 @@ async fn told(person: &mut Person) -> Presence {
 /// Waits for this presence.
 async fn until_told(person: &mut Person, wanted: impl Fn(&Presence) -> bool) {
     while !wanted(&told(person).await) {}
+}
+
+/// Types until `watching` ends. One report lasts six seconds, in which a busy node may not pass it on.
+async fn while_typing<T>(person: &Person, watching: impl Future<Output = T>) -> T {
+    let typing = async {
+        loop {
+            person.group.typing().await.expect("a small group");
+            tokio::time::sleep(Duration::from_secs(4)).await;
+        }
+    };
+    tokio::select! {
+        seen = watching => seen,
+        never = typing => never,
+    }
 }
 
 /// The node, among these, that manages the presence of the user.
@@ -64,8 +80,7 @@ fn presence_reaches_another_region_and_survives_a_leader() {
             .await
             .expect("few");
         until_told(&mut ann, |bob| bob.online).await;
-        bob.group.typing().await.expect("a small group");
-        until_told(&mut ann, |bob| bob.typing).await;
+        while_typing(&bob, until_told(&mut ann, |bob| bob.typing)).await;
         until_told(&mut ann, |bob| bob.online && !bob.typing).await;
         (ann, bob)
     });
@@ -77,8 +92,7 @@ fn presence_reaches_another_region_and_survives_a_leader() {
     home(&cluster, &others);
     runtime.block_on(async {
         // He was online all the time: the first news is that he is typing.
-        bob.group.typing().await.expect("a small group");
-        let next = told(&mut ann).await;
+        let next = while_typing(&bob, told(&mut ann)).await;
         assert!(next.online && next.typing, "{next:?}");
         bob.client.close().await;
         until_told(&mut ann, |bob| !bob.online).await;

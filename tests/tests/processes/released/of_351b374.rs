@@ -1,6 +1,6 @@
 //! The release 351b374. Its own programs compare the values; these tests give them a cluster.
 //!
-//! With `FULL_SIZE`, the restored backup is read too, and the cluster starts again after 400 days.
+//! With `FULL_SIZE`, the cluster also starts again after 400 days.
 
 use std::fs;
 use std::net::TcpStream;
@@ -13,16 +13,13 @@ use serde_json::Value;
 
 use super::expiring::Expiring;
 use super::{REGIONS, read, released};
+use crate::full_size;
 use crate::node::{command, json, until};
 
 const COMMIT: &str = "351b374";
 const BACKUP: &str = "s3://bucket/backup?endpoint=http://127.0.0.1:28630";
 /// The nodes call `services.mjs`.
 const FLAGS: &[&str] = &["--outgoing-networks=127.0.0.1"];
-
-fn is_full() -> bool {
-    std::env::var_os("FULL_SIZE").is_some()
-}
 
 /// The data, and beside it the programs with the TypeScript SDK of this checkout.
 struct Release {
@@ -125,14 +122,14 @@ fn its_data_and_devices_open_whole_and_its_program_passes() {
     release.passes(&["read.mjs", "expected", "soon"]);
     release.passes(&["shapes.mjs", "expected", "reads"]);
     release.json(&["--at-admin", &nodes[0].at.admin, "backup", "now"]);
-    if is_full() {
+    if full_size() {
         for mut node in nodes.drain(..) {
             assert!(node.stop().success());
         }
         release.data.set_age(400 * 86_400);
     }
     release.note("backup check --deep", &[BACKUP, "--key=recovery.txt"]);
-    if is_full() {
+    if full_size() {
         nodes.extend(release.data.start_regions(FLAGS));
         release.passes(&["read.mjs", "expected", "later"]);
     }
@@ -157,9 +154,7 @@ fn its_backup_restores_and_keeps_an_erasure() {
     let ivy = given["users"]["ivy"].as_str().expect("an id");
     assert!(erased.contains(ivy), "{erased}");
 
-    if is_full() {
-        release.restore();
-        let _node = release.data.start_restored(FLAGS);
-        release.passes(&["read.mjs", "expected", "restored"]);
-    }
+    release.restore();
+    let _node = release.data.start_restored(FLAGS);
+    release.passes(&["read.mjs", "expected", "restored"]);
 }
