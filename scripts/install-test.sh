@@ -55,13 +55,23 @@ first_message() {
     "$root/scripts/with-node.sh" "$1" python3 "$projects/first_message.py" "$@"
 }
 
+# FOLDER
+has_manual() {
+    local page
+    for page in README.md operating/runbooks.md reference/commands.md; do
+        [ -s "$1/$page" ] || fail "$1 lacks $page."
+    done
+}
+
 part_package() {
     # Unpacked, because installing would add a user and a service to this machine.
     dpkg-deb --extract "$downloads/folkmoot_$version"-*.deb .
+    has_manual usr/share/doc/folkmoot
     first_message "$PWD/usr/bin/folkmoot"
 }
 
 part_archive() {
+    has_manual "$(dirname "$archived")"
     first_message "$archived"
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Puts the node into artifacts/, as a Debian package and as an archive, both with its systemd unit.
+# Puts the node into artifacts/, as a Debian package and as an archive, both with its systemd unit and the manual.
 # Build on the oldest Debian that is to run it: the program needs the glibc of the build machine.
 # FOLKMOOT names a program to pack instead of building one.
 set -euo pipefail
@@ -10,6 +10,7 @@ version=$(scripts/version.sh)
 # The system's xz does the hard work, so this tool needs no optimisation.
 cargo_deb=$(scripts/ensure-tool.sh cargo-deb 3.8.0 --debug --no-default-features)
 scripts/ensure-deps.sh package
+scripts/ensure-deps.sh node
 if [ -n "$program" ]; then
     echo "==> FOLKMOOT is set: packing $program instead of an optimised build"
 else
@@ -27,11 +28,12 @@ trap 'rm -rf "$build"' EXIT
 name=folkmoot-node-$version-linux-$(uname -m)
 mkdir -p "$build"/{dist,packages,"$name"} artifacts
 
+node scripts/manual/gather.mjs "$build/dist/manual"
 strip --strip-unneeded -o "$build/dist/folkmoot" "$program"
 CARGO_TARGET_DIR=$build "$cargo_deb" deb --package folkmoot-node --locked --profile dist --no-build \
     --compress-system --output "$build/packages/" >/dev/null
 
-cp -R "$build/dist/folkmoot" LICENSE README.md CHANGELOG.md docs/operating \
+cp -R "$build/dist/folkmoot" "$build/dist/manual/." \
     deploy/{folkmoot.service,debian/folkmoot.toml,monitoring/{alerts.yml,dashboards}} "$build/$name"
 tar --create --gzip --owner=0 --group=0 --file "$build/packages/$name.tar.gz" -C "$build" "$name"
 
