@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
 
+use crate::reference;
 use crate::repo::Repo;
 
 const WEB: &[&str] = &["web/", "client-sdk/web/", "client-sdk/react/"];
@@ -60,8 +61,11 @@ impl Plan {
         };
         for path in changed {
             plan.add(path);
-            for source in readers(repo, path) {
-                plan.add(source);
+            let pages = pages_made_from(repo, path);
+            for file in pages.chain([path.as_str()]) {
+                for source in readers(repo, file) {
+                    plan.add(source);
+                }
             }
         }
         Ok(plan)
@@ -193,10 +197,21 @@ fn crates(repo: &Repo) -> Result<BTreeMap<String, String>> {
     Ok(crates)
 }
 
+/// The generated pages that may be stale after a change of this file.
+fn pages_made_from<'a>(repo: &'a Repo, path: &str) -> impl Iterator<Item = &'a str> {
+    let has_path = move |sources: Vec<&str>| {
+        path == reference::SHARED_CODE || sources.iter().any(|source| path.starts_with(source))
+    };
+    let pages = repo.files.iter();
+    let pages = pages.filter(move |file| reference::sources(file).is_some_and(has_path));
+    pages.map(|page| page.path.as_str())
+}
+
 /// The Rust sources that name a file of another folder, such as the test vectors of another SDK.
 /// They spell its path in many ways, so only its name and that of its folder count.
 fn readers<'a>(repo: &'a Repo, path: &str) -> Vec<&'a str> {
-    if path.ends_with(".rs") || path.ends_with(".md") || path.contains("/dist/") {
+    let is_prose = path.ends_with(".md") && !path.starts_with(reference::FOLDER);
+    if path.ends_with(".rs") || is_prose || path.contains("/dist/") {
         return Vec::new();
     }
     let start = path.rmatch_indices('/').nth(1).map_or(0, |(at, _)| at + 1);

@@ -5,6 +5,7 @@
 mod changes;
 mod check_plan;
 mod code;
+mod reference;
 mod repo;
 mod tidy;
 

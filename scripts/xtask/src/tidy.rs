@@ -2,6 +2,8 @@
 //! that shows it firing.
 
 mod access;
+mod anchors;
+mod budgets;
 mod circles;
 mod cores;
 mod default_members;
@@ -70,6 +72,8 @@ pub fn check(repo: &Repo) -> Result<Vec<Finding>> {
     findings.extend(panics::check(repo));
     findings.extend(access::check(repo));
     findings.extend(docs::check(repo));
+    findings.extend(anchors::check(repo));
+    findings.extend(budgets::check(repo));
     findings.extend(default_members::check(repo)?);
     findings.extend(sdk_calls::check(repo)?);
     findings.extend(unused::check(repo)?);

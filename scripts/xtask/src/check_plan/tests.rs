@@ -3,6 +3,7 @@ use super::*;
 const ALL_CRATES: &str =
     "scripts/rust-tests.sh --cargo-profile quick --all-features -p chat -p transport -p wire";
 const ALL_CLIPPY: &str = "make clippy CLIPPY=--workspace";
+const PAGE: &str = "docs/reference/a.md";
 const WEB_CHECKS: &str = "make web-checks web-unit-tests";
 
 fn plan(changed: Option<&[&str]>) -> Plan {
@@ -16,6 +17,9 @@ fn plan(changed: Option<&[&str]>) -> Plan {
     let mut files = Vec::from(["benches", "chat", "tests", "wire", "wire/transport"].map(manifest));
     let vectors = r#"include_str!("../../web/vectors.json")"#;
     files.push(("chat/src/tests.rs".into(), vectors.into()));
+    let page = "# A\n\n*Generated from `chat/src/a.rs`, `wire/transport/src/keys/`. Edit it.*";
+    files.push((PAGE.into(), page.into()));
+    files.push(("chat/src/reference.rs".into(), format!("check({PAGE:?})")));
     let changed = changed.map(|paths| Vec::from_iter(paths.iter().map(ToString::to_string)));
     Plan::new(&Repo::of(files), changed.as_deref()).unwrap()
 }
@@ -36,6 +40,19 @@ fn documents_need_no_compiler() {
     assert_eq!(
         plan.left_out()[0],
         "the tests of 3 unchanged crates: make test"
+    );
+}
+
+#[test]
+fn a_generated_page_is_tested_when_it_or_one_of_its_sources_changes() {
+    assert_eq!(commands(&[PAGE]), ["make clippy", &tests_of("chat")]);
+    assert_eq!(
+        commands(&["wire/transport/src/keys/new.rs"]),
+        ["make clippy", &tests_of("chat -p transport")]
+    );
+    assert_eq!(
+        commands(&[reference::SHARED_CODE]),
+        ["make script-tests", "make clippy", &tests_of("chat")]
     );
 }
 

@@ -1,39 +1,23 @@
-//! Manuals that say what there is: each configuration key, each error code
-//! with its name, each request and feature, each folder at the top, and no path
-//! that leads nowhere.
+//! Manuals that say what there is: each request and feature, each folder at the
+//! top, and no path that leads nowhere.
 
 use std::collections::BTreeSet;
 
 use super::Finding;
 use crate::repo::{Repo, resolve};
 
-const KEYS: &str = "node/core/src/config/keys.rs";
-const OPERATING: &str = "docs/operating/configuration.md";
-const CODES: &str = "wire/src/error.rs";
 const SCHEMA: &str = "wire/proto/folkmoot/v1/client.proto";
 const FEATURES: &str = "wire/src/version.rs";
 const PROTOCOL: &str = "docs/protocol.md";
 const MAP: &str = "ARCHITECTURE.md";
 
 pub(super) fn places() -> Vec<&'static str> {
-    vec![KEYS, OPERATING, CODES, SCHEMA, FEATURES, PROTOCOL, MAP]
+    vec![SCHEMA, FEATURES, PROTOCOL, MAP]
 }
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     let mut findings = Vec::new();
     let said = |path| repo.file(path).map_or("", |file| file.text.as_str());
-    for (line, key) in keys(said(KEYS)) {
-        if !said(OPERATING).contains(&format!("| `{key}` |")) {
-            let what = format!("`{key}` is missing in {OPERATING}");
-            findings.push(Finding::line(KEYS, line, what));
-        }
-    }
-    for (line, code, name) in codes(said(CODES)) {
-        if !said(PROTOCOL).contains(&format!("| {code} | `{name}` |")) {
-            let what = format!("{code} `{name}` is missing in {PROTOCOL}");
-            findings.push(Finding::line(CODES, line, what));
-        }
-    }
     for (path, kind, names) in [
         (SCHEMA, "request", requests(said(SCHEMA))),
         (FEATURES, "feature", features(said(FEATURES))),
@@ -99,41 +83,6 @@ fn paths(file: &str, text: &str, top_folders: &BTreeSet<&str>) -> Vec<(usize, St
         }
     }
     paths
-}
-
-/// Lines as `key("data", ...` or `secret("token", ...`; rustfmt may put the
-/// name on the next line.
-fn keys(text: &str) -> Vec<(usize, &str)> {
-    let lines: Vec<&str> = text.lines().map(str::trim).collect();
-    let mut keys = Vec::new();
-    for (at, line) in lines.iter().enumerate() {
-        let rest = ["key(", "secret("]
-            .iter()
-            .find_map(|call| line.strip_prefix(call));
-        let rest = match rest {
-            Some("") => lines.get(at + 1).copied(),
-            rest => rest,
-        };
-        let name = rest
-            .and_then(|rest| rest.strip_prefix('"'))
-            .and_then(|rest| rest.split('"').next());
-        keys.extend(name.map(|name| (at + 1, name)));
-    }
-    keys
-}
-
-/// Lines as `NotFound = 300, "not_found", ...`.
-fn codes(text: &str) -> Vec<(usize, &str, &str)> {
-    text.lines()
-        .enumerate()
-        .filter_map(|(at, line)| {
-            let (_, rest) = line.split_once(" = ")?;
-            let (code, rest) = rest.split_once(", \"")?;
-            let (name, _) = rest.split_once('"')?;
-            code.parse::<u32>().ok()?;
-            Some((at + 1, code, name))
-        })
-        .collect()
 }
 
 /// The types in `oneof request`, from lines as `Ping ping = 3;`.

@@ -1,4 +1,7 @@
-use super::{Finding, check, cores, docs, edges, modules, panics, places, size, unused, words};
+use super::{
+    Finding, anchors, budgets, check, cores, docs, edges, modules, panics, places, size, unused,
+    words,
+};
 use crate::repo::Repo;
 
 pub(super) fn repo(files: &[(&str, &str)]) -> Repo {
@@ -179,21 +182,60 @@ fn a_panic_without_a_reason_is_found() {
 }
 
 #[test]
-fn what_a_manual_leaves_out_is_found() {
-    let keys = "    key(\"data\", \"x\", \"folder\"),\n    secret(\n        \"token\",\n        \"of\",\n    ),\n";
-    let codes = "    NotFound = 300, \"not_found\", false, \"no\";\n    Gone = 407, \"gone\", false, \"no\";\n";
-    let repo = repo(&[
-        ("docs/operating/configuration.md", "| `data` | folder |"),
-        ("docs/protocol.md", "| 407 | `gone` | no |"),
-        ("node/core/src/config/keys.rs", keys),
-        ("wire/src/error.rs", codes),
-    ]);
+fn too_many_words_in_a_part_or_in_the_whole_and_a_page_without_a_part_are_found() {
+    let findings = |pages: &[(&str, usize)]| {
+        let text = |(path, words): &(&str, usize)| (path.to_string(), "a  |\n".repeat(words / 2));
+        let mut files = Vec::from_iter(pages.iter().map(text));
+        let generated = "# A\n\n*Generated from `a.rs`. Edit it.*\n".to_owned();
+        files.push(("docs/reference/a.md".into(), generated + &"a ".repeat(999)));
+        let findings = budgets::check(&Repo::of(files)).into_iter();
+        Vec::from_iter(findings.map(|finding| finding.to_string()))
+    };
+    let full = [
+        ("README.md", 600),
+        ("docs/start/a.md", 1_500),
+        ("docs/operating/a.md", 21_000),
+        ("client-sdk/web/README.md", 14_000),
+        ("docs/protocol-calls.md", 9_000),
+        ("docs/design/a.md", 18_000),
+        ("docs/scale.md", 2_500),
+        ("web/README.md", 7_000),
+        ("CHANGELOG.md", 4_500),
+        ("docs/glossary.md", 1_900),
+    ];
+    assert_eq!(findings(&full), [""; 0]);
+    for (pages, expected) in [
+        (
+            [&full[..], &[("SECURITY.md", 2)]].concat(),
+            "80002 words in the whole manual",
+        ),
+        (
+            vec![full[1], ("docs/start/README.md", 2)],
+            "1502 words in the first steps",
+        ),
+        (vec![("docs/new.md", 2)], "docs/new.md: belongs to no part"),
+        (vec![("docs/reference/b.md", 2)], "b.md: belongs to no part"),
+    ] {
+        let found = findings(&pages);
+        assert!(found.len() == 1 && found[0].contains(expected), "{found:?}");
+    }
+}
+
+#[test]
+fn a_link_to_a_heading_that_does_not_exist_is_found() {
+    let target = "# Is it `s3_key`-safe?\n## Twice\n## Twice\n## A [link](x.md) too\n```sh\n# comment\n```\n";
+    let links = "\
+[a](b/b.md#is-it-s3_key-safe) [b](b/b.md#twice-1) [c](b/b.md#a-link-too) [d](#own)
+[e](b/b.md#twice-2)
+[f](b/b.md#comment)
+[g](#twice)
+[h](https://example.org/b.md#x) [i](../a.rs#L1)
+# Own
+";
+    let repo = repo(&[("a.rs", ""), ("docs/a.md", links), ("docs/b/b.md", target)]);
     assert_eq!(
-        lines(&docs::check(&repo)),
-        [
-            ("node/core/src/config/keys.rs", 2),
-            ("wire/src/error.rs", 1)
-        ]
+        lines(&anchors::check(&repo)),
+        [("docs/a.md", 2), ("docs/a.md", 3), ("docs/a.md", 4)]
     );
 }
 
