@@ -13,6 +13,7 @@ mod erase;
 mod erasure_status;
 mod export;
 mod groups;
+mod help;
 mod hooks;
 mod import;
 mod keys;
@@ -24,6 +25,8 @@ mod offline;
 mod output;
 mod owner;
 mod providers;
+#[cfg(test)]
+mod reference;
 mod regions;
 mod restore;
 mod retention;
@@ -36,6 +39,8 @@ mod start;
 mod status;
 mod table;
 mod team;
+#[cfg(test)]
+mod tests;
 mod users;
 mod views;
 mod words;
@@ -47,7 +52,6 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command};
-use folkmoot_node_core::config::KEYS;
 use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
 use folkmoot_wire::limits;
@@ -56,6 +60,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
 
 use crate::{allocator, pages, processor};
+use help::{Section, configured};
 use output::{ReaderGone, note, print_without_waiting};
 use signals::StopSignals;
 
@@ -122,7 +127,7 @@ pub fn main() -> ExitCode {
 }
 
 fn command() -> Command {
-    Command::new("folkmoot")
+    let program = Command::new("folkmoot")
         .version(env!("CARGO_PKG_VERSION"))
         .about("Self-hosted group chat with nodes in several regions")
         .long_about(
@@ -134,122 +139,100 @@ fn command() -> Command {
         )
         .subcommand_required(true)
         .arg_required_else_help(true)
-        .arg(
-            Arg::new("at_admin")
-                .long("at-admin")
-                .global(true)
-                .env("FOLKMOOT_AT_ADMIN")
-                .default_value(AT_ADMIN)
-                .help("Admin address of the node to ask, as HOST:PORT, or the https:// address of the app with a key in FOLKMOOT_KEY. After `folkmoot login`, the default is that cluster"),
-        )
-        .arg(
-            Arg::new("fingerprint")
-                .long("fingerprint")
-                .global(true)
-                .env("FOLKMOOT_FINGERPRINT")
-                .help("Trust the certificate with this fingerprint at an https:// address"),
-        )
+        .args(connection_flags())
         .arg(
             Arg::new("json")
                 .long("json")
                 .global(true)
                 .action(ArgAction::SetTrue)
                 .help("Print JSON instead of tables"),
-        )
-        .subcommand(configured(Command::new("start").about(
-            "Start the node in the data folder, a new node that joins a cluster, or a development cluster",
-        )))
-        .subcommand(configured(Command::new("init").about(
-            "Create a new cluster with its first region and this node; run this once",
-        )))
-        .subcommand(status::command())
-        .subcommand(doctor::command())
-        .subcommand(disk::command())
-        .subcommand(shared_config::commands(listing("config", "The configuration that all nodes share")))
-        .subcommand(backup::command())
-        .subcommand(restore::command(configured))
-        .subcommand(offline::commands(leave::commands(listing(
-            "node",
-            "The nodes of the cluster",
-        ))))
-        .subcommand(regions::commands(listing(
-            "region",
-            "The regions of the cluster",
-        )))
-        .subcommand(shards::commands(listing(
-            "shard",
-            "The shards of the cluster",
-        )))
-        .subcommand(groups::command().subcommands([export::group_command(), import::group_command()]))
-        .subcommand(import::command())
-        .subcommand(users::command())
-        .subcommand(team::command())
-        .subcommand(team::kind_commands(listing("kind", "The kinds of users, and what each may do")))
-        .subcommands([words::command(), check::command(), words::new_people_command()])
-        .subcommand(search::command())
-        .subcommand(retention::command())
-        .subcommand(retention::hold_commands(listing("hold", "Legal holds, which keep expired and recalled messages")))
-        .subcommand(hooks::commands(listing(
-            "hook",
-            "Other systems that receive the events of groups",
-        )))
-        .subcommand(
-            Command::new("token")
-                .about("Join tokens")
-                .subcommand_required(true)
-                .subcommand(
-                    Command::new("create")
-                        .about("Create a join token for one new node, and print the command that uses it")
-                        .arg(
-                            Arg::new("seconds")
-                                .long("seconds")
-                                .value_parser(
-                                    clap::value_parser!(u64)
-                                        .range(1..=limits::JOIN_TOKEN_TTL.as_secs()),
-                                )
-                                .default_value("3600")
-                                .help("How long the token is valid, at most an hour"),
-                        )
-                        .arg(
-                            Arg::new("region")
-                                .long("region")
-                                .default_value("")
-                                .help("Region that the new node must have [default: any]"),
-                        ),
-                ),
-        )
-        .subcommand(keys::command())
-        .subcommand(providers::commands(listing(
-            "provider",
-            "OpenID Connect providers at which people sign in",
-        )))
-        .subcommand(owner::command())
-        .subcommand(roles::commands(listing("role", "The people who run and moderate the cluster")))
-        .subcommand(audit::command())
-        .subcommands(login::commands())
-        .subcommand(log::command())
-        .subcommand(chat::command())
-        .subcommand(folkmoot_demo::command())
+        );
+    help::with_sections(program, sections())
 }
 
-fn configured(mut command: Command) -> Command {
-    command = command.arg(
-        Arg::new("config")
-            .long("config")
-            .value_name("FILE")
-            .env("FOLKMOOT_CONFIG")
-            .help("TOML file"),
-    );
-    for key in KEYS {
-        let long: &'static str = Box::leak(key.name.replace('_', "-").into_boxed_str());
-        let help = if key.default.is_empty() {
-            key.help.to_owned()
-        } else {
-            format!("{} [default: {}]", key.help, key.default)
-        };
-        command = command.arg(Arg::new(key.name).long(long).help(help));
-    }
-    command
+/// The flags that say which node a command asks.
+fn connection_flags() -> [Arg; 2] {
+    [
+        Arg::new("at_admin")
+            .long("at-admin")
+            .global(true)
+            .env("FOLKMOOT_AT_ADMIN")
+            .default_value(AT_ADMIN)
+            .help("Admin address of the node to ask, as HOST:PORT, or the https:// address of the app with a key in FOLKMOOT_KEY. After `folkmoot login`, the default is that cluster"),
+        Arg::new("fingerprint")
+            .long("fingerprint")
+            .global(true)
+            .env("FOLKMOOT_FINGERPRINT")
+            .help("Trust the certificate with this fingerprint at an https:// address"),
+    ]
+}
+
+/// All commands, in the order of the help and of the manual.
+#[rustfmt::skip]
+fn sections() -> Vec<Section> {
+    let start = Command::new("start")
+        .about("Start the node in the data folder, a new node that joins a cluster, or a development cluster");
+    // A node asks no other one at its admin address.
+    let start = configured(start).args(connection_flags().map(|flag| flag.hide_short_help(true)));
+    let init = Command::new("init").about("Create a new cluster with its first region and this node; run this once");
+    let [login, logout, console] = login::commands();
+    vec![
+        ("Start and try", vec![start, configured(init), folkmoot_demo::command(), chat::command(), console]),
+        ("Health", vec![status::command(), doctor::command(), disk::command(), search::command()]),
+        ("The cluster", vec![
+            offline::commands(leave::commands(listing("node", "The nodes of the cluster"))),
+            token_command(),
+            regions::commands(listing("region", "The regions of the cluster")),
+            shards::commands(listing("shard", "The shards of the cluster")),
+            shared_config::commands(listing("config", "The configuration that all nodes share")),
+        ]),
+        ("Backup and retention", vec![
+            backup::command(),
+            restore::command(configured),
+            retention::command(),
+            retention::hold_commands(listing("hold", "Legal holds, which keep expired and recalled messages")),
+        ]),
+        ("People and groups", vec![
+            users::command(),
+            groups::command().subcommands([export::group_command(), import::group_command()]),
+            log::command(),
+            team::command(),
+            team::kind_commands(listing("kind", "The kinds of users, and what each may do")),
+            import::command(),
+        ]),
+        ("Moderation", vec![words::command(), check::command(), words::new_people_command()]),
+        ("Access", vec![
+            owner::command(),
+            roles::commands(listing("role", "The people who run and moderate the cluster")),
+            providers::commands(listing("provider", "OpenID Connect providers at which people sign in")),
+            login,
+            logout,
+            audit::command(),
+        ]),
+        ("Other systems", vec![
+            keys::command(),
+            hooks::commands(listing("hook", "Other systems that receive the events of groups")),
+        ]),
+    ]
+}
+
+fn token_command() -> Command {
+    let seconds = Arg::new("seconds")
+        .long("seconds")
+        .value_parser(clap::value_parser!(u64).range(1..=limits::JOIN_TOKEN_TTL.as_secs()))
+        .default_value("3600")
+        .help("How long the token is valid, at most an hour");
+    let region = Arg::new("region")
+        .long("region")
+        .default_value("")
+        .help("Region that the new node must have [default: any]");
+    let create = Command::new("create")
+        .about("Create a join token for one new node, and print the command that uses it")
+        .args([seconds, region]);
+    Command::new("token")
+        .about("Join tokens")
+        .subcommand_required(true)
+        .subcommand(create)
 }
 
 fn listing(name: &'static str, about: &'static str) -> Command {

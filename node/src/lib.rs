@@ -8,3 +8,7 @@ mod processor;
 mod traces;
 
 pub use cli::main;
+
+#[cfg(test)]
+#[path = "../../scripts/reference/page.rs"]
+mod reference_page;

@@ -4,12 +4,12 @@
 use crate::proto;
 
 macro_rules! codes {
-    ($($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $temporary:literal, $message:literal;)+) => {
+    ($($(#[doc = $doc:literal])* $name:ident = $code:literal, $text:literal, $temporary:literal, $message:literal;)+) => {
         /// An error code of the protocol. If an error ends the connection, the connection
         /// is closed with the same number.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
         #[repr(u32)]
-        pub enum Code { $($(#[$doc])* $name = $code,)+ }
+        pub enum Code { $($(#[doc = $doc])* $name = $code,)+ }
 
         impl Code {
             /// All codes, in the order of their numbers.
@@ -37,6 +37,12 @@ macro_rules! codes {
             #[must_use]
             pub fn temporary(self) -> bool {
                 match self { $(Self::$name => $temporary,)+ }
+            }
+
+            /// The comment of the code, which the manual prints after the message.
+            #[cfg(test)]
+            fn remark(self) -> &'static str {
+                match self { $(Self::$name => concat!($($doc),*),)+ }
             }
         }
     };
@@ -80,6 +86,7 @@ codes! {
     Expired = 404, "expired", false, "this client_msg_id is too old: send the message with a new id";
     CursorAhead = 405, "cursor_ahead", false, "a cursor cannot be beyond the last entry";
     AlreadyExists = 406, "already_exists", false, "the object already exists";
+    /// Clients get it when their session over plain HTTP has ended: open a new one.
     Gone = 407, "gone", false, "this part of the log was deleted";
     TargetNotFound = 408, "target_not_found", false, "the target entry does not exist, or its kind does not allow this";
     // 5xx: temporary failures
@@ -87,6 +94,7 @@ codes! {
     Unavailable = 501, "unavailable", true, "the home of the group is unreachable: retry with the same client_msg_id";
     NotLeader = 502, "not_leader", true, "another node leads this shard";
     Internal = 503, "internal", true, "the node had an internal error: see its log";
+    /// Also for a `client_msg_id` whose stamp is ahead: retry with the same id.
     ClockDrift = 504, "clock_drift", true, "a clock is wrong by more than the limit: check the time synchronisation";
     Deadline = 505, "deadline", true, "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id";
     NotHere = 506, "not_here", true, "this node does not have this part of the log";
@@ -211,5 +219,7 @@ impl From<&proto::Error> for Fault {
     }
 }
 
+#[cfg(test)]
+mod reference;
 #[cfg(test)]
 mod tests;

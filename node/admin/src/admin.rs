@@ -26,6 +26,8 @@ mod owner_link;
 mod packs;
 mod pending_laptops;
 mod providers;
+#[cfg(test)]
+mod reference;
 mod regions;
 mod remote_metrics;
 mod retention;

@@ -16,3 +16,7 @@ pub mod metrics;
 pub mod report;
 mod survey;
 mod words;
+
+#[cfg(test)]
+#[path = "../../../scripts/reference/page.rs"]
+mod reference_page;

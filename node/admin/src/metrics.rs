@@ -1,74 +1,35 @@
-//! The names, descriptions and sources of all metrics.
+//! The sources of all metrics. `catalog.rs` has their names and descriptions.
 
 mod archive;
 mod calls;
 mod cases;
+mod catalog;
 mod health;
 mod histograms;
 mod push;
+#[cfg(test)]
+mod reference;
 
 use folkmoot_consensus::SnapshotStats;
+use folkmoot_edge::EdgeStats;
 use folkmoot_gossip::Refused;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_transport::NodeTcp;
 use folkmoot_wire::ShardId;
-use metrics::{counter, describe_counter, describe_gauge, gauge};
+use metrics::{counter, gauge};
 use metrics_exporter_prometheus::PrometheusBuilder;
 
-use folkmoot_edge::EdgeStats;
-
-const SESSIONS: &str = "folkmoot_sessions";
-const ACTIVE_GROUPS: &str = "folkmoot_active_groups";
-const QUEUE_BYTES: &str = "folkmoot_session_queue_bytes";
-const DELIVERIES: &str = "folkmoot_deliveries_total";
-const GAPS: &str = "folkmoot_gaps_total";
-const PAGE_BYTES: &str = "folkmoot_history_page_bytes";
-const PAGES_WAITING: &str = "folkmoot_history_pages_waiting";
-const ONLINE: &str = "folkmoot_online_users";
-const GREETINGS_WAITING: &str = "folkmoot_greetings_waiting";
-const HANDSHAKES_WAITING: &str = "folkmoot_handshakes_waiting";
-const REQUESTS: &str = "folkmoot_requests_total";
-const SLOWED: &str = "folkmoot_requests_slowed_total";
-const REFUSED: &str = "folkmoot_refused_total";
-const UNREADABLE: &str = "folkmoot_unreadable_messages_total";
-const SHARD_APPLIED: &str = "folkmoot_shard_applied_index";
-const SHARD_WATERMARK: &str = "folkmoot_shard_watermark";
-const SHARD_FOLLOWERS: &str = "folkmoot_shard_followers";
-const SHARD_LEADS: &str = "folkmoot_shard_leads";
-const SHARD_TERM: &str = "folkmoot_shard_term";
-const SHARD_LEADERS: &str = "folkmoot_shard_leader_changes_total";
-const STALE_APPENDS: &str = "folkmoot_shard_stale_appends_refused_total";
-const SEQUENCER_REFUSED: &str = "folkmoot_sequencer_refused_total";
-const VOTER_LAG: &str = "folkmoot_shard_voter_lag";
-const PUSHES_LOST: &str = "folkmoot_follow_pushes_lost_total";
-const COPIES_DIVERGED: &str = "folkmoot_copies_diverged_total";
-const ENTRIES_DAMAGED: &str = "folkmoot_damaged_entries_total";
-const FOLLOW_STREAMS: &str = "folkmoot_follow_streams_total";
-const ROW_SESSIONS: &str = "folkmoot_reconcile_sessions_total";
-const ROW_BYTES: &str = "folkmoot_reconcile_bytes_total";
-const ROW_FOUND: &str = "folkmoot_reconcile_rows_total";
-const ROWS_GONE: &str = "folkmoot_tombstones_total";
-const GROUPS_MOVED: &str = "folkmoot_group_moves_total";
-const MEMBERS: &str = "folkmoot_gossip_members";
-const GOSSIP_PACKETS: &str = "folkmoot_gossip_packets_total";
-const GOSSIP_REFUSED: &str = "folkmoot_gossip_refused_total";
-const CLOCK_OFF: &str = "folkmoot_clock_off_seconds";
-const LEASES_ENDED: &str = "folkmoot_shards_not_served";
-const SNAPSHOTS: &str = "folkmoot_snapshots_total";
-const SNAPSHOT_BYTES: &str = "folkmoot_snapshot_bytes_total";
-const AUDIT_WAITING: &str = "folkmoot_audit_waiting_entries";
-const SIGN_IN_FAILURES: &str = "folkmoot_sign_in_failures_total";
-const ACCOUNTS_CREATED: &str = "folkmoot_accounts_created_total";
-const TENTATIVE: &str = "folkmoot_tentative_messages";
-const TENTATIVE_DONE: &str = "folkmoot_tentative_messages_total";
-const TUNNELS: &str = "folkmoot_tunnels";
-const TUNNEL_STREAMS: &str = "folkmoot_tunnel_streams_total";
-const TUNNEL_BYTES: &str = "folkmoot_tunnel_bytes_total";
-const TCP_STREAMS: &str = "folkmoot_tcp_streams";
-const TCP_BYTES: &str = "folkmoot_tcp_bytes_total";
-const JOURNAL_BYTES: &str = "folkmoot_journal_bytes";
-const STORE_BYTES: &str = "folkmoot_store_bytes";
+use catalog::{
+    ACCOUNTS_CREATED, ACTIVE_GROUPS, AUDIT_WAITING, CLOCK_OFF, COPIES_DIVERGED, DELIVERIES,
+    ENTRIES_DAMAGED, FOLLOW_STREAMS, GAPS, GOSSIP_PACKETS, GOSSIP_REFUSED, GREETINGS_WAITING,
+    GROUPS_MOVED, HANDSHAKES_WAITING, JOURNAL_BYTES, LEASES_ENDED, MEMBERS, ONLINE, PAGE_BYTES,
+    PAGES_WAITING, PUSHES_LOST, QUEUE_BYTES, REFUSED, REQUESTS, ROW_BYTES, ROW_FOUND, ROW_SESSIONS,
+    ROWS_GONE, SEQUENCER_REFUSED, SESSIONS, SHARD_APPLIED, SHARD_FOLLOWERS, SHARD_LEADERS,
+    SHARD_LEADS, SHARD_TERM, SHARD_WATERMARK, SIGN_IN_FAILURES, SLOWED, SNAPSHOT_BYTES, SNAPSHOTS,
+    STALE_APPENDS, STORE_BYTES, TCP_BYTES, TCP_STREAMS, TENTATIVE, TENTATIVE_DONE, TUNNEL_BYTES,
+    TUNNEL_STREAMS, TUNNELS, UNREADABLE, VOTER_LAG,
+};
 
 /// The current metrics of a node, as Prometheus text.
 pub async fn render(running: &Running) -> String {
@@ -76,7 +37,7 @@ pub async fn render(running: &Running) -> String {
     let open_cases = cases::count(running).await;
     let stats = running.node.edge.stats();
     let mut text = scrape(|| {
-        describe();
+        catalog::describe();
         observe(&running.node);
         observe_edge(&stats);
         observe_tcp(&running.tcp);
@@ -103,160 +64,6 @@ fn scrape(observe: impl FnOnce()) -> String {
     let recorder = PrometheusBuilder::new().build_recorder();
     metrics::with_local_recorder(&recorder, observe);
     recorder.handle().render()
-}
-
-/// Describes each metric.
-fn describe() {
-    describe_gauge!(SESSIONS, "connected clients, by transport");
-    describe_gauge!(ACTIVE_GROUPS, "groups that clients of this node have open");
-    describe_gauge!(QUEUE_BYTES, "bytes that wait to be sent to clients");
-    describe_counter!(DELIVERIES, "frames with entries sent to clients");
-    describe_counter!(
-        GAPS,
-        "gaps reported to clients, because their queue was full or this node had missed entries"
-    );
-    describe_gauge!(PAGE_BYTES, "bytes of history on their way to clients");
-    describe_gauge!(PAGES_WAITING, "history requests that wait for memory");
-    describe_gauge!(
-        HANDSHAKES_WAITING,
-        "TCP connections that wait for their TLS handshake, because many clients connect at once"
-    );
-    describe_gauge!(
-        GREETINGS_WAITING,
-        "sessions that wait for their welcome, because many clients connect at once"
-    );
-    describe_gauge!(
-        ONLINE,
-        "users connected anywhere, counted for the shards that this node leads"
-    );
-    describe_counter!(
-        SIGN_IN_FAILURES,
-        "refused passwords and passkeys, by reason"
-    );
-    describe_counter!(ACCOUNTS_CREATED, "accounts that this node has created");
-    describe_counter!(REQUESTS, "requests from clients");
-    describe_counter!(
-        SLOWED,
-        "requests that waited because their user exceeded work_ms"
-    );
-    describe_counter!(
-        REFUSED,
-        "refused requests and ended sessions, by what was refused or why"
-    );
-    describe_counter!(
-        UNREADABLE,
-        "encrypted messages that devices should read and cannot, as they report it"
-    );
-    describe_gauge!(
-        SHARD_APPLIED,
-        "last applied log index of a shard on which this node votes"
-    );
-    describe_gauge!(
-        SHARD_WATERMARK,
-        "version up to which this node has all data of the shard"
-    );
-    describe_gauge!(
-        SHARD_FOLLOWERS,
-        "nodes that follow the shard through this one"
-    );
-    describe_gauge!(SHARD_LEADS, "1 if this node leads the shard");
-    describe_gauge!(SHARD_TERM, "Raft term of a shard on which this node votes");
-    describe_counter!(
-        SHARD_LEADERS,
-        "changes of the leader or of its term, in a shard on which this node votes"
-    );
-    describe_counter!(
-        STALE_APPENDS,
-        "messages rejected because they came from a former leader"
-    );
-    describe_gauge!(
-        VOTER_LAG,
-        "log entries that a voter lacks, in a shard that this node leads; 0 in other shards"
-    );
-    describe_counter!(
-        PUSHES_LOST,
-        "updates that did not fit the queue of a follower, so that it fetched them"
-    );
-    describe_counter!(
-        COPIES_DIVERGED,
-        "copies discarded because their history differed from their source"
-    );
-    describe_counter!(
-        ENTRIES_DAMAGED,
-        "corrupt entries in the store, by kind: found by a read, or mended from another node"
-    );
-    describe_counter!(FOLLOW_STREAMS, "streams opened to follow a shard");
-    describe_counter!(
-        ROW_SESSIONS,
-        "comparisons of the rows of a copy with its source"
-    );
-    describe_counter!(ROW_BYTES, "bytes sent and received for these comparisons");
-    describe_counter!(
-        ROW_FOUND,
-        "rows corrected by these comparisons, by kind: brought from the source, or wrong in the copy"
-    );
-    describe_counter!(
-        SEQUENCER_REFUSED,
-        "commands refused with `busy` because the shard leader was overloaded"
-    );
-    describe_counter!(
-        ROWS_GONE,
-        "tombstones deleted by this node, by kind: collected as shard leader, or deleted as follower"
-    );
-    describe_counter!(
-        GROUPS_MOVED,
-        "groups that moved from a shard that this node leads to another one, and moves that failed, by kind"
-    );
-    describe_counter!(
-        SNAPSHOTS,
-        "snapshots of a shard on which this node votes, by kind: sent, installed, or refused because they failed verification"
-    );
-    describe_counter!(
-        SNAPSHOT_BYTES,
-        "bytes of snapshots, by kind: sent, received, or spared because the voter had them"
-    );
-    describe_gauge!(MEMBERS, "nodes known by gossip, by state");
-    describe_counter!(GOSSIP_PACKETS, "gossip packets, by direction");
-    describe_counter!(GOSSIP_REFUSED, "refused gossip packets, by reason");
-    describe_gauge!(
-        CLOCK_OFF,
-        "seconds by which the clock is ahead of the median of the other nodes"
-    );
-    describe_gauge!(
-        LEASES_ENDED,
-        "shards that this node does not serve, because their home did not answer within authority_lease"
-    );
-    describe_gauge!(
-        AUDIT_WAITING,
-        "entries that wait on this node's disk for the audit log of its region"
-    );
-    describe_gauge!(
-        TENTATIVE,
-        "messages that wait on this node for an unreachable home"
-    );
-    describe_counter!(
-        TENTATIVE_DONE,
-        "messages accepted while their home was unreachable, and their outcomes, by what happened"
-    );
-    describe_gauge!(
-        TUNNELS,
-        "by role: nodes that this node reaches through a third region, streams that it forwards for other nodes, and streams that reach it through another node"
-    );
-    describe_gauge!(
-        TCP_STREAMS,
-        "streams with nodes of this region that use TCP"
-    );
-    describe_counter!(TCP_BYTES, "bytes of these streams, by direction");
-    describe_counter!(TUNNEL_STREAMS, "streams forwarded for other nodes");
-    describe_counter!(
-        TUNNEL_BYTES,
-        "bytes forwarded for other nodes, in both directions"
-    );
-    describe_gauge!(
-        STORE_BYTES,
-        "approximate size of the store on disk with its journal, in bytes"
-    );
-    describe_gauge!(JOURNAL_BYTES, "size of the Raft logs on disk, in bytes");
 }
 
 /// Sets the metrics of the cluster.
@@ -448,5 +255,22 @@ mod tests {
         assert!(!later.contains(SHARD_LEADS), "{later}");
         let counted = r#"folkmoot_shard_leader_changes_total{shard="2"} 3"#;
         assert!(later.contains(counted), "{later}");
+    }
+
+    #[test]
+    fn a_scrape_describes_the_metrics_that_have_a_series_and_no_others() {
+        let mut text = scrape(|| {
+            catalog::describe();
+            gauge!(ACTIVE_GROUPS).set(1.0);
+            counter!(REQUESTS).absolute(1);
+        });
+        histograms::append(&mut text, &EdgeStats::default());
+        let described = catalog::all()
+            .filter(|metric| text.contains(&format!("# HELP {} {}\n", metric.name, metric.help)));
+        let times = [catalog::COMMIT_TIMES, catalog::DELIVERY_TIMES];
+        assert_eq!(
+            Vec::from_iter(described.map(|metric| metric.name)),
+            [ACTIVE_GROUPS, times[0], times[1], REQUESTS]
+        );
     }
 }

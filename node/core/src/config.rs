@@ -8,6 +8,8 @@ mod error;
 mod keys;
 mod paths;
 mod portable;
+#[cfg(test)]
+mod reference;
 mod role;
 pub mod shared;
 mod syntax;

@@ -25,3 +25,7 @@ pub mod roles;
 pub mod search;
 mod shared_round_trips;
 pub mod survival;
+
+#[cfg(test)]
+#[path = "../../../scripts/reference/page.rs"]
+mod reference_page;

@@ -70,7 +70,7 @@ pub(super) fn command() -> Command {
                 .long("prune")
                 .action(ArgAction::SetTrue)
                 .requires("deep")
-                .help("Let the backup erase, after 35 days, the files that nothing names any longer, such as those of removed nodes"),
+                .help("Let the backup erase, after 35 days, the files that are older than a day and that nothing names any longer, such as those of removed nodes"),
         )
 }
 

@@ -85,7 +85,7 @@ pub(super) fn command() -> Command {
         .subcommand(
             Command::new("create")
                 .about("Create a group")
-                .arg(Arg::new("name").required(true))
+                .arg(Arg::new("name").required(true).help("Name of the group"))
                 .arg(
                     Arg::new("region")
                         .long("region")

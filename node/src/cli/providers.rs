@@ -38,27 +38,27 @@ const TEXTS: [(&str, &str, &str); 9] = [
     (
         "name_claim",
         "name-claim",
-        "Claim with the name of a person [default: name]",
+        "Claim with the name that others see, until the person chooses one [default: name]",
     ),
     (
         "picture_claim",
         "picture-claim",
-        "Claim with the address of a picture; \"\" for none [default: picture]",
+        "Claim with the address of a picture, which the node copies from a public address or from the provider for a person who never had one; \"\" for none [default: picture]",
     ),
     (
         "roles_claim",
         "roles-claim",
-        "Claim with the groups of a person, such as realm_access.roles [default: groups]",
+        "Claim with the groups for --allow and --role. In all claims, dots lead into objects, whose keys may have dots too: resource_access.chat.example.org.roles [default: groups]",
     ),
     (
         "subject_claim",
         "subject-claim",
-        "Claim with an id of a person that never changes, such as oid [default: sub]",
+        "Claim with an id of a person that never changes, such as oid; `email` and other names are refused [default: sub]",
     ),
     (
         "sign_out_url",
         "sign-out-url",
-        "Page that ends the session at the provider; `off` for none; \"\" for the one that it names",
+        "Page that ends the session at the provider when a person signs out of the app; `off` for none; \"\" for the default [default: its end_session_endpoint]",
     ),
     (
         "realm",
@@ -87,18 +87,18 @@ pub(super) fn commands(provider: Command) -> Command {
                 .help("File with the client's secret; - reads it from standard input"),
         )
         .arg(several("scopes", "scope", "SCOPE").value_delimiter(',').help(
-            "Scopes to ask for, separated by commas [default: openid,profile]",
+            "Scopes to ask for, separated by commas. With `email`, operators can find people by their address. Some providers send groups only with `groups` [default: openid,profile]",
         ))
         .arg(several("roles", "role", "GROUP=ROLE").help(
             "Members of this group have this role in the console; can be repeated; \"\" for none",
         ))
         .arg(several("allow", "allow", "GROUP").help(
-            "Only members of this group may sign in; can be repeated; \"\" for everybody [default: everybody]",
+            "Only members of this group may sign in; can be repeated; \"\" for everybody. Without it, everybody whom the provider knows gets an account: at a public provider, that is anybody [default: everybody]",
         ))
         .args(further_settings());
     let remove = Command::new("rm")
         .alias("remove")
-        .about("Remove a provider, and so end the sessions that began there")
+        .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay")
         .arg(name.clone());
     let sub = Arg::new("sub")
         .required(true)
@@ -135,12 +135,12 @@ fn further_settings() -> [Arg; 4] {
         text => seconds(text).map_err(|help| format!("{help}, or `off`")),
     };
     [
-        choice("same-people").help("With another issuer, client id or subject claim: people have the ids that they had, and keep their accounts"),
-        choice("other-people").conflicts_with("same-people").help("Everybody gets a new account, and the sessions that began at the provider end"),
+        choice("same-people").help("With another issuer, client id or subject claim: people have the ids that they had, and keep their accounts, sessions and roles. If an id names somebody else, they get that account"),
+        choice("other-people").conflicts_with("same-people").help("Everybody gets a new account, also people who are disabled. The sessions and roles from the provider end"),
         Arg::new("recheck").long("recheck").value_name("TIME").value_parser(seconds_or_off)
-            .help("Sign out within this time, such as 1h, whom the provider no longer knows [default: off]"),
+            .help("Sign out within this time, such as 1h, whom the provider no longer knows, or who has left the groups of --allow: 5s to 30d [default: off]"),
         Arg::new("client_auth").long("client-auth").value_parser(["auto", "post"])
-            .help("How the secret travels; `post` is client_secret_post [default: auto]"),
+            .help("How the secret travels; `post` is client_secret_post, whatever the provider lists [default: auto]"),
     ]
 }
 

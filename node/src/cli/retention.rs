@@ -20,12 +20,12 @@ const LIMITS: [(&str, &str, &str); 3] = [
     (
         "at-least",
         "at_least_seconds",
-        "Delete no message before this age, whatever its group or sender wants; `off`: no such limit",
+        "Delete no message before this age, whatever its group or sender wants. A message with a timer is hidden on time, and deleted this much later. Recalls still erase at once; `off`: no such limit",
     ),
     (
         "dissolved",
         "dissolved_seconds",
-        "Remove a dissolved group after this time, such as 30d; `off`: keep it",
+        "Remove a dissolved group after this time, such as 30d, with its messages, members, name and files; `off`: keep it",
     ),
 ];
 const SHOWN: &[Column] = &[

@@ -74,7 +74,7 @@ pub(super) fn command() -> Command {
     let test = Command::new("test")
         .about("Show what the lists do with a text")
         .args([
-            Arg::new("text").required(true),
+            Arg::new("text").required(true).help("The text to try"),
             flag("group", "Only the lists that hold in this group"),
         ]);
     Command::new("words")

@@ -1,6 +1,8 @@
 //! The description of the API: an OpenAPI document, and a page that shows it.
 
 mod page;
+#[cfg(test)]
+mod reference;
 
 use std::sync::Arc;
 

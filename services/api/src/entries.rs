@@ -82,7 +82,7 @@ pub(crate) struct Entry {
     also_in_group: bool,
     /// The ids of the mentioned users.
     mentions: Vec<String>,
-    /// The `sub` of each of them, in the same order.
+    /// The `sub` of each user in `mentions`, in the same order.
     mention_subs: Vec<Option<String>>,
 }
 
@@ -135,6 +135,9 @@ impl Visible {
 }
 
 /// List the messages and events of a group
+///
+/// Each with its latest edit. One request looks through at most 5,000 entries, edits included, so
+/// follow `next`.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
     params(("group" = String, Path, description = "The id of the group"), EntriesQuery),

@@ -269,8 +269,8 @@ async fn create_group(
 
 /// Open the direct chat of two users
 ///
-/// Creates it unless it exists, whatever their kinds and contacts allow. The key also needs the
-/// scopes `direct` and `as`.
+/// Creates it unless it exists, whatever their kinds and contacts allow, but a blocked user cannot
+/// write there. The key also needs the scopes `direct` and `as`.
 #[utoipa::path(
     post, path = "/v1/direct-chats", request_body = NewDirectChat,
     responses((status = 200, body = DirectChat, description = "The chat, new or not")),

@@ -296,3 +296,7 @@ where
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+#[path = "../../../scripts/reference/page.rs"]
+mod reference_page;

@@ -104,7 +104,9 @@ pub(crate) struct PageQuery {
 
 /// List or search the users
 ///
-/// Without a certain order. A page can be short or empty although more follow.
+/// Without a certain order. A page can be short or empty although more follow. A search has no
+/// index: it walks through all shards, at most 32,000 groups and users for each page, and fails with
+/// 503 at a shard that it cannot reach.
 #[utoipa::path(
     get, path = "/v1/users", params(SearchQuery),
     responses((status = 200, body = UserList, description = "A page of users")),
@@ -127,7 +129,8 @@ async fn list_users(
 /// List or search the groups
 ///
 /// Without direct chats, and without a certain order. A page can be short or empty although more
-/// follow. A group that changes its home region meanwhile can be missing or appear twice.
+/// follow. A group that changes its home region meanwhile can be missing or appear twice. A search
+/// works like that for users.
 #[utoipa::path(
     get, path = "/v1/groups", params(SearchQuery),
     responses((status = 200, body = GroupList, description = "A page of groups")),

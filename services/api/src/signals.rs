@@ -73,7 +73,8 @@ pub(crate) struct ReadUpTo {
 /// Show that a member is typing
 ///
 /// For 6 seconds, or until you post as this user through the same node: repeat it every 4 seconds.
-/// A user types in one group at a time, and counts as online meanwhile.
+/// A user types in one group at a time, and counts as online meanwhile. Only members type, in
+/// groups of up to 200.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/typing",
     params(("group" = String, Path, description = "The id of the group"), Typist),
@@ -100,7 +101,8 @@ async fn show_typing(
 /// Mark messages as read by a member
 ///
 /// The mark never moves back. Others see a receipt, unless the user has turned receipts off. Threads
-/// that count apart stay unread. The key also needs the scope `as`.
+/// that count apart stay unread. The answer comes once the mark is stored, after about a second.
+/// The key also needs the scope `as`.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/read",
     params(

@@ -44,9 +44,9 @@ pub(crate) struct UnreadGroup {
     direct: bool,
     /// The number of unread messages, without recalled ones and those that the user has deleted.
     unread: u64,
-    /// How many of them mention the user.
+    /// How many unread messages mention the user.
     mentions: u64,
-    /// How many of them mention all members.
+    /// How many unread messages mention all members.
     mentions_of_all: u64,
     /// The number of followed threads with unread replies, in a group with `threads_apart`.
     threads: u64,

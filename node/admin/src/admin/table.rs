@@ -11,38 +11,59 @@ use super::{
 use crate::access::Right;
 
 pub(super) fn routes() -> Vec<Route> {
-    let parts = [
-        cluster(),
-        of_backups(),
-        of_groups(),
-        pages(),
-        access(),
-        of_team(),
-        of_words(),
-        sign_in(),
-    ];
-    parts.into_iter().flatten().collect()
+    let sections = sections().into_iter();
+    sections.flat_map(|(_, routes)| routes).collect()
+}
+
+/// The routes under the titles of the manual.
+pub(super) fn sections() -> [(&'static str, Vec<Route>); 12] {
+    [
+        ("Nodes, regions and shards", cluster()),
+        ("Hooks", of_hooks()),
+        ("Retention and legal holds", of_retention()),
+        ("Backup", of_backups()),
+        ("Groups, exports and imports", of_groups()),
+        ("Overviews, dry runs and tests", pages()),
+        ("People", of_people()),
+        ("Reported content", of_cases()),
+        ("Roles, providers, keys and the audit log", access()),
+        ("The team, and kinds of users", of_team()),
+        ("Word lists and the check", of_words()),
+        ("Signing in to the console", sign_in()),
+    ]
 }
 
 #[rustfmt::skip]
 fn cluster() -> Vec<Route> {
     vec![
-        Route::read("/status", Right::SeeCluster, "Shows the state of this node", views::status).query(&["all_nodes"]).open_on_machine(),
+        Route::read("/status", Right::SeeCluster, "Shows the state of this node. `healthy` and `ready` are true or false, and `problems`, `warnings` and `advice` are lists of sentences. Further fields are `node`, `name`, `region`, `version`, `uptime_ms`, `sessions`, the fingerprint in `certificate`, and the numbers of `nodes`, `regions` and `shards`. `all_nodes=true` also asks the other nodes for their findings", views::status).query(&["all_nodes"]).open_on_machine(),
         Route::read("/doctor", Right::SeeCluster, "Shows the findings of the cluster, and checks the ports, clock, names, certificate, disk and settings of this node", doctor::examine),
         Route::read("/nodes", Right::SeeCluster, "Lists the nodes", nodes::list).open_on_machine(),
-        Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node, or cancels that", previews::drain).query(&["previewed"]).body(&["undo"]),
+        Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node. With `undo`, the node gets its share again", previews::drain).query(&["previewed"]).body(&["undo"]),
         Route::change("/nodes/{node}/remove", Right::OperateCluster, "node.remove", "Removes a drained node for ever", previews::remove).query(&["previewed"]),
         Route::read("/regions", Right::SeeCluster, "Lists the regions", regions::list).open_on_machine(),
-        Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region", previews::set_goal).query(&["previewed"]).body(&["survival_goal", "voters", "keep_survival"]),
+        Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region. `survival_goal` is `node`, `region` or `topology`; `voters` is optional. `will_survive` in the answer says what the shards will survive. `keep_survival` refuses a goal with which that is less than at present", previews::set_goal).query(&["previewed"]).body(&["survival_goal", "voters", "keep_survival"]),
         Route::read("/shards", Right::SeeCluster, "Lists the shards", shards::list).open_on_machine(),
         Route::read("/shards/{shard}", Right::SeeCluster, "Shows the nodes that have a shard", holders::show).open_on_machine(),
-        Route::change("/shards/{shard}/split", Right::OperateCluster, "shard.split", "Splits a shard", previews::split).query(&["previewed"]).body(&["at"]),
+        Route::change("/shards/{shard}/split", Right::OperateCluster, "shard.split", "Splits a shard. `at` is the first slot of the new shard, by default the middle", previews::split).query(&["previewed"]).body(&["at"]),
         Route::read("/indexes", Right::SeeCluster, "Shows the search index of each node", search_index::list),
         Route::change("/indexes/rebuild", Right::OperateCluster, "search.rebuild", "Lets all nodes build a new search index", search_index::rebuild),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_hooks() -> Vec<Route> {
+    vec![
         Route::read("/hooks", Right::SeeCluster, "Lists the hooks", hooks::list),
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add).body(&["url", "kinds", "groups", "direct_chats"]),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),
         Route::change("/hooks/{hook}/skip", Right::OperateCluster, "hook.skip", "Gives up a stuck event of a hook", hooks::skip).body(&["group", "seq"]),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_retention() -> Vec<Route> {
+    vec![
         Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
@@ -66,24 +87,29 @@ fn of_backups() -> Vec<Route> {
         Route::change("/backup/accept-loss", Right::ManageAccess, "backup.accept_loss", "Gives up the uploaded files that the nodes miss", backup::accept_loss),
         Route::change("/backup/check", Right::OperateCluster, "backup.check", "Reads the whole backup, and reports damage", backup::check),
         Route::change("/backup/checked", Right::OperateCluster, "backup.checked", "Notes that a check with the recovery key has succeeded", backup::checked).body(&["deep"]),
-        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster call other systems and write backups", backup::go_live),
+        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster send requests to other systems, and write backups", backup::go_live),
     ]
 }
 
 #[rustfmt::skip]
 fn of_groups() -> Vec<Route> {
     vec![
-        Route::read("/groups", Right::SeeGroups, "Lists the groups that this node has", groups::list).query(&["after", "limit"]),
-        Route::change("/groups", Right::OperateCluster, "group.create", "Creates a group", groups::create).body(&["name", "region", "owner", "nick", "open", "member_cap"]).hiding(&["owner", "nick"]),
-        Route::read("/groups/{group}", Right::SeeGroups, "Shows a group", groups::show).query(&["node"]),
-        Route::audited_read("/groups/{group}/log", Right::ReadGroups, "group.read", "Reads the log of a group", groups::log).query(&["after", "limit", "node", "reason"]),
+        Route::read("/groups", Right::SeeGroups, "Lists the groups of which this node has a copy", groups::list).query(&["after", "limit"]),
+        Route::change("/groups", Right::OperateCluster, "group.create", "Creates a group. Only `name` is required. `region` is its home. Without an `owner`, no member can moderate it; `nick` is that of the owner. `open`, by default true, lets every user join and read. `member_cap` is 500 by default, and at most 1,000,000. In the name and the nick, line breaks become spaces, and other control characters, direction overrides and outer spaces go; a name that is then empty gets `invalid`", groups::create).body(&["name", "region", "owner", "nick", "open", "member_cap"]).hiding(&["owner", "nick"]),
+        Route::read("/groups/{group}", Right::SeeGroups, "Shows a group. With `node`, it shows the copy of that node", groups::show).query(&["node"]),
+        Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search).query(&["search", "page"]),
+        Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
+        Route::read("/groups/{group}/members", Right::SeeGroups, "Lists the members of a group", console::groups::members).query(&["search", "page"]),
+        Route::change("/groups/{group}/owner", Right::Moderate, "group.owner", "Makes a member the owner of a group", console::groups::set_owner).body(&["user"]).hiding(&["user"]),
+        Route::change("/groups/{group}/dissolve", Right::Moderate, "group.dissolve", "Dissolves a group", console::groups::dissolve),
+        Route::audited_read("/groups/{group}/log", Right::ReadGroups, "group.read", "Reads the log of a group after the seq `after`: one entry, unless you set `limit`. With `node`, it reads the copy of that node", groups::log).query(&["after", "limit", "node", "reason"]),
         Route::audited_read("/groups/{group}/export", Right::ReadGroups, "group.export", "Writes a group as a pack", packs::export_group).query(&["reason"]),
         Route::audited_read("/people/{user}/export", Right::ReadGroups, "person.export", "Writes the data of a person as a ZIP archive. Only on the machine of a node", packs::export_person).query(&["conversations", "all_groups", "reason"]),
         Route::read("/imports", Right::ManageAccess, "Shows the limits of imports, and how far the running one is", packs::status),
         Route::ask("/imports/people", Right::ManageAccess, "Shows who the people of a pack would be", packs::try_people).taking_file(),
         Route::change("/imports", Right::ManageAccess, "group.import", "Imports a pack", packs::import).taking_file(),
-        Route::read("/groups/{group}/home", Right::SeeGroups, "Shows the home of a group", homes::show),
-        Route::change("/groups/{group}/home", Right::OperateCluster, "group.move", "Moves a group to another region", previews::rehome).query(&["previewed"]).body(&["region"]),
+        Route::read("/groups/{group}/home", Right::SeeGroups, "Shows the home of a group, and whether a move is under way", homes::show),
+        Route::change("/groups/{group}/home", Right::OperateCluster, "group.move", "Starts to move a group to another region", previews::rehome).query(&["previewed"]).body(&["region"]),
     ]
 }
 
@@ -95,10 +121,16 @@ fn pages() -> Vec<Route> {
         Route::read("/map", Right::SeeCluster, "Shows the regions with their nodes and shards", map::show),
         Route::read("/shards/{shard}/groups", Right::SeeCluster, "Lists the busiest groups of a shard", map::busiest_groups),
         Route::read("/storage", Right::SeeCluster, "Shows the disks and the largest groups", storage::show),
-        Route::ask("/preview", Right::OperateCluster, "Shows what a drain, a removal, a goal, a move or a split would do", previews::show).body(&["action", "node", "region", "survival_goal", "voters", "group", "shard", "at"]),
-        Route::read("/connections", Right::SeeCluster, "Shows the last calls of hooks, push services, bots and keys", connections::show),
+        Route::ask("/preview", Right::OperateCluster, "Makes a dry run. `action` is `drain` or `remove` with `node`; `goal` with `region`, `survival_goal` and `voters`; `move` with `group` and `region`; or `split` with `shard` and `at`. `confirm` in the answer is the request that does it. Its `previewed` makes it fail if the plan has changed", previews::show).body(&["action", "node", "region", "survival_goal", "voters", "group", "shard", "at"]),
+        Route::read("/connections", Right::SeeCluster, "Shows the last requests of hooks, push services, bots and keys", connections::show),
         Route::change("/hooks/{hook}/test", Right::OperateCluster, "hook.test", "Sends a hook a test event", connections::test_hook),
         Route::change("/bots/{bot}/test", Right::OperateCluster, "bot.test", "Sends a bot a test event", connections::test_bot),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_people() -> Vec<Route> {
+    vec![
         Route::read("/people", Right::ManagePeople, "Finds people by a part of a name, e-mail address, `sub` or id", people::search).query(&["search", "page"]),
         Route::read("/people/{user}", Right::ManagePeople, "Shows a person, their devices, and what keeps notifications from them", people::show),
         Route::read("/people/{user}/erasure", Right::ManagePeople, "Shows how far the erasure of a person is, and its certificate", super::erasure_status::show),
@@ -112,15 +144,16 @@ fn pages() -> Vec<Route> {
         Route::change("/people/{user}/email", Right::ManageAccess, "person.email", "Changes or removes the e-mail address of an account", person_access::set_email).body(&["email"]).hiding(&["email"]),
         Route::change("/people/{user}/kind", Right::ManageAccess, "person.kind", "Sets the kind of a person, and when their access ends", person_access::set_kind).body(&["kind", "seconds"]),
         Route::change("/people/{user}/push-test", Right::ManagePeople, "person.push_test", "Sends the devices of a person a test notification", people::test_push),
-        Route::read("/cases", Right::Moderate, "Lists the open cases of all regions, or the decided ones of an author", console::cases::list).query(&["page", "author"]),
-        Route::audited_read("/cases/{group}/{seq}", Right::Moderate, "case.read", "Shows a case with its evidence", console::cases::show),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_cases() -> Vec<Route> {
+    vec![
+        Route::read("/cases", Right::Moderate, "Lists the open cases of all regions, the oldest first: pass `next` as `page`. With `author`, it lists the last 20 decided cases of that person", console::cases::list).query(&["page", "author"]),
+        Route::audited_read("/cases/{group}/{seq}", Right::Moderate, "case.read", "Shows a case with its evidence, the paths of its files, and the possible decisions in `allowed`", console::cases::show),
         Route::audited_read("/cases/{group}/{seq}/files/{file}", Right::Moderate, "case.file", "Reads a file of a case", console::cases::file),
-        Route::change("/cases/{group}/{seq}/decide", Right::Moderate, "case.decide", "Carries out a decision, and tells the author and the reporters", console::cases::decide).body(&["decision", "reason", "seconds", "disable", "version"]).hiding(&["version"]),
-        Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search).query(&["search", "page"]),
-        Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
-        Route::read("/groups/{group}/members", Right::SeeGroups, "Lists the members of a group", console::groups::members).query(&["search", "page"]),
-        Route::change("/groups/{group}/owner", Right::Moderate, "group.owner", "Makes a member the owner of a group", console::groups::set_owner).body(&["user"]).hiding(&["user"]),
-        Route::change("/groups/{group}/dissolve", Right::Moderate, "group.dissolve", "Dissolves a group", console::groups::dissolve),
+        Route::change("/cases/{group}/{seq}/decide", Right::Moderate, "case.decide", "Carries out a decision, and tells the author and the reporters. Only `decision` is required. With the `version` that you have read, it answers 409 if the case has a newer decision, answer or copy", console::cases::decide).body(&["decision", "reason", "seconds", "disable", "version"]).hiding(&["version"]),
     ]
 }
 
@@ -132,19 +165,19 @@ fn access() -> Vec<Route> {
         Route::change("/roles/passkey", Right::ManageAccess, "role.passkey", "Lets only passkeys open the console, or passwords and providers too", console_passkeys::require).body(&["required"]),
         Route::change("/people/{user}/passkey-link", Right::ManageAccess, "person.passkey_link", "Makes a link with which a person allows their first passkey for the console", console_passkeys::make_link),
         Route::change("/owner-link", Right::ManageAccess, "owner.link", "Makes a link with which somebody becomes an owner", owner_link::create),
-        Route::read("/providers", Right::ManageAccess, "Lists the OpenID Connect providers", providers::list),
-        Route::change("/providers", Right::ManageAccess, "provider.set", "Adds or changes a provider", providers::set).body(&["name", "label", "issuer", "client_id", "client_secret", "scopes", "name_claim", "picture_claim", "roles_claim", "roles", "allow", "subject_claim", "client_auth", "recheck_seconds", "sign_out_url", "people", "realm"]),
-        Route::change("/providers/{provider}/attach", Right::ManageAccess, "provider.attach", "Lets a person of a provider sign in to an existing account", providers::attach).body(&["user", "sub", "take"]).hiding(&["user", "sub"]),
+        Route::read("/providers", Right::ManageAccess, "Lists the OpenID Connect providers. The answer has `providers`, `former` and `passwords`", providers::list),
+        Route::change("/providers", Right::ManageAccess, "provider.set", "Adds or changes a provider. Only `name` is always required. The fields are the flags of `folkmoot provider set`; `people` is `same` or `other`", providers::set).body(&["name", "label", "issuer", "client_id", "client_secret", "scopes", "name_claim", "picture_claim", "roles_claim", "roles", "allow", "subject_claim", "client_auth", "recheck_seconds", "sign_out_url", "people", "realm"]),
+        Route::change("/providers/{provider}/attach", Right::ManageAccess, "provider.attach", "Lets a person of a provider sign in to an existing account. `take` takes the `sub` from the account that has it", providers::attach).body(&["user", "sub", "take"]).hiding(&["user", "sub"]),
         Route::change("/providers/{provider}/detach", Right::ManageAccess, "provider.detach", "Takes a provider from an account, and ends the sessions that began there", providers::detach).body(&["user"]).hiding(&["user"]),
-        Route::change("/passwords", Right::ManageAccess, "passwords.set", "Leaves passwords to owners, or to everybody", providers::set_passwords).body(&["for"]),
+        Route::change("/passwords", Right::ManageAccess, "passwords.set", "Says who may use a password: `for` is `owners` or `everybody`", providers::set_passwords).body(&["for"]),
         Route::change("/providers/{provider}/remove", Right::ManageAccess, "provider.remove", "Removes a provider, and so ends its sessions", providers::remove),
         Route::read("/config", Right::ManageAccess, "Lists the shared configuration, and the nodes on which a value does not hold", shared_config::list),
-        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes, or removes those whose value is null", shared_config::set).body(&["values"]),
+        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes. `values` is an object with a text for each key, or null to remove it", shared_config::set).body(&["values"]),
         Route::read("/keys", Right::ManageAccess, "Lists the keys", keys::list),
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create).body(&["name", "scopes", "role", "groups", "seconds"]),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke).body(&["name"]),
-        Route::change("/tokens", Right::ManageAccess, "node.invite", "Creates a join token", views::join_token).body(&["region", "seconds"]),
-        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token", views::client_token).body(&["subject", "seconds"]).hiding(&["subject"]),
+        Route::change("/tokens", Right::ManageAccess, "node.invite", "Creates a join token, valid for an hour or for fewer `seconds`. With `region`, the new node must have that region", views::join_token).body(&["region", "seconds"]),
+        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject` with the cluster's secret, valid for a day or for `seconds`", views::client_token).body(&["subject", "seconds"]).hiding(&["subject"]),
         Route::read("/audit", Right::SignedIn, "Lists actions, the newest first. Operators and moderators get their own", audit::list).query(&["person", "key", "action", "target", "since_ms", "until_ms", "limit", "from"]),
         Route::audited_read("/audit/export", Right::ReadWholeAudit, "audit.export", "Reads the audit log of a region with its proof", audit::export).query(&["region", "after"]),
     ]
@@ -171,7 +204,7 @@ fn of_team() -> Vec<Route> {
 fn of_words() -> Vec<Route> {
     vec![
         Route::read("/moderation", Right::Moderate, "Shows the word lists, the check, and for how long people count as new", words::show),
-        Route::change("/word-lists", Right::Moderate, "words.set", "Adds or changes a word list", words::set_list).body(&["name", "action", "words", "parts", "exceptions", "groups", "message", "add", "before"]).hiding(&["before"]).body_up_to(words::BODY_MAX),
+        Route::change("/word-lists", Right::Moderate, "words.set", "Adds or changes a word list. With `add`, it keeps the words that the list has. With the list that you have read as `before`, it fails if the list has changed since", words::set_list).body(&["name", "action", "words", "parts", "exceptions", "groups", "message", "add", "before"]).hiding(&["before"]).body_up_to(words::BODY_MAX),
         Route::change("/word-lists/{list}/remove", Right::Moderate, "words.remove", "Removes a word list", words::remove_list),
         Route::ask("/word-lists/read", Right::Moderate, "Reads the words of a text or CSV file, given in base64", words::read_file).body(&["file", "column", "encoding"]).body_up_to(words::BODY_MAX),
         Route::ask("/word-lists/test", Right::Moderate, "Shows what the word lists do with a text", words::test_text).body(&["text", "group"]),

@@ -3,10 +3,10 @@
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::questions::WAIT;
 use folkmoot_ports::{ClusterPort, cases};
-use metrics::{describe_gauge, gauge};
+use metrics::gauge;
 use tokio::time::timeout;
 
-const OPEN_CASES: &str = "folkmoot_open_cases";
+use super::catalog::OPEN_CASES;
 
 /// Counts those in the records whose shards this node leads, so that the sum has each once. `None`:
 /// a record cannot be read.
@@ -29,10 +29,6 @@ pub(super) async fn count(running: &Running) -> Option<u32> {
 
 pub(super) fn observe(open: Option<u32>) {
     if let Some(open) = open {
-        describe_gauge!(
-            OPEN_CASES,
-            "cases that wait for a moderator, in the shards that this node leads"
-        );
         gauge!(OPEN_CASES).set(open);
     }
 }

@@ -4,10 +4,15 @@ use std::collections::BTreeMap;
 
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_core::boot::Running;
-use metrics::{describe_gauge, gauge};
+use metrics::gauge;
 use rustix::fs::statvfs;
 use rustix::process::{Resource, getrlimit};
 
+use super::catalog::{
+    BACKUP_AGE, BACKUP_CHECKED_AGE, BACKUP_ON, BUILD_INFO, CERTIFICATE_LEFT, DISK_BYTES,
+    DISK_FREE_BYTES, FINDINGS, OPEN_FILES, OPEN_FILES_MAX, READY, RESIDENT_BYTES,
+    RETENTION_OVERDUE, ROUND_TRIP, UNREACHABLE_NODES, WITHOUT_MAJORITY,
+};
 use crate::findings::Finding;
 use crate::health::Health;
 
@@ -18,109 +23,50 @@ pub(super) fn observe(running: &Running) {
     let backup = running.backups.figures();
     let gauges = [
         (
-            "folkmoot_disk_bytes",
-            "size of the disk with the data folder",
+            DISK_BYTES,
             disk.as_ref()
                 .map(|disk| disk.f_blocks.saturating_mul(disk.f_frsize)),
         ),
         (
-            "folkmoot_disk_free_bytes",
-            "free space on that disk",
+            DISK_FREE_BYTES,
             disk.as_ref()
                 .map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize)),
         ),
-        (
-            "folkmoot_backup_on",
-            "1 if the cluster has a place for its backup",
-            Some(u64::from(backup.is_on)),
-        ),
-        (
-            "folkmoot_backup_age_seconds",
-            "how much a restore would lose of the shards that this node leads, and of its files",
-            Some(backup.age_ms / 1_000),
-        ),
-        (
-            "folkmoot_backup_checked_age_seconds",
-            "time since the last successful `folkmoot backup check`, or since the backup began",
-            Some(backup.checked_age_ms / 1_000),
-        ),
-        (
-            "folkmoot_ready",
-            "1 if this node can serve clients",
-            Some(u64::from(health.is_ready())),
-        ),
-        (
-            "folkmoot_retention_overdue_seconds",
-            "how long the shards that this node leads have kept something that expired and has no hold",
-            Some(overdue_seconds(running)),
-        ),
-        (
-            "folkmoot_unreachable_nodes",
-            "nodes of the cluster that this node does not reach",
-            Some(outage.unreachable_nodes() as u64),
-        ),
-        (
-            "folkmoot_shards_without_majority",
-            "shards of which this node does not reach a majority of the voters",
-            Some(outage.stopped_shards().len() as u64),
-        ),
-        (
-            "process_resident_memory_bytes",
-            "memory of this process",
-            resident_bytes(),
-        ),
-        (
-            "process_open_fds",
-            "open files and connections of this process",
-            open_files(),
-        ),
-        (
-            "process_max_fds",
-            "the limit for open files and connections",
-            getrlimit(Resource::Nofile).current,
-        ),
+        (BACKUP_ON, Some(u64::from(backup.is_on))),
+        (BACKUP_AGE, Some(backup.age_ms / 1_000)),
+        (BACKUP_CHECKED_AGE, Some(backup.checked_age_ms / 1_000)),
+        (READY, Some(u64::from(health.is_ready()))),
+        (RETENTION_OVERDUE, Some(overdue_seconds(running))),
+        (UNREACHABLE_NODES, Some(outage.unreachable_nodes() as u64)),
+        (WITHOUT_MAJORITY, Some(outage.stopped_shards().len() as u64)),
+        (RESIDENT_BYTES, resident_bytes()),
+        (OPEN_FILES, open_files()),
+        (OPEN_FILES_MAX, getrlimit(Resource::Nofile).current),
     ];
-    for (name, meaning, value) in gauges {
+    for (name, value) in gauges {
         if let Some(value) = value {
-            describe_gauge!(name, meaning);
             gauge!(name).set(value as f64);
         }
     }
-    describe_gauge!("folkmoot_build_info", "1, with the version of this node");
-    gauge!("folkmoot_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+    gauge!(BUILD_INFO, "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     observe_certificate(running);
     observe_round_trips(running);
 }
 
 pub(super) fn observe_findings(findings: &[Finding]) {
-    const NAME: &str = "folkmoot_findings";
-    describe_gauge!(
-        NAME,
-        "what needs an operator, by kind and severity; a kind without findings has no series"
-    );
     for finding in findings {
         let severity: &'static str = finding.severity.into();
-        gauge!(NAME, "kind" => finding.kind, "severity" => severity).increment(1.0);
+        gauge!(FINDINGS, "kind" => finding.kind, "severity" => severity).increment(1.0);
     }
 }
 
 fn observe_certificate(running: &Running) {
-    const NAME: &str = "folkmoot_certificate_left_seconds";
-    describe_gauge!(
-        NAME,
-        "time until the certificate for clients ends, by its source"
-    );
     let state = running.certificate_state();
     let left = state.ends.as_secs_f64() - SystemClock.wall_ms() as f64 / 1_000.0;
-    gauge!(NAME, "source" => state.source).set(left.floor());
+    gauge!(CERTIFICATE_LEFT, "source" => state.source).set(left.floor());
 }
 
 fn observe_round_trips(running: &Running) {
-    const NAME: &str = "folkmoot_region_round_trip_seconds";
-    describe_gauge!(
-        NAME,
-        "shortest round trip from this node to a node of another region"
-    );
     let (cluster, own) = (&running.node.cluster, &running.identity.region);
     let placement = cluster.view.placement();
     let mut shortest = BTreeMap::new();
@@ -134,7 +80,7 @@ fn observe_round_trips(running: &Running) {
         }
     }
     for (region, time) in shortest {
-        gauge!(NAME, "from" => own.clone(), "to" => region).set(time.as_secs_f64());
+        gauge!(ROUND_TRIP, "from" => own.clone(), "to" => region).set(time.as_secs_f64());
     }
 }
 

@@ -4,23 +4,18 @@ use std::fmt::Write;
 
 use folkmoot_edge::{Durations, EdgeStats};
 
+use super::catalog::{self, COMMIT_TIMES, DELIVERY_TIMES};
+
 /// Appends all histograms to the text of a scrape.
 pub(super) fn append(text: &mut String, stats: &EdgeStats) {
-    let histograms = [
-        (
-            "folkmoot_commit_seconds",
-            "time from the proposal of a client's message to the answer",
-            &stats.commit_times,
-        ),
-        (
-            "folkmoot_delivery_seconds",
-            "time from the arrival of a message at the sender's node until this node queues it for its clients",
-            &stats.delivery_times,
-        ),
-    ];
-    for (name, meaning, durations) in histograms {
+    for metric in catalog::all() {
+        let durations = match metric.name {
+            COMMIT_TIMES => &stats.commit_times,
+            DELIVERY_TIMES => &stats.delivery_times,
+            _ => continue,
+        };
         // Writing to a `String` cannot fail.
-        let _ = write(text, name, meaning, durations);
+        let _ = write(text, metric.name, metric.help, durations);
     }
 }
 

@@ -6,7 +6,8 @@ pub struct Key {
     /// The name in TOML. Flags use `-` instead of `_`, and environment variables have the prefix
     /// `FOLKMOOT_` and capitals.
     pub name: &'static str,
-    /// The description for `--help`.
+    /// The description for `--help` and the manual. A default that is no fixed value comes last, after
+    /// "; default: ".
     pub help: &'static str,
     /// The default as text, or "" for none.
     pub default: &'static str,
@@ -51,7 +52,7 @@ pub const KEYS: &[Key] = &[
     key(
         "site",
         "",
-        "building or zone of this node within its region; the voters of a shard take different sites",
+        "building or zone of this node within its region, at most 64 bytes; the voters of a shard take different sites",
     ),
     key(
         "url",
@@ -70,6 +71,7 @@ pub const KEYS: &[Key] = &[
         "number of UDP sockets on the port of `listen`, 1 to 16; only Linux uses more than one; default: one for each 8 cores",
     ),
     key("gossip", "127.0.0.1:7444", "address for gossip (UDP)"),
+    key("swim", "wan", "gossip timing: `wan` or `lan`"),
     key(
         "admin",
         "127.0.0.1:7445",
@@ -79,12 +81,13 @@ pub const KEYS: &[Key] = &[
         "admin_login",
         "",
         "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
-         nodes, regions and shards; `off` works on loopback only; default: on if `url` is set or `admin` is not on loopback",
+         the status, nodes, regions and shards; `off` works on loopback only; the Debian package sets `on`; \
+         default: `on` if `url` is set or `admin` is not on loopback, otherwise no login",
     ),
     key(
         "metrics",
         "",
-        "further address that serves only the metrics and the health checks (HTTP), such as `10.0.0.5:7446`",
+        "further address that serves only `/metrics`, `/livez` and `/readyz` (HTTP), such as `10.0.0.5:7446`",
     ),
     key(
         "local_http",
@@ -102,6 +105,11 @@ pub const KEYS: &[Key] = &[
         "",
         "host and port at which others reach `gossip`; default: the same, or the host of `advertise` if \
          `gossip` listens on all addresses",
+    ),
+    key(
+        "outgoing_networks",
+        "",
+        "networks that hooks, bots, sign-in providers and imports may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
     ),
     key(
         "location",
@@ -126,7 +134,7 @@ pub const KEYS: &[Key] = &[
     path(
         "location_database",
         "",
-        "MaxMind database of the kind City, which tells where clients are",
+        "MaxMind database of the kind City, which tells where clients are; a new file counts within a minute",
     ),
     key(
         "join",
@@ -191,18 +199,20 @@ pub const KEYS: &[Key] = &[
     key(
         "replace_after",
         "300",
-        "seconds until the cluster replaces an unreachable voter, if there is a free node",
+        "seconds until the cluster replaces an unreachable voter, if there is a free node; the value of the node \
+         that leads the meta shard counts",
     ),
     key(
         "authority_lease",
         "86400",
-        "seconds without contact to a group's home after which this node stops serving the group",
+        "seconds without contact to a group's home after which this node stops serving the group; allow \
+         minutes at least, because every eight unreachable shards delay the renewals of all others by 5 seconds",
     ),
     key(
         "reserve_mb",
         "",
         "free disk space, in MB, below which the cluster refuses new messages and groups that this node \
-         would store; default: 5% of the disk, 1 to 20 GB, at most a quarter",
+         would store; 0: none; default: 5% of the disk, 1 to 20 GB, at most a quarter",
     ),
     key(
         "search",
@@ -212,7 +222,8 @@ pub const KEYS: &[Key] = &[
     key(
         "purge_every",
         "86400",
-        "seconds between two removals of recalled and deleted texts from this node's files",
+        "seconds between two removals of recalled, expired and deleted texts from this node's files, and at \
+         least between two purges after erasures",
     ),
     key(
         "follow_people",
@@ -241,19 +252,23 @@ pub const KEYS: &[Key] = &[
     key(
         "jwt_public_key_file",
         "",
-        "file with such keys; the node notices changes",
+        "file with public keys for client tokens; the node notices changes",
     ),
     key(
         "jwt_public_key_url",
         "",
-        "URL at which an identity provider publishes such keys (JWKS)",
+        "URL at which an identity provider publishes its public keys for client tokens (JWKS)",
     ),
     path(
         "certificate",
         "",
         "PEM file with the certificate for clients; default: one from `acme`, or self-signed",
     ),
-    path("certificate_key", "", "PEM file with its key"),
+    path(
+        "certificate_key",
+        "",
+        "PEM file with the key of `certificate`",
+    ),
     key(
         "acme",
         "https://acme-v02.api.letsencrypt.org/directory",
@@ -274,7 +289,7 @@ pub const KEYS: &[Key] = &[
         "",
         "key id of the external account binding, if the authority in `acme` demands one",
     ),
-    secret("acme_eab_key", "its HMAC key, in base64url"),
+    secret("acme_eab_key", "HMAC key of that binding, in base64url"),
     key("app", "on", "`off`: the node does not serve the chat app"),
     key(
         "console",
@@ -284,9 +299,14 @@ pub const KEYS: &[Key] = &[
     path(
         "web_files",
         "",
-        "folder with `app/` and `console/`, which the node serves instead of its own pages",
+        "folder with `app/` and `console/`, such as `web/dist`, which the node serves instead of its own \
+         pages; it reads them at each request, so a new build needs no restart",
     ),
-    key("app_title", "Folkmoot", "name of the app"),
+    key(
+        "app_title",
+        "Folkmoot",
+        "name of the app, at most 64 characters",
+    ),
     key(
         "login_url",
         "",
@@ -324,7 +344,6 @@ pub const KEYS: &[Key] = &[
         "1000",
         "one in this many messages has a trace; set the same on all nodes",
     ),
-    key("swim", "wan", "gossip timing: `wan` or `lan`"),
     key(
         "sends_per_second",
         "100",
@@ -459,11 +478,6 @@ pub const KEYS: &[Key] = &[
     key("s3_key_id", "", "id of the access key for S3"),
     secret("s3_secret", "secret of the access key for S3"),
     key(
-        "outgoing_networks",
-        "",
-        "networks that hooks, bots, sign-in providers and imports may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
-    ),
-    key(
         "opening_balance",
         "10000",
         "play money for red packets in the account of each new user, in cents",
@@ -475,7 +489,7 @@ pub const KEYS: &[Key] = &[
     ),
     secret(
         "ledger_secret",
-        "secret that signs the calls of `ledger_url` (Standard Webhooks): `whsec_` and base64",
+        "secret that signs the requests to `ledger_url` (Standard Webhooks): `whsec_` and base64",
     ),
     key(
         "push_contact",
@@ -486,13 +500,13 @@ pub const KEYS: &[Key] = &[
     key(
         "push_networks",
         "",
-        "private networks with push services for browsers; every user can make nodes call addresses in them",
+        "private networks with push services for browsers; every user can make nodes send requests to addresses in them",
     ),
     secret(
         "apns_key",
         "key for push notifications to Apple devices: the content of the file (.p8) from Apple",
     ),
-    key("apns_key_id", "", "id of that key"),
+    key("apns_key_id", "", "id of `apns_key`"),
     key("apns_team", "", "id of your team at Apple"),
     key(
         "apns_app",
@@ -529,12 +543,12 @@ pub const KEYS: &[Key] = &[
     ),
     secret(
         "push_secret",
-        "secret that signs the calls of `push_url` (Standard Webhooks): `whsec_` and base64",
+        "secret that signs the requests to `push_url` (Standard Webhooks): `whsec_` and base64",
     ),
     key(
         "window_ms",
         "50",
-        "maximum time, in milliseconds, that new entries of a group wait to be sent together; 0 disables batching",
+        "maximum time, in milliseconds, that new entries of a group wait to be sent together, at most 1000; 0 disables batching",
     ),
     key(
         "window_entries",

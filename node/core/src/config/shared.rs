@@ -13,7 +13,7 @@ pub(super) const ORIGIN: &str = "the shared configuration";
 
 /// When a node uses a shared value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Effect {
+pub(super) enum Effect {
     AtOnce,
     AtStart,
     /// As `AtStart`, and a node that cannot use it does not start. It would accept other tokens,
@@ -42,7 +42,7 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::AtStart, &["push_makers"]),
 ];
 
-fn effect(name: &str) -> Option<Effect> {
+pub(super) fn effect(name: &str) -> Option<Effect> {
     let group = GROUPS.iter().find(|(_, names)| names.contains(&name));
     group.map(|(effect, _)| *effect)
 }

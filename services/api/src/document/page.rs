@@ -137,7 +137,7 @@ fn kind(document: &Value, field: &Value) -> String {
 }
 
 /// Follows a reference to the components of the document.
-fn resolve<'a>(document: &'a Value, schema: &'a Value) -> &'a Value {
+pub(super) fn resolve<'a>(document: &'a Value, schema: &'a Value) -> &'a Value {
     let name = text(&schema["$ref"]);
     match name.strip_prefix("#/components/schemas/") {
         Some(name) => &document["components"]["schemas"][name],
@@ -145,7 +145,7 @@ fn resolve<'a>(document: &'a Value, schema: &'a Value) -> &'a Value {
     }
 }
 
-fn text(value: &Value) -> &str {
+pub(super) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 

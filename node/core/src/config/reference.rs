@@ -1,0 +1,98 @@
+//! The page about the keys.
+
+use super::shared::{Effect, effect};
+use super::{KEYS, Key};
+use crate::reference_page::Page;
+
+/// The first key of each section, and its title.
+const SECTIONS: &[(&str, &str)] = &[
+    ("data", "The node"),
+    ("listen", "Addresses and ports"),
+    ("location", "DNS and the nearest node"),
+    ("join", "Joining a cluster"),
+    ("sessions", "What a node takes on"),
+    ("shards", "Shards and storage"),
+    ("issuer", "Client tokens"),
+    ("certificate", "Certificates"),
+    ("app", "The app, the console and sign-in"),
+    ("log", "Logs and traces"),
+    ("sends_per_second", "Limits per user"),
+    ("find_users", "Features"),
+    ("media", "Files and S3"),
+    ("opening_balance", "Red packets"),
+    ("push_contact", "Push notifications"),
+    ("window_ms", "Batching"),
+];
+
+const INTRODUCTION: &str = "\
+A key has the same name in each [layer of the configuration](../operating/configuration.md): \
+`log_format` in the TOML file, `FOLKMOOT_LOG_FORMAT` in the environment, and `--log-format` as a flag \
+of `folkmoot start`, `init` and `restore`. A *secret* is never shown. To read it from a file, add \
+`_file` to its key, as in `token_file`.
+
+`folkmoot config set` sets a key for all nodes if it has an entry under *shared*:";
+
+/// Each effect with its name in the page, and its meaning.
+const EFFECTS: [(Effect, &str, [&str; 2]); 3] = [
+    (
+        Effect::AtOnce,
+        "at once",
+        ["at once; open sessions stay", "warns"],
+    ),
+    (
+        Effect::AtStart,
+        "next start",
+        ["from the next start", "warns, and starts without it"],
+    ),
+    (
+        Effect::RequiredAtStart,
+        "next start, required",
+        [
+            "from the next start",
+            "does not start until you override it there",
+        ],
+    ),
+];
+
+#[test]
+fn the_reference_page_is_current() {
+    let sources = [
+        "node/core/src/config/keys.rs",
+        "node/core/src/config/shared.rs",
+    ];
+    let mut page = Page::new("Configuration keys", &sources);
+    page.text(INTRODUCTION);
+    page.table(
+        ["shared", "the value holds", "a node that cannot use it"],
+        EFFECTS.map(|(_, name, [holds, unusable])| [name, holds, unusable].map(str::to_owned)),
+    );
+    let begins_section = |key: &Key| SECTIONS.iter().any(|(first, _)| *first == key.name);
+    let mut sections = KEYS.chunk_by(|_, next| !begins_section(next));
+    for (first, title) in SECTIONS {
+        let keys = sections.next().expect("a key for each section");
+        assert_eq!(keys[0].name, *first, "SECTIONS has the order of KEYS");
+        page.text(&format!("## {title}"));
+        page.table(
+            ["key", "default", "meaning", "shared"],
+            keys.iter().map(row),
+        );
+    }
+    page.check("docs/reference/configuration.md");
+}
+
+fn row(key: &Key) -> [String; 4] {
+    // A default that is no fixed value ends the description.
+    let (meaning, default) = match key.help.split_once("; default: ") {
+        Some((meaning, default)) => (meaning, default.to_owned()),
+        None if key.default.is_empty() => (key.help, String::new()),
+        None => (key.help, format!("`{}`", key.default)),
+    };
+    let secret = if key.secret { " (secret)" } else { "" };
+    let shared = EFFECTS.iter().find(|one| Some(one.0) == effect(key.name));
+    [
+        format!("`{}`", key.name),
+        default,
+        format!("{meaning}{secret}"),
+        shared.map_or("", |(_, name, _)| name).to_owned(),
+    ]
+}

@@ -1,0 +1,74 @@
+//! The layout of the help: commands under titles, and only the usual keys in `-h`.
+
+use clap::{Arg, Command};
+use folkmoot_node_core::config::{KEYS, Key};
+
+/// Commands under a title.
+pub(super) type Section = (&'static str, Vec<Command>);
+
+/// The keys that `-h` shows.
+const USUAL_KEYS: [&str; 7] = [
+    "data",
+    "region",
+    "url",
+    "listen",
+    "advertise",
+    "join",
+    "token",
+];
+
+/// Adds the commands, and lists them by section in the help. Clap has only one title for all.
+pub(super) fn with_sections(mut program: Command, sections: Vec<Section>) -> Command {
+    let header = *program.get_styles().get_header();
+    let mut template = format!(
+        "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}"
+    );
+    for (title, commands) in sections {
+        let list = Command::new("list")
+            .help_template("{subcommands}")
+            .disable_help_subcommand(true)
+            .subcommands(commands.clone())
+            .render_help();
+        // With its one space, a script that reads the help takes a title neither for a command nor
+        // for the end of the commands.
+        template += &format!("\n {header}{title}{header:#}\n{}", list.ansi());
+        program = program.subcommands(commands);
+    }
+    template += &format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}");
+    program
+        .help_template(template)
+        .after_help("`folkmoot help COMMAND` describes a command.")
+}
+
+/// Adds `--config`, and a flag for each key of the configuration.
+pub(super) fn configured(command: Command) -> Command {
+    let file = Arg::new("config")
+        .long("config")
+        .value_name("FILE")
+        .env("FOLKMOOT_CONFIG")
+        .help("TOML file");
+    command
+        .arg(file)
+        .args(KEYS.iter().map(key_flag))
+        .after_help("These are the usual keys of the configuration. `--help` lists all.")
+        .after_long_help(
+            "A key of the configuration, such as `--log-format`, is also `log_format` in the TOML \
+             file, and FOLKMOOT_LOG_FORMAT in the environment.",
+        )
+}
+
+fn key_flag(key: &Key) -> Arg {
+    let long: &'static str = key.name.replace('_', "-").leak();
+    let with_default = |help: &str| match key.default {
+        "" => help.to_owned(),
+        default => format!("{help} [default: {default}]"),
+    };
+    let ends = ["; ", ": "].iter().filter_map(|end| key.help.find(end));
+    let first_clause = &key.help[..ends.min().unwrap_or(key.help.len())];
+    Arg::new(key.name)
+        .long(long)
+        .value_name("VALUE")
+        .help(with_default(first_clause))
+        .long_help(with_default(key.help))
+        .hide_short_help(!USUAL_KEYS.contains(&key.name))
+}

@@ -1,0 +1,48 @@
+//! The page about the error codes.
+
+use super::Code;
+use crate::reference_page::Page;
+
+/// The titles of the codes from 100 on, each for a hundred.
+const SECTIONS: [&str; 6] = [
+    "Connection",
+    "Authentication",
+    "Permission",
+    "Invalid request",
+    "Failure of a node",
+    "Joining a cluster",
+];
+
+const INTRODUCTION: &str = "\
+The [protocol](../protocol.md), the [HTTP API](http-api.md) and the [admin API](admin-api.md) share \
+these codes. A code never changes its number or its meaning, and it is no HTTP status. An error has \
+`code`, `name`, `message`, `temporary` and `retry_after_ms`. Programs act on `code` or `name`: \
+`message` is for people, and often has details of the case. If an error is *temporary*, the same \
+request may succeed later. `retry_after_ms`, in the messages `retry_after`, says when; 0 leaves that \
+to the client.";
+
+#[test]
+fn the_reference_page_is_current() {
+    let mut page = Page::new("Error codes", &["wire/src/error.rs"]);
+    page.text(INTRODUCTION);
+    let hundred = |code: &Code| *code as usize / 100;
+    for codes in Code::ALL.chunk_by(|a, b| hundred(a) == hundred(b)) {
+        page.text(&format!("## {}", SECTIONS[hundred(&codes[0]) - 1]));
+        let titles = ["code", "name", "temporary", "meaning, and what to do"];
+        page.table(titles, codes.iter().copied().map(row));
+    }
+    page.check("docs/reference/errors.md");
+}
+
+fn row(code: Code) -> [String; 4] {
+    let meaning = match code.remark() {
+        "" => code.message().to_owned(),
+        remark => format!("{}.{remark}", code.message()),
+    };
+    [
+        (code as u32).to_string(),
+        format!("`{}`", code.name()),
+        if code.temporary() { "yes" } else { "" }.to_owned(),
+        meaning,
+    ]
+}
