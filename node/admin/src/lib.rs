@@ -17,3 +17,7 @@ pub mod report;
 mod routing;
 mod survey;
 mod words;
+
+#[cfg(test)]
+#[path = "../../../scripts/reference/page.rs"]
+mod reference_page;
