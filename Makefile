@@ -195,7 +195,7 @@ rust-tests: deps deps-npm deps-chaos deps-brokers deps-acme deps-prometheus deps
 
 # These scripts decide whether a run passes, so they have tests too.
 script-tests: deps-node
-	PATH="$$PATH:$$(scripts/ensure-nextest.sh)" node --test --test-reporter=spec scripts/retry/test.mjs scripts/lint/test.mjs
+	PATH="$$PATH:$$(scripts/ensure-nextest.sh)" node --test --test-reporter=spec scripts/retry/test.mjs scripts/lint/test.mjs scripts/manual/test.mjs
 
 web-tests: deps-web
 	@$(PHASES) 'make web-checks' 'make sdk-tests' 'make browser-tests'
