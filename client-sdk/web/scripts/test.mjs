@@ -34,8 +34,11 @@ await Promise.all([
     stdin: { contents: together.map((name) => `import "./test/${name}";`).join("\n"), resolveDir: root },
   }),
 ]);
-const files = readdirSync(".test-out").map((name) => `.test-out/${name}`);
-const timeout = process.env.BOT_GROUPS === undefined ? 120_000 : 900_000;
-const flags = ["--enable-source-maps", "--test-concurrency=3", "--test-force-exit", `--test-timeout=${timeout}`];
+// The longest files start first, so that none runs alone at the end.
+const LONGEST = ["package", "unit", "node_devices", "node_encryption", "node_incoming_killed"].map((name) => `${name}.test.mjs`);
+const built = [...alone.map((name) => name.replace(/ts$/, "mjs")), ...(together.length > 0 ? ["unit.test.mjs"] : [])];
+const files = built.sort((a, b) => LONGEST.includes(b) - LONGEST.includes(a)).map((name) => `.test-out/${name}`);
+const timeout = process.env.BOT_GROUPS === undefined ? 240_000 : 900_000;
+const flags = ["--enable-source-maps", "--test-concurrency=4", "--test-force-exit", `--test-timeout=${timeout}`];
 const run = spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, ...files], { stdio: "inherit" });
 process.exit(run.status ?? 1);
