@@ -103,11 +103,13 @@ ensure_web() {
     local wanted=()
     has_chromium || wanted+=(chromium)
     has_firefox || wanted+=(firefox-esr)
-    [ "${#wanted[@]}" -eq 0 ] && return
     if may_install; then
-        install "${wanted[@]}"
+        [ "${#wanted[@]}" -eq 0 ] || install "${wanted[@]}"
+        # Most tests start sooner in it. They also pass without it, and not every system has it.
+        [ -n "${CHROMIUM:-}" ] || command -v chromium-headless-shell >/dev/null || install chromium-headless-shell || true
         return
     fi
+    [ "${#wanted[@]}" -eq 0 ] && return
     cat >&2 <<TEXT
 Missing: ${wanted[*]}. The client and the demo's page are tested in both browsers.
 With root:     apt-get install ${wanted[*]}
@@ -183,12 +185,18 @@ TEXT
 }
 
 ensure_package() {
-    { command -v dpkg-shlibdeps && command -v xz; } >/dev/null && return
+    local wanted=()
+    command -v dpkg-shlibdeps >/dev/null || wanted+=(dpkg-dev)
+    command -v xz >/dev/null || wanted+=(xz-utils)
+    # These gather the manual. The Node of Debian 12 is new enough for that.
+    command -v node >/dev/null || wanted+=(nodejs)
+    command -v git >/dev/null || wanted+=(git)
+    [ "${#wanted[@]}" -eq 0 ] && return
     if may_install; then
-        install dpkg-dev xz-utils
+        install "${wanted[@]}"
         return
     fi
-    echo "Tools for Debian packages are missing: apt-get install dpkg-dev xz-utils" >&2
+    echo "Tools for the packages are missing: apt-get install ${wanted[*]}" >&2
     exit 1
 }
 

@@ -10,7 +10,11 @@ version=$(scripts/version.sh)
 # The system's xz does the hard work, so this tool needs no optimisation.
 cargo_deb=$(scripts/ensure-tool.sh cargo-deb 3.8.0 --debug --no-default-features)
 scripts/ensure-deps.sh package
-scripts/ensure-deps.sh node
+build=$(mktemp -d)
+trap 'rm -rf "$build"' EXIT
+# Before the hour of compiling, because a dead link fails it.
+mkdir "$build/dist"
+node scripts/manual/gather.mjs "$build/dist/manual"
 if [ -n "$program" ]; then
     echo "==> FOLKMOOT is set: packing $program instead of an optimised build"
 else
@@ -22,13 +26,10 @@ if [ "$("$program" --version)" != "folkmoot $version" ]; then
     echo "$program is not folkmoot $version: nothing was packed." >&2
     exit 1
 fi
-build=$(mktemp -d)
-trap 'rm -rf "$build"' EXIT
 # Without "node", pip would take the archive for the sources of the Python SDK.
 name=folkmoot-node-$version-linux-$(uname -m)
-mkdir -p "$build"/{dist,packages,"$name"} artifacts
+mkdir -p "$build"/{packages,"$name"} artifacts
 
-node scripts/manual/gather.mjs "$build/dist/manual"
 strip --strip-unneeded -o "$build/dist/folkmoot" "$program"
 CARGO_TARGET_DIR=$build "$cargo_deb" deb --package folkmoot-node --locked --profile dist --no-build \
     --compress-system --output "$build/packages/" >/dev/null
