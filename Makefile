@@ -219,9 +219,9 @@ sdk-tests: program deps-npm
 	cd client-sdk/web/wasm/test && npm test
 	cd client-sdk/react && node scripts/test.mjs
 
-# CI keeps the screenshots as artifacts.
+# With FULL_SIZE, the tests leave their screenshots in artifacts/.
 browser-tests: program deps-npm deps-web
-	cd web && npm run test:logic && SCREENSHOTS="$${SCREENSHOTS:-$(CURDIR)/artifacts}" npm run test:browsers
+	cd web && npm run test:logic && $(if $(FULL_SIZE),SCREENSHOTS="$${SCREENSHOTS:-$(CURDIR)/artifacts}") npm run test:browsers
 
 program: deps
 	$(TEST_CARGO) build --locked --quiet --bin folkmoot
