@@ -7,15 +7,9 @@ use folkmoot_node_core::config::{KEYS, Key};
 pub(super) type Section = (&'static str, Vec<Command>);
 
 /// The keys that `-h` shows.
-const USUAL_KEYS: [&str; 7] = [
-    "data",
-    "region",
-    "url",
-    "listen",
-    "advertise",
-    "join",
-    "token",
-];
+const USUAL_KEYS: [&str; 5] = ["data", "region", "url", "listen", "advertise"];
+/// `start -h` shows these too. The other commands join no cluster.
+const JOIN_KEYS: [&str; 2] = ["join", "token"];
 
 /// Adds the commands, and lists them by section in the help. Clap has only one title for all.
 pub(super) fn with_sections(mut program: Command, sections: Vec<Section>) -> Command {
@@ -47,9 +41,12 @@ pub(super) fn configured(command: Command) -> Command {
         .value_name("FILE")
         .env("FOLKMOOT_CONFIG")
         .help("TOML file");
+    let joins = command.get_name() == "start";
+    let is_usual = |name| USUAL_KEYS.contains(&name) || (joins && JOIN_KEYS.contains(&name));
+    let flag = |key: &Key| key_flag(key).hide_short_help(!is_usual(key.name));
     command
         .arg(file)
-        .args(KEYS.iter().map(key_flag))
+        .args(KEYS.iter().map(flag))
         .after_help("These are the usual keys of the configuration. `--help` lists all.")
         .after_long_help(
             "A key of the configuration, such as `--log-format`, is also `log_format` in the TOML \
@@ -70,5 +67,4 @@ fn key_flag(key: &Key) -> Arg {
         .value_name("VALUE")
         .help(with_default(first_clause))
         .long_help(with_default(key.help))
-        .hide_short_help(!USUAL_KEYS.contains(&key.name))
 }

@@ -36,7 +36,7 @@ pub(super) fn sections() -> [(&'static str, Vec<Route>); 12] {
 #[rustfmt::skip]
 fn cluster() -> Vec<Route> {
     vec![
-        Route::read("/status", Right::SeeCluster, "Shows the state of this node. `healthy` and `ready` are true or false, and `problems`, `warnings` and `advice` are lists of sentences. Further fields are `node`, `name`, `region`, `version`, `uptime_ms`, `sessions`, the fingerprint in `certificate`, and the numbers of `nodes`, `regions` and `shards`. `all_nodes=true` also asks the other nodes for their findings", views::status).query(&["all_nodes"]).open_on_machine(),
+        Route::read("/status", Right::SeeCluster, "Shows the state of this node. `healthy` and `ready` are true or false, and `problems`, `warnings` and `advice` are lists of sentences. Further fields include `node`, `name`, `region`, `version`, `uptime_ms`, the `sessions` of each carrier, the fingerprint in `certificate`, and the numbers of `nodes`, `regions` and `shards`. `all_nodes=true` also asks the other nodes for their findings", views::status).query(&["all_nodes"]).open_on_machine(),
         Route::read("/doctor", Right::SeeCluster, "Shows the findings of the cluster, and checks the ports, clock, names, certificate, disk and settings of this node", doctor::examine),
         Route::read("/nodes", Right::SeeCluster, "Lists the nodes", nodes::list).open_on_machine(),
         Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node. With `undo`, the node gets its share again", previews::drain).query(&["previewed"]).body(&["undo"]),
