@@ -5,6 +5,7 @@ import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { startProvider } from "./mock_provider.mjs";
+import { isFullSize } from "./size.mjs";
 import { fullSizeStep, step, User } from "./user.mjs";
 
 const PAGE = ".account-page";
@@ -351,11 +352,15 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.equal(await consoleStatus(bob), 401);
   });
 
-  await fullSizeStep("signing out of the app closes the console, also without a connection", async () => {
+  await step("signing out of the app closes the console", async () => {
+    if (!isFullSize) await openConsole(ada); // at full size, she is signed in there already
     await open(ada, url);
     assert.equal(await consoleStatus(ada), 200);
     await signOut(ada);
     assert.equal(await consoleStatus(ada), 401);
+  });
+
+  await fullSizeStep("a sign-out without a connection closes the console later", async () => {
     // A page that stays open repeats an unfinished sign-out when the network is back.
     const unfinished = `"folkmoot unfinished console sign-out"`;
     await openConsole(ada);

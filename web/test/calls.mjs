@@ -100,7 +100,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await ann.browser.press("Escape");
   });
 
-  await fullSizeStep("Bob declines a call, and misses another", async () => {
+  await step("Bob declines a call, and misses another", async () => {
     await ann.press("Voice call", ".conversation-head");
     await bob.reads("Ann is calling", ".incoming");
     await third.press("Decline", ".incoming");
@@ -119,7 +119,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
   });
 
   const cem = third;
-  await fullSizeStep("Bob calls the group, Ann accepts, and Cem joins without a microphone", async () => {
+  await step("Bob calls the group, Ann accepts, and Cem joins without a microphone", async () => {
     // Another origin has another user.
     await cem.browser.go(`${server.url.replace("127.0.0.1", "localhost")}#name=cem`);
     await bob.browser.value(`void (location.hash = "#/${group}")`);
@@ -161,7 +161,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await Promise.all([ann.shot("call-speaker"), bob.shot("call-speaker-phone")]);
   });
 
-  await fullSizeStep("a ban ends the call for Cem, and the owner mutes Ann and ends it for all", async () => {
+  await step("a ban ends the call for Cem, and the owner mutes Ann and ends it for all", async () => {
     await api("PUT", `groups/${group}/bans/sub:cem`, {});
     await isOut(cem);
     await bob.press("In the call: 2", ".call");

@@ -6,11 +6,13 @@ import { join } from "node:path";
 import test from "node:test";
 import { WholeBrowser } from "./browser.mjs";
 import { Demo, shortReplay } from "./program.mjs";
-import { fullSizeTest, size } from "./size.mjs";
+import { size } from "./size.mjs";
 import { Work } from "./work.mjs";
 
 const shots = process.env.SCREENSHOTS;
-const members = Number(process.env.MEMBERS ?? 4_000);
+/** The test scrolls past 243 rows of the list, which has pages of 100. Fewer than 250 would also be outnumbered by the
+ * 240 members with clients and the visitors, so that the count would say nothing about their joins. */
+const members = Number(process.env.MEMBERS ?? size(250, 4_000));
 /** The largest group reserves some places for the users of the page. */
 const come = Math.min(members, 999_700);
 /** Seconds until all regions know the members who joined last, and until these talk. */
@@ -18,7 +20,6 @@ const patience = 180 + members / 10_000;
 /** Maximum processor time of a task on the page, in milliseconds: only if MEMBERS is set, as `make test` also runs on
  * slow machines. */
 const longest = process.env.MEMBERS === undefined ? Infinity : 50;
-const crowdTest = process.env.MEMBERS === undefined ? fullSizeTest : test;
 const pane = `document.querySelector("#pane-0")`;
 const list = `${pane}.querySelector(".member-list")`;
 const log = `${pane}.querySelector(".timeline")`;
@@ -32,7 +33,7 @@ const scroll = (what, by, frames) => `new Promise((resolve) => {
   requestAnimationFrame(step);
 })`;
 
-crowdTest(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
+test(`the page stays fast with a group of ${members} members`, { timeout: 300_000 + 3 * members }, async (t) => {
   // The replay goes to a group that this test does not open.
   const demo = await Demo.start("--members", String(members), ...size(shortReplay(t), []));
   const browser = await WholeBrowser.start();

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { ALL_SAME, chain, inOrder, place, said, seqs } from "./panes.mjs";
-import { Demo, shortReplay } from "./program.mjs";
+import { Demo, SHORT_REPLAY_GROUP, shortReplay } from "./program.mjs";
 import { size } from "./size.mjs";
 
 const shots = process.env.SCREENSHOTS;
@@ -91,8 +91,8 @@ test("users in three regions see one order of messages, also after a region was 
   }
   // A link opens the app in this region, signed in as a user with several conversations.
   await browser.go(await browser.value(`document.querySelector("#pane-1 .edge a").href`));
-  for (const name of size(["start"], ["#ubuntu", "Dr_Willis and friends", "CardinalFang"])) {
-    await browser.until(`document.body.textContent.includes(${JSON.stringify(name)})`, `the conversation ${name}`);
+  for (const name of size([SHORT_REPLAY_GROUP], ["#ubuntu", "Dr_Willis and friends", "CardinalFang"])) {
+    await browser.until(`[...document.querySelectorAll(".entry")].some((one) => one.textContent.includes(${JSON.stringify(name)}))`, `the conversation ${name}`);
   }
   assert.deepEqual(browser.faults, []);
   assert.deepEqual(await demo.stop(), { code: 0, signal: null });

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { groupIdBytes } from "../../client-sdk/web/dist/folkmoot.js";
 import { AppServer } from "./app_server.mjs";
-import { Browser } from "./browser.mjs";
+import { Browser, WholeBrowser } from "./browser.mjs";
 import { person, servePage } from "./encryption_page.mjs";
-import { isFullSize, size } from "./size.mjs";
+import { isFullSize } from "./size.mjs";
 import { fullSizeStep, step, User } from "./user.mjs";
 
 const PASSWORD = "analytical engine";
@@ -28,7 +28,7 @@ async function openPage(t, first, url, view, isDevice) {
   const context = isDevice ? await whole.call("Target.createBrowserContext") : {};
   const { targetId } = await whole.call("Target.createTarget", { url: "about:blank", newWindow: true, ...context });
   whole.socket.close();
-  const user = Object.assign(new User(), { browser: new Browser(), view });
+  const user = Object.assign(new User(), { browser: new first.browser.constructor(), view });
   await user.browser.attach(`ws://127.0.0.1:${port}/devtools/page/${targetId}`);
   t.after(() => user.browser.socket.close());
   await user.browser.view(...view, false);
@@ -151,7 +151,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   t.after(() => server.stop());
   const { node, url } = server;
   await until(async () => (await node.connect("first")).welcome.encryption);
-  const desk = Object.assign(await User.start(t, Browser, "about:blank", ...DESK), { view: DESK });
+  const desk = Object.assign(await User.start(t, WholeBrowser, "about:blank", ...DESK), { view: DESK });
   await record(desk);
   await desk.browser.go(await node.prints(/the owner's link: (\S+)/));
   await submit(desk, { name: "Ann", password: PASSWORD, team: "Practice" }, ".account-page");
@@ -277,7 +277,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await closeDialogs(desk);
   });
 
-  await fullSizeStep("the worker opens a push", async () => {
+  await step("the worker opens a push", async () => {
+    await desk.browser.keepsApp();
     const seqs = [BigInt(await chat.send(`pushed ${SECRET}`).done)];
     const value = { group: groupIdBytes(chat.id), seqs };
     const [{ header, body }] = (await bob.client.request({ case: "getMessages", value }, "messages")).entries;
@@ -429,7 +430,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await phone.sees(`document.querySelector(".account-page")`, "the end of the session");
   });
 
-  await fullSizeStep("the last device signs out only with the recovery key", async () => {
+  await step("the last device signs out only with the recovery key", async () => {
+    await desk.browser.keepsApp();
     await openSettings(desk, "Encrypted conversations");
     await desk.reads("This device has your keys", "dialog");
     await look(desk, "manage");
@@ -524,8 +526,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
   });
 
   const bare = (text) => text.replace(/[ +-]|%20/g, "").toUpperCase();
-  const keys = size([recoveryKey], [recoveryKey, newKey]);
-  assert.ok(!sent.some((text) => keys.some((key) => bare(text).includes(bare(key)))));
+  assert.ok(!sent.some((text) => [recoveryKey, newKey].some((key) => bare(text).includes(bare(key)))));
   assert.ok(sent.some((text) => text.includes("plain toucan")));
   assert.deepEqual(
     sent.filter((text) => text.includes(SECRET)),

@@ -9,6 +9,19 @@ import { inOrder, place, said, seqs } from "./panes.mjs";
 
 const shots = process.env.SCREENSHOTS;
 
+/**
+ * Runs in the page. Only the rows near the screen are elements, so this scrolls towards the first seq after `from` that
+ * none of the `looks` has together with the one before it. Returns whether they cover all seqs up to `to`.
+ */
+function scrollUntilCovered(timeline, looks, from, to) {
+  for (let seq = from + 1; seq <= to; seq++) {
+    if (looks.some((look) => look.includes(seq - 1) && look.includes(seq))) continue;
+    timeline.scrollTop += (seq <= looks.at(-1)[0] ? -0.5 : 0.5) * timeline.clientHeight;
+    return false;
+  }
+  return true;
+}
+
 test("three panes show one conversation without gaps", { timeout: 120_000 }, async (t) => {
   const text = process.env.REPLAY === undefined ? undefined : readFileSync(process.env.REPLAY, "utf8");
   const { demo, browser } = await open(t, () => {}, { log: text, lines: 400 });
@@ -57,13 +70,19 @@ test("three panes show one conversation without gaps", { timeout: 120_000 }, asy
   await browser.until(`${seqs(0)}.at(-1) === ${demo.replays[0].log.entries.length}`, "the newest message again");
 
   // Messages that arrive during a disconnect are neither lost nor doubled.
+  const oldHead = demo.replays[0].log.entries.length;
   demo.cut();
   demo.step(25);
+  const newHead = demo.replays[0].log.entries.length;
+  assert.ok(newHead > oldHead);
   for (const pane of [0, 1, 2]) {
-    // The pane leads to the first message that its user has missed, from where the last one is out of sight.
+    await browser.value("void (window.looks = [])");
+    const look = `looks.push(${seqs(pane)})`;
+    const isCovered = `(${scrollUntilCovered})(document.querySelector("#pane-${pane} .timeline"), looks, ${oldHead}, ${newHead})`;
+    await browser.until(`(${look}, ${isCovered})`, `pane ${pane} shows all messages from ${oldHead} to ${newHead}`);
     const toEnd = `document.querySelector("#pane-${pane} .jump-down")?.click()`;
-    await browser.until(`(${toEnd}, ${seqs(pane)}.at(-1) === ${demo.replays[0].log.entries.length})`, `pane ${pane} shows the missed messages`);
-    assert.ok(inOrder(await browser.value(seqs(pane))));
+    await browser.until(`(${toEnd}, ${look}, looks.at(-1).at(-1) === ${newHead})`, `pane ${pane} ends with the newest message`);
+    for (const shown of await browser.value("looks")) assert.ok(inOrder(shown), `pane ${pane} has a gap or a double: ${shown}`);
   }
 
   // Select the other group.

@@ -7,12 +7,15 @@ import { join } from "node:path";
 
 const program = process.env.FOLKMOOT;
 
+/** The name of the group of `shortReplay`. No text of the app has this word. */
+export const SHORT_REPLAY_GROUP = "quokka";
+
 /** Flags that replay only the first lines of the demo's log. */
 export function shortReplay(t, lines = 60) {
   const folder = mkdtempSync(join(tmpdir(), "folkmoot-log-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const log = readFileSync(new URL("../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8");
-  const file = join(folder, "start.txt");
+  const file = join(folder, `${SHORT_REPLAY_GROUP}.txt`);
   writeFileSync(file, log.split("\n").slice(0, lines).join("\n"));
   return ["--replay", file];
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { sdkModule } from "../bundle.mjs";
 import { twoRegions } from "../regions.mjs";
 import { size } from "../size.mjs";
-import { fullSizeStep, step } from "../user.mjs";
+import { step } from "../user.mjs";
 
 const { Folkmoot } = await sdkModule("index.ts");
 const SEARCH = ".search-box input";
@@ -31,7 +31,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
   await post(archive, "cat", "我家在上海东边");
   await post(platform, "cat", "We move to Kubernetes on Friday");
   await post(platform, "cat", "The plan: https://example.org/plan");
-  await Promise.all([chatter(platform, 300), chatter(archive, size(0, 2_400))]);
+  await Promise.all([chatter(platform, 300), chatter(archive, 2_400)]);
   await api("POST", `groups/${archive}/members`, { members: ["sub:ann", "sub:bob"] });
   await post(archive, "cat", "The last word");
   const isIndexed = async () => (await api("GET", "search?q=last+word&as=sub:ann")).hits.length === 1;
@@ -73,7 +73,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
       await user.reads("At least 60 messages", ".panel");
       await user.browser.value(`void (location.hash = "#/")`);
     });
-    await fullSizeStep(`${user.name} opens a message that is thousands of messages back`, async () => {
+    await step(`${user.name} opens a message that is thousands of messages back`, async () => {
       await user.write("上海", SEARCH);
       await user.choose(".hit", "我家在上海东边");
       await user.reads("我家在上海东边", ".panel .message.is-marked");

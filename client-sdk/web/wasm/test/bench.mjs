@@ -1,6 +1,6 @@
 // Measures keys.wasm in Node, and with --browsers also in Chromium and Firefox. Usage: npm run bench [-- --browsers]
 import { createServer } from "node:http";
-import { Browser } from "../../../../web/test/browser.mjs";
+import { WholeBrowser } from "../../../../web/test/browser.mjs";
 import { Firefox } from "../../../../web/test/firefox.mjs";
 import { bundle, load, wasm } from "./bundle.mjs";
 
@@ -19,7 +19,7 @@ const server = createServer((request, response) => {
 await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
 
 const milliseconds = { Node: await (await load("measure.mjs")).measure(wasm) };
-for (const Kind of process.argv.includes("--browsers") ? [Browser, Firefox] : []) {
+for (const Kind of process.argv.includes("--browsers") ? [WholeBrowser, Firefox] : []) {
   const browser = await Kind.start();
   try {
     await browser.go(`http://127.0.0.1:${server.address().port}/`);
