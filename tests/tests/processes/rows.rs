@@ -92,7 +92,8 @@ fn cursors_members_and_profile_are_the_same_in_all_regions() {
     // Bob was the only member in ap. That region no longer follows the group, so it does not hear
     // that the home deletes the tombstones of his membership and of his cursor.
     until("the home to delete Bob's tombstones", || {
-        let deleted = cluster.nodes[1].metric("folkmoot_tombstones_total", &["collected"])?;
+        let home = &cluster.nodes[1].at;
+        let deleted = home.metric("folkmoot_tombstones_total", &["collected"])?;
         (deleted >= 2.0).then_some(())
     });
     let _reopened = runtime.block_on(async {
