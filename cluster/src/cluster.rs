@@ -26,7 +26,6 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::Opaque;
 use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, StartError, StatusSource};
@@ -42,6 +41,7 @@ use crate::leader::placement_driver::PlacementDriver;
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
 use crate::leader::{held_copies, reports};
+use crate::opaque::Opaque;
 use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
 use crate::peers::tunnel_server::TunnelServer;

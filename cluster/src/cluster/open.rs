@@ -12,7 +12,6 @@ use tokio_util::task::TaskTracker;
 
 use super::status::StatusReporter;
 use super::{Cluster, FirstTasks, outside_ledger};
-use crate::Opaque;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::cluster_port::{NodePort, NodePortParts};
 use crate::deps::{Parts, StartError, StatusSource};
@@ -29,6 +28,7 @@ use crate::leader::placement_driver::{NodeHistory, PlacementDriver};
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
 use crate::leader::sweep::Sweeper;
+use crate::opaque::Opaque;
 use crate::peers::gossip_link::{GossipLink, PACKETS, PortRng};
 use crate::peers::name_resolver::NameResolver;
 use crate::presence::PresenceTracker;

@@ -24,7 +24,7 @@ use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard, mpsc, oneshot};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::Opaque;
+use crate::opaque::Opaque;
 use crate::peers::compression::packed;
 use crate::peers::dialer::{REDIAL_PAUSE, unreachable};
 use crate::peers::path::{Path, PathFinder};

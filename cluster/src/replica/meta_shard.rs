@@ -23,7 +23,7 @@ use prost::Message;
 use tokio::time::{sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::Opaque;
+use crate::opaque::Opaque;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
