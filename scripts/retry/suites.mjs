@@ -43,5 +43,5 @@ const failed = phases.filter(({ passed }) => !passed);
 for (const { name } of failed) console.log(`\n${name} failed.`);
 if (failed.length > 0) process.exitCode = 1;
 else if (failures.length === 0) console.log("\nAll phases passed, and no test needed a second run.");
-// The budget is not for the long variations.
-if (budget > 0 && process.env.FULL_SIZE === undefined) console.log(budgetLine(phases, process.uptime(), budget));
+// The budget is for a whole run, without the long variations.
+if (budget > 0 && failed.length === 0 && process.env.FULL_SIZE === undefined) console.log(budgetLine(phases, process.uptime(), budget));
