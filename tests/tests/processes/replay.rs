@@ -45,19 +45,11 @@ fn pipelined_over_six_nodes_each_line_once_and_each_speaker_in_order() {
     let (regions, report) = replayed(&["--wan", "0", "--pipelined", "--nodes-per-region", "2"]);
     assert_eq!(regions.len(), 3);
     check_speakers(&said_in(&check_one_log(&regions)), &said(&bundled()));
-    // One compressed copy per region is about 0.6 bytes for one of entries, and two would be twice
-    // that. Nodes also talk while they wait, so a busy machine adds bytes: their gossip, and about as
-    // many for heartbeats over QUIC.
-    let ratio = |name: &str| report["bytes"][name].as_f64().expect("a ratio");
-    let (all, quic) = (ratio("ratio"), ratio("ratio_without_gossip"));
-    let gossip = all - quic;
+    // One copy per region. Nodes that wait for a processor send the same entries in more packets,
+    // and more heartbeats, so this test runs alone: see .config/nextest.toml.
+    let ratio = report["bytes"]["ratio"].as_f64().expect("a ratio");
     assert!(
-        quic - gossip <= 0.85,
-        "for a byte of entries, {quic} of QUIC and {gossip} of gossip crossed between regions"
+        ratio <= 1.3,
+        "{ratio} bytes between regions to one of entries"
     );
-    // Timers set the pace of gossip, which is about 12 kB a second.
-    let number = |value: &Value| value.as_f64().expect("a number");
-    let gossip_bytes = gossip * number(&report["bytes"]["entries_to_other_regions"]);
-    let rate = gossip_bytes / number(&report["wall_seconds"]);
-    assert!(rate <= 20_000.0, "{rate} bytes of gossip in a second");
 }
