@@ -90,11 +90,11 @@ fn cursors_members_and_profile_are_the_same_in_all_regions() {
         bob.group(id).leave().await.expect("a member");
     });
     // Bob was the only member in ap. That region no longer follows the group, so it does not hear
-    // that the home deletes the tombstones of his membership and of his cursor.
-    until("the home to delete Bob's tombstones", || {
+    // that the home deletes the tombstone of his membership, and with it his cursor.
+    until("the home to delete Bob's tombstone", || {
         let home = &cluster.nodes[1].at;
         let deleted = home.metric("folkmoot_tombstones_total", &["collected"])?;
-        (deleted >= 2.0).then_some(())
+        (deleted > 0.0).then_some(())
     });
     let _reopened = runtime.block_on(async {
         let cid = connect(&cluster.nodes[2], "cid", Carrier::Quic).await;
