@@ -4,13 +4,13 @@
 use std::fs::{self, File};
 use std::path::Path;
 use std::process::{Child, ExitStatus};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
 use super::full_size;
 use super::log::{bundled, check_one_log, check_speakers, regions, said, said_in};
-use super::node::{Running, command, until};
+use super::node::{PATIENCE, Running, command, until};
 
 /// One group for each region.
 const GROUPS: [&str; 3] = ["first", "second", "third"];
@@ -101,9 +101,11 @@ fn survives(name: &str, extra: &[&str]) {
     // Each group has some entries then, and most are still to come.
     let kill_at = lines() as u64 * 2 / 5;
     // Not with `until`, in whose growing pauses a fast machine would finish the replay.
+    let start = Instant::now();
     while demo.entries(&node).is_none_or(|entries| entries < kill_at) {
         let ended = demo.child.try_wait().expect("a child");
         assert!(ended.is_none(), "{}", demo.said());
+        assert!(start.elapsed() < PATIENCE, "{}", demo.said());
         std::thread::sleep(Duration::from_millis(50));
     }
     let killed = Running::read(&node).expect("it runs");

@@ -13,7 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 /// Maximum time for anything; the tests never check how long it takes.
-const PATIENCE: Duration = Duration::from_secs(120);
+pub const PATIENCE: Duration = Duration::from_secs(120);
 
 pub fn command() -> Command {
     Command::new(env!("CARGO_BIN_EXE_folkmoot-under-test"))
