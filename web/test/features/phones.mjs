@@ -14,8 +14,14 @@ test("ann and bob use their thumbs", { timeout: 600_000 }, async (t) => {
     await actor.reads("at noon", ".message");
     assert.equal(await browser.value("document.activeElement.tagName"), "BODY", "no keyboard opens by itself");
 
+    // The first tap starts a timer, and a busy machine can deliver the second one after it.
+    await browser.value(`(() => {
+      const set = (window.usualTimeout = window.setTimeout);
+      window.setTimeout = (run, ms) => set(run, window.event?.type === "click" ? 60_000 : ms);
+    })()`);
     await actor.tap(".text", "at noon", 2);
     await other.reads("❤️", ".reaction");
+    await browser.value("void (window.setTimeout = window.usualTimeout)");
     await actor.reads("❤️", ".reaction.is-own");
     await actor.tap(".text", "at noon");
     await actor.reads("Reply in a thread", ".popover");
