@@ -20,6 +20,7 @@ pub use writing::{
 
 pub mod reports;
 pub mod retention;
+pub mod room;
 pub mod team;
 pub mod threads;
 pub mod words;

@@ -143,7 +143,13 @@ pub const FEATURES: &[&str] = &[
     THREADS,
     BLANKS,
     ENCRYPTED,
+    FACES,
+    MARK_PAUSES,
 ];
+/// The feature of clients that take the names and pictures of senders from pushes.
+pub const FACES: &str = "faces";
+/// The feature of clients that send a read mark only when the edge would pass it on.
+pub const MARK_PAUSES: &str = "mark_pauses";
 /// The feature of clients that take part in encrypted conversations. Others get no id of one.
 pub const ENCRYPTED: &str = "encrypted";
 /// The feature of clients that can verify a log with the blank entries of erased people.
