@@ -4,7 +4,6 @@ pub mod awaited_files;
 
 use bytes::Bytes;
 use folkmoot_chat::{check_room, needs_evidence};
-use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::limits::reports::{
     EDIT_PAGES, EDITS_BYTES, EVIDENCE_FILES, EVIDENCE_WAIT, REPORT_TEXT_MAX,
 };
@@ -19,6 +18,7 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::evidence::{self, is_message, one_message, original_files, own_region, seq_of};
+use crate::profile::content_of;
 use crate::{ClusterPort, MediaService};
 
 pub use folkmoot_chat::OPEN_PLACES;
@@ -242,9 +242,9 @@ impl Filing<'_> {
         let mut texts = String::new();
         if self.new.with_context
             && let Some(row::Value::Profile(document)) = self.row(RowKey::Profile).await?
-            && let Ok(profile) = Profile::load(&document, limits::PROFILE_MAX)
+            && let Some(profile) = content_of(&document)
         {
-            texts = format!("{}\n\n{}", profile.topic(), profile.announcement());
+            texts = format!("{}\n\n{}", profile.topic, profile.announcement);
         }
         self.op.author = value.owner;
         self.evidence.profile = Some(ReportedProfile {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use folkmoot_crdt::profile::Profile;
+use folkmoot_ports::profile::profile_content;
 use folkmoot_ports::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
@@ -14,7 +14,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -493,32 +493,27 @@ impl Api {
         }
     }
 
-    async fn profile(&self, group: GroupId) -> Result<Option<Profile>, Fault> {
+    async fn profile(&self, group: GroupId) -> Result<proto::GroupProfile, Fault> {
         let row = self
             .cluster_port
             .row_at_home(group, RowKey::Profile)
             .await?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Profile(document)) => {
-                Profile::load(&document, limits::PROFILE_MAX).ok()
-            }
-            _ => None,
-        })
+        let profile = row.and_then(|row| profile_content(&group, &row));
+        Ok(profile.unwrap_or_default())
     }
 
     async fn describe_group(&self, group: GroupId) -> Result<Json<Group>, Failure> {
         let value = self.group_value(group).await?;
         let profile = self.profile(group).await?;
         let owner_sub = self.sub_of(&value.owner).await;
-        let text = |read: fn(&Profile) -> String| profile.as_ref().map(read).unwrap_or_default();
         let rules = value.rules.unwrap_or_default();
         let owner = UserId::from_slice(&value.owner).ok();
         Ok(Json(Group {
             id: group.to_string(),
             encrypted: group.is_encrypted(),
-            topic: text(Profile::topic),
-            announcement: text(Profile::announcement),
-            pins: profile.as_ref().map(Profile::pins).unwrap_or_default(),
+            topic: profile.topic,
+            announcement: profile.announcement,
+            pins: profile.pins,
             callers: match value.callers() {
                 proto::Callers::Everybody => Callers::Everybody,
                 proto::Callers::Admins => Callers::Admins,

@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_crdt::profile::Profile;
+use folkmoot_ports::profile::profile_content;
 use folkmoot_wire::proto::{
-    Covers, Deliver, GroupProfile, MemberSelf, MessageReactions, MessageResponses, OwnReactions,
-    Responses, Row, RowsChanged, SealedEntry, row, server_frame,
+    Covers, Deliver, MemberSelf, MessageReactions, MessageResponses, OwnReactions, Responses, Row,
+    RowsChanged, SealedEntry, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
 
@@ -147,26 +146,6 @@ pub(super) fn rows_changed(group: &GroupId, rows: &[Row]) -> Vec<Bytes> {
             }))
         })
         .collect()
-}
-
-/// The content of the profile document, if the row has one.
-pub(crate) fn profile_content(group: &GroupId, row: &Row) -> Option<GroupProfile> {
-    let Some(row::Value::Profile(document)) = &row.value else {
-        return None;
-    };
-    let profile = Profile::load(document, limits::PROFILE_MAX).ok()?;
-    let mut pins = profile.pins();
-    // Pins that were set on both sides of an outage can be more than the limit.
-    let older = pins.len().saturating_sub(limits::PINS);
-    pins.drain(..older);
-    Some(GroupProfile {
-        group: group.to_bytes(),
-        name: clean_name(&profile.name()),
-        topic: profile.topic(),
-        announcement: profile.announcement(),
-        pins,
-        version: profile.fingerprint_input().into(),
-    })
 }
 
 /// The frame for a changed profile.

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::profile::profile_content;
 use folkmoot_ports::{kinds, team};
 use folkmoot_wire::limits::team::{DIRECTORY_PAGE, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::{Directory, DirectoryEntry, GetDirectory, server_frame};
@@ -15,7 +16,6 @@ use tokio::time::{sleep, timeout};
 
 use super::arguments::invalid;
 use crate::directory::Item;
-use crate::fanout::profile_content;
 use crate::session::Session;
 
 /// Longest topic in a list, in characters.

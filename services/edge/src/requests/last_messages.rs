@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_crdt::profile::Profile;
+use folkmoot_ports::profile::profile_content;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::paging::Pager;
@@ -221,11 +221,7 @@ async fn name(session: &Session, group: GroupId) -> Option<String> {
         .row(group, RowKey::Profile)
         .await
         .ok()??;
-    let Some(row::Value::Profile(document)) = row.value else {
-        return None;
-    };
-    let profile = Profile::load(&document, limits::PROFILE_MAX).ok()?;
-    Some(profile.name()).filter(|name| !name.is_empty())
+    Some(profile_content(&group, &row)?.name).filter(|name| !name.is_empty())
 }
 
 /// The other member of a direct group.

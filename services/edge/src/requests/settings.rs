@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use folkmoot_ports::profile::profile_content;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, row, server_frame,
@@ -13,7 +14,6 @@ use folkmoot_wire::{Code, Fault, app_data, limits};
 use super::arguments::{check_json, group_id};
 use super::files::check_form;
 use super::send::change_profile;
-use crate::fanout::profile_content;
 use crate::session::files::FileUse;
 use crate::session::{PendingRequest, Session};
 

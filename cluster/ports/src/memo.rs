@@ -1,0 +1,72 @@
+//! Remembers the results of a costly function of bytes.
+
+use bytes::Bytes;
+use foldhash::fast::RandomState;
+use moka::policy::EvictionPolicy;
+use moka::sync::Cache;
+
+/// The memory of an entry beside its input and its result, in bytes.
+const ENTRY_BYTES: usize = 256;
+
+/// The results of one function. The whole input is the key, so a result is never outdated, and
+/// never shows more than the caller already has.
+pub struct Memo(Cache<Vec<u8>, Bytes, RandomState>);
+
+impl Memo {
+    /// Beyond `max_bytes`, it forgets the least recently used results.
+    #[must_use]
+    pub fn new(max_bytes: u64) -> Self {
+        let weigh = |input: &Vec<u8>, result: &Bytes| {
+            u32::try_from(input.len() + result.len() + ENTRY_BYTES).unwrap_or(u32::MAX)
+        };
+        let cache = Cache::builder()
+            .max_capacity(max_bytes)
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(weigh);
+        Self(cache.build_with_hasher(RandomState::default()))
+    }
+
+    /// The result for `input`. While one thread computes it, the others wait. `None` is not kept.
+    pub fn get(&self, input: &[u8], compute: &dyn Fn() -> Option<Bytes>) -> Option<Bytes> {
+        self.0.optionally_get_with_by_ref(input, compute)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+    use std::thread;
+
+    use super::*;
+
+    #[test]
+    fn many_threads_compute_each_result_once() {
+        let (memo, runs) = (Memo::new(10_000), AtomicUsize::new(0));
+        let get = |input: &'static [u8]| {
+            memo.get(input, &|| {
+                runs.fetch_add(1, Ordering::SeqCst);
+                thread::yield_now();
+                Some(Bytes::from_static(input))
+            })
+        };
+        thread::scope(|scope| {
+            for input in [b"tea", b"pot"].repeat(8) {
+                scope.spawn(move || assert_eq!(get(input).unwrap(), input[..]));
+            }
+        });
+        assert_eq!(runs.into_inner(), 2);
+    }
+
+    #[test]
+    fn the_memory_is_bounded_and_a_used_result_stays() {
+        let memo = Memo::new(10_000);
+        memo.get(b"used", &|| Some(Bytes::new()));
+        for n in 0..100 {
+            memo.get(&[n; 1_000], &|| Some(Bytes::new()));
+            assert!(memo.get(b"used", &|| None).is_some());
+            memo.0.run_pending_tasks();
+        }
+        assert!(memo.0.weighted_size() <= 10_000);
+        assert!(memo.get(&[0; 1_000], &|| None).is_none());
+    }
+}

@@ -1,0 +1,76 @@
+//! The content of a group's profile, for all who only read it. Loading the document takes up to a
+//! tenth of a second, so a process loads each version once.
+
+use std::sync::LazyLock;
+
+use bytes::Bytes;
+use folkmoot_crdt::profile::Profile;
+use folkmoot_wire::proto::{GroupProfile, Row, row};
+use folkmoot_wire::text::clean_name;
+use folkmoot_wire::{GroupId, limits};
+use prost::Message;
+
+use crate::memo::Memo;
+
+static CONTENTS: LazyLock<Memo> = LazyLock::new(|| Memo::new(limits::room::PROFILE_CACHE_BYTES));
+
+/// The content of the profile document, if the row has a valid one.
+#[must_use]
+pub fn profile_content(group: &GroupId, row: &Row) -> Option<GroupProfile> {
+    let Some(row::Value::Profile(document)) = &row.value else {
+        return None;
+    };
+    Some(GroupProfile {
+        group: group.to_bytes(),
+        ..content_of(document)?
+    })
+}
+
+/// The same without the id of the group.
+pub(crate) fn content_of(document: &[u8]) -> Option<GroupProfile> {
+    GroupProfile::decode(CONTENTS.get(document, &|| load(document))?).ok()
+}
+
+fn load(document: &[u8]) -> Option<Bytes> {
+    let profile = Profile::load(document, limits::PROFILE_MAX).ok()?;
+    let mut pins = profile.pins();
+    // Pins that were set on both sides of an outage can be more than the limit.
+    let older = pins.len().saturating_sub(limits::PINS);
+    pins.drain(..older);
+    let content = GroupProfile {
+        group: Bytes::new(),
+        name: clean_name(&profile.name()),
+        topic: profile.topic(),
+        announcement: profile.announcement(),
+        pins,
+        version: profile.fingerprint_input().into(),
+    };
+    Some(content.encode_to_vec().into())
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn each_version_is_loaded_once() {
+        let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        let mut profile = Profile::new();
+        for (actor, topic) in [(b"a", "Oolong"), (b"b", "Sencha")] {
+            profile.edit(actor, |edit| edit.set_topic(topic)).unwrap();
+            let read = || {
+                let row = Row {
+                    value: Some(row::Value::Profile(profile.save().into())),
+                    ..Row::default()
+                };
+                profile_content(&group, &row).unwrap()
+            };
+            let (first, second) = (read(), read());
+            assert_eq!((&first.topic[..], &first), (topic, &second));
+            // Both are slices of the result of one load.
+            assert_eq!(first.version.as_ptr(), second.version.as_ptr());
+        }
+    }
+}
