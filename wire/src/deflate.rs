@@ -6,8 +6,9 @@
 mod tests;
 
 use bytes::Bytes;
-use miniz_oxide::deflate::compress_to_vec_zlib;
+use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
+use miniz_oxide::mz_adler32_oxide as adler32;
 use prost::Message;
 
 use crate::proto::{ServerFrame, server_frame};
@@ -15,6 +16,8 @@ use crate::{Code, Fault, limits};
 
 /// Higher levels take longer, and make pages of a chat hardly smaller.
 const LEVEL: u8 = 4;
+/// The header of zlib for this level, and that of a stored block that is not the last one.
+const HEADERS: [u8; 3] = [0x78, 0x5e, 0];
 
 /// The field `deflated` of a [`ServerFrame`]. The other fields are not decoded.
 #[derive(Clone, PartialEq, Message)]
@@ -23,10 +26,31 @@ struct Envelope {
     deflated: Option<Bytes>,
 }
 
-/// Compresses the encoded answer to request `id`. Returns `frame` itself if that is shorter.
+/// The blocks of DEFLATE (RFC 1951) for these bytes.
 #[must_use]
-pub fn deflate(id: u64, frame: Bytes) -> Bytes {
-    let deflated = compress_to_vec_zlib(&frame, LEVEL);
+pub fn blocks(bytes: &[u8]) -> Bytes {
+    compress_to_vec(bytes, LEVEL).into()
+}
+
+/// Compresses the encoded answer to request `id`. `compress` gets the frame without its id, so that
+/// equal answers can share their [`blocks`]. Returns `frame` itself without blocks, or if it is shorter.
+#[must_use]
+pub fn deflate(id: u64, frame: Bytes, compress: impl FnOnce(&[u8]) -> Option<Bytes>) -> Bytes {
+    let id_len = ServerFrame { id, body: None }.encoded_len();
+    let (id_field, body) = frame.split_at(id_len.min(frame.len()));
+    let Some(blocks) = compress(body) else {
+        return frame;
+    };
+    let len = id_field.len() as u16;
+    let deflated = [
+        &HEADERS[..],
+        &len.to_le_bytes(),
+        &(!len).to_le_bytes(),
+        id_field,
+        &blocks,
+        &adler32(1, &frame).to_be_bytes(),
+    ]
+    .concat();
     let envelope = ServerFrame {
         id,
         body: Some(server_frame::Body::Deflated(deflated.into())),

@@ -18,7 +18,7 @@
 //! - `overload`: admission, quotas and memory budgets
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
-//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `page_tokens`, `stats`, `timings`,
+//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `member_pages`, `page_tokens`, `stats`, `timings`,
 //!   `withheld`: small modules that the others share
 
 pub mod auth;
@@ -28,6 +28,7 @@ mod directory;
 mod fanout;
 mod frames;
 mod group_subscriptions;
+mod member_pages;
 mod names;
 mod options;
 pub mod outbound;
@@ -268,7 +269,8 @@ impl Edge {
         seq: u64,
         is_hidden: bool,
     ) -> Result<(), Fault> {
-        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden, None).await
+        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden, None).await?;
+        Ok(())
     }
 
     /// Changes [`EdgeOptions::user_limits`], also for users who are connected.

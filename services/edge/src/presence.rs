@@ -159,6 +159,18 @@ impl Presence {
         Ok(known.iter().map(user_presence).collect())
     }
 
+    /// Takes out the users whose presence the session already sees in this group.
+    pub(crate) fn take_shown(
+        &self,
+        session: SessionId,
+        group: GroupId,
+        users: &mut BTreeSet<UserId>,
+    ) -> Vec<UserId> {
+        let table = self.table.lock();
+        let shown = users.extract_if(.., |user| table.is_shown_to(session, group, user));
+        shown.collect()
+    }
+
     /// Ends all watches of a session in a group.
     pub(crate) fn unwatch(&self, session: SessionId, group: GroupId) {
         // An empty list never exceeds the limit.

@@ -28,6 +28,7 @@ mod meetings;
 mod members;
 mod messages;
 mod notes;
+pub(crate) mod opening;
 mod packets;
 pub(crate) mod people;
 mod polls;

@@ -106,6 +106,8 @@ pub(crate) struct Session {
     can_inflate: bool,
     /// Whether it can verify the entries of erased people.
     pub(crate) reads_blanks: bool,
+    /// Whether it wants to know how long its read marks wait.
+    pub(crate) pauses_marks: bool,
     pub(crate) open: OpenRequests,
     pub(crate) concurrent: Semaphore,
     pub(crate) concurrent_large: Semaphore,
@@ -163,6 +165,7 @@ impl Session {
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
             reads_blanks: has(version::BLANKS),
+            pauses_marks: has(version::MARK_PAUSES),
             open: OpenRequests::new(limits::SESSION_REQUESTS, OPEN_BYTES),
             concurrent: Semaphore::new(CONCURRENT),
             concurrent_large: Semaphore::new(CONCURRENT_LARGE),

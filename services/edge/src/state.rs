@@ -22,6 +22,7 @@ use crate::auth::Auth;
 use crate::directory::Directory;
 use crate::fanout::{Fanout, FanoutWork, Lookups};
 use crate::group_subscriptions::GroupSubscriptions;
+use crate::member_pages::MemberPages;
 use crate::names::Names;
 use crate::options::EdgeOptions;
 use crate::outbound::recipient::{Recipient, SessionId};
@@ -55,6 +56,7 @@ pub(crate) struct Core {
     pub(crate) report_quota: ReportQuota,
     pub(crate) names: Names,
     pub(crate) directory: Directory,
+    pub(crate) member_pages: MemberPages,
     pub(crate) history_budget: HistoryBudget,
     pub(crate) compression: CompressionBudget,
     /// Clients between `Hello` and `Welcome`.
@@ -131,6 +133,7 @@ impl Core {
             report_quota: ReportQuota::default(),
             names: Names::default(),
             directory: Directory::default(),
+            member_pages: MemberPages::default(),
             options,
             fanout,
             presence,

@@ -24,6 +24,7 @@ mod members;
 mod merged_pushes;
 mod new_people;
 mod notes;
+mod opening;
 mod own;
 mod packets;
 mod people;

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Groups, OwnStates, Row, ServerFrame};
+use folkmoot_wire::proto::{Contacts, Groups, OwnStates, Row, ServerFrame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 use prost::Message;
@@ -44,7 +44,11 @@ pub(crate) fn filter_push(group: &GroupId, frame: Bytes) -> Option<Bytes> {
 #[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
 pub(crate) fn filter(body: &mut Body) {
     match body {
-        Body::Welcome(welcome) => welcome.changed.iter_mut().for_each(filter_list),
+        Body::Welcome(welcome) => {
+            welcome.changed.iter_mut().for_each(filter_list);
+            welcome.own.as_deref_mut().into_iter().for_each(filter_own);
+            (welcome.contacts.as_deref_mut().into_iter()).for_each(filter_contacts);
+        }
         Body::Groups(list) => filter_list(list),
         Body::Unread(unread) => {
             unread.groups.retain(|count| !is_encrypted(&count.group));
@@ -56,13 +60,7 @@ pub(crate) fn filter(body: &mut Body) {
         }
         Body::SearchResults(found) => found.hits.retain(|hit| !is_encrypted(&hit.group)),
         Body::Own(own) | Body::OwnChanged(own) => filter_own(own),
-        Body::Contacts(list) | Body::ContactsChanged(list) => {
-            for contact in &mut list.contacts {
-                contact
-                    .invitations
-                    .retain(|invitation| !is_encrypted(&invitation.group));
-            }
-        }
+        Body::Contacts(list) | Body::ContactsChanged(list) => filter_contacts(list),
         Body::Directory(directory) => directory.entries.retain(|entry| !is_encrypted(&entry.id)),
         Body::RowsChanged(changed) => changed.rows.retain(|row| !hides_row(row)),
         // These name only the group of their request, or one that it has created.
@@ -111,6 +109,8 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::Edges(_)
         | Body::LinkPreview(_)
         | Body::People(_)
+        | Body::Faces(_)
+        | Body::Marked(_)
         | Body::Taken(_)
         | Body::Balance(_)
         | Body::Invites(_)
@@ -134,6 +134,12 @@ fn filter_list(list: &mut Groups) {
         list.withheld += u32::from(is_withheld && summary.listed);
         !is_withheld
     });
+}
+
+fn filter_contacts(list: &mut Contacts) {
+    for contact in &mut list.contacts {
+        (contact.invitations).retain(|invitation| !is_encrypted(&invitation.group));
+    }
 }
 
 fn filter_own(own: &mut OwnStates) {

@@ -146,6 +146,7 @@ impl Raw {
             group: group.to_bytes(),
             seq,
             chain: chain.into(),
+            opening: None,
         };
         let groups = vec![resume];
         match self.ask(Request::Activate(Activate { groups })).await? {

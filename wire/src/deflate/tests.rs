@@ -1,9 +1,27 @@
 use bytes::Bytes;
 use prost::Message;
 
-use super::{deflate, inflate};
+use super::{blocks, inflate};
 use crate::proto::{ServerFrame, server_frame};
 use crate::{Code, limits};
+
+fn deflate(id: u64, frame: Bytes) -> Bytes {
+    super::deflate(id, frame, |body| Some(blocks(body)))
+}
+
+#[test]
+fn answers_to_different_requests_share_their_blocks() {
+    let frame = |id| {
+        let body = Some(server_frame::Body::Deflated(vec![b'a'; 5_000].into()));
+        Bytes::from(ServerFrame { id, body }.encode_to_vec())
+    };
+    let shared = blocks(&frame(0));
+    for id in [0, 1, 300, u64::MAX] {
+        let deflated = super::deflate(id, frame(id), |_| Some(shared.clone()));
+        assert!(deflated.len() < 100);
+        assert_eq!(inflate(deflated).unwrap(), frame(id));
+    }
+}
 
 #[test]
 fn the_largest_frame_shrinks_and_returns() {

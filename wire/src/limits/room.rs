@@ -18,8 +18,8 @@ pub const OPENING_ADMINS: u32 = 50;
 /// Memory for profile documents and their content, in bytes. Beyond it the least recently used ones
 /// are loaded again.
 pub const PROFILE_CACHE_BYTES: u64 = 32 * 1024 * 1024;
-/// The same for pages of members or of a log, and their compressed form.
-pub const DEFLATED_CACHE_BYTES: u64 = 16 * 1024 * 1024;
+/// The same for large answers, such as pages of members, and their compressed form.
+pub const DEFLATED_CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// Maximum number of pages of members that an edge shares. Further pages are read for each request.
 pub const MEMBER_PAGES: usize = 128;
 /// How long an edge shares a page of members.

@@ -259,6 +259,13 @@ impl Table {
         Ok(known)
     }
 
+    /// Whether a session watches a user in a group, and may see there that the user is online.
+    #[must_use]
+    pub fn is_shown_to(&self, session: Session, group: GroupId, user: &UserId) -> bool {
+        let watched = self.watched.get(user);
+        watched.is_some_and(|watched| watched.by.get(&(session, group)) == Some(&true))
+    }
+
     /// Makes the online state of a user visible in a group. Returns the changes
     /// for sessions.
     pub fn shows(&mut self, group: GroupId, user: UserId) -> Vec<Told> {

@@ -15,7 +15,7 @@ use crate::auth::{Identity, accounts};
 use crate::frames::{encode, push};
 use crate::reauthorization::Access;
 use crate::requests::edges::best_edges;
-use crate::requests::{activation, directory, groups, people};
+use crate::requests::{activation, directory, groups, opening, people};
 use crate::session::{Greeting, Session};
 use crate::state::Core;
 use crate::stats::Counters;
@@ -154,7 +154,11 @@ impl Session {
     /// the groups that the client activates.
     pub(super) async fn welcome(self: &Arc<Self>, greeting: Box<Greeting>) {
         let hello = &greeting.hello;
-        let changed = groups::changed_since(self, &hello.changed_since).await;
+        let (changed, opening::OwnData { own, contacts, me }) = tokio::join!(
+            biased;
+            groups::changed_since(self, &hello.changed_since),
+            Box::pin(opening::own_data(self, hello)),
+        );
         let prepared = activation::prepare(self, &hello.active).await;
         let chooses = greeting.features.iter().any(|f| f == version::EDGES);
         let edges = chooses.then(|| best_edges(&self.core, self.connection.remote().ip()));
@@ -177,18 +181,19 @@ impl Session {
             encryption: self.encryption_mode() as i32,
             calls: self.calls.is_some()
                 && cluster_port.placement().state().apply_version >= version::APPLY_CALLS,
+            own,
+            contacts,
+            me,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;
         let mut active = activation::go_live(self, prepared);
+        Box::pin(opening::add_openings(self, &hello.active, &mut active)).await;
         let tentative = activation::tentative(self, &active);
         // Further groups follow as pushes.
         let rest = active.split_off(active.len().min(WELCOME_ACTIVE));
         welcome.active = active;
-        let mut welcome = server_frame::Body::Welcome(welcome);
-        self.withhold(&mut welcome);
-        let welcome = encode(greeting.id, welcome);
-        let mut frames = vec![self.deflate(greeting.id, welcome)];
+        let mut frames = vec![self.welcome_frame(greeting.id, welcome)];
         let activated = |a| push(server_frame::Body::Activated(a));
         frames.extend(rest.into_iter().map(activated));
         frames.extend(tentative);
@@ -208,5 +213,23 @@ impl Session {
                 },
             );
         });
+    }
+
+    fn welcome_frame(&self, id: u64, mut welcome: Welcome) -> Bytes {
+        if welcome.encoded_len() > limits::PAGE_BYTES {
+            (welcome.own, welcome.contacts) = (None, None);
+            for activated in &mut welcome.active {
+                activated.opening = None;
+            }
+        }
+        // The compressed size would tell a stranger about drafts and invitations.
+        let has_secrets = welcome.own.iter().any(|own| !own.groups.is_empty())
+            || (welcome.contacts.iter()).any(|list| !list.contacts.is_empty());
+        let mut welcome = server_frame::Body::Welcome(welcome);
+        self.withhold(&mut welcome);
+        match has_secrets {
+            true => encode(id, welcome),
+            false => self.deflate(id, encode(id, welcome)),
+        }
     }
 }

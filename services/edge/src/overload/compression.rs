@@ -1,6 +1,7 @@
 //! Compresses large answers as long as the edge has the CPU time for it.
 
 use bytes::Bytes;
+use folkmoot_ports::memo::Memo;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{deflate, limits};
 use parking_lot::Mutex;
@@ -8,13 +9,21 @@ use tokio::time::Instant;
 
 use super::token_bucket::TokenBucket;
 
-/// The bytes that the edge may still compress, for all sessions.
-pub(crate) struct CompressionBudget(Mutex<TokenBucket>);
+/// Compresses the answers of all sessions.
+pub(crate) struct CompressionBudget {
+    /// The bytes that the edge may still compress.
+    bytes: Mutex<TokenBucket>,
+    /// The viewers of a group get the same pages. These cost nothing after the first time.
+    compressed: Memo,
+}
 
 impl Default for CompressionBudget {
     fn default() -> Self {
         let bytes = limits::DEFLATE_BYTES_PER_SECOND;
-        Self(Mutex::new(TokenBucket::new((bytes, bytes), Instant::now())))
+        Self {
+            bytes: Mutex::new(TokenBucket::new((bytes, bytes), Instant::now())),
+            compressed: Memo::new(limits::room::DEFLATED_CACHE_BYTES),
+        }
     }
 }
 
@@ -25,11 +34,12 @@ impl CompressionBudget {
             return frame;
         }
         let bytes = u32::try_from(frame.len()).unwrap_or(u32::MAX);
-        let taken = self.0.lock().take(bytes, Instant::now());
-        match taken {
-            Ok(()) => deflate::deflate(id, frame),
-            Err(_) => frame,
-        }
+        deflate::deflate(id, frame, |body| {
+            self.compressed.get(body, &|| {
+                self.bytes.lock().take(bytes, Instant::now()).ok()?;
+                Some(deflate::blocks(body))
+            })
+        })
     }
 }
 
@@ -38,7 +48,8 @@ impl CompressionBudget {
 pub(crate) fn is_compressible(body: &Body) -> bool {
     matches!(
         body,
-        Body::Groups(_)
+        Body::Activated(_)
+            | Body::Groups(_)
             | Body::Messages(_)
             | Body::Members(_)
             | Body::People(_)
@@ -54,16 +65,17 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_busy_edge_sends_plain_answers() {
+    async fn a_busy_edge_sends_plain_answers_unless_it_has_compressed_them_before() {
         let budget = CompressionBudget::default();
-        let page = Bytes::from(vec![b'a'; limits::CLIENT_FRAME_MAX]);
-        let is_deflated = || budget.deflate(1, page.clone()) != page;
-        let pages = (0..100).take_while(|_| is_deflated()).count();
+        let page = |byte| Bytes::from(vec![byte; limits::CLIENT_FRAME_MAX]);
+        let is_deflated = |id, byte| budget.deflate(id, page(byte)) != page(byte);
+        let pages = (0..100).take_while(|byte| is_deflated(1, *byte)).count();
         assert_eq!(
-            pages * page.len(),
+            pages * limits::CLIENT_FRAME_MAX,
             limits::DEFLATE_BYTES_PER_SECOND as usize
         );
+        assert!(is_deflated(2, 0));
         tokio::time::advance(Duration::from_secs(1)).await;
-        assert!(is_deflated());
+        assert!(is_deflated(1, 100));
     }
 }

@@ -17,6 +17,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::arguments::{group_id, invalid};
 use super::groups::{list_version, remove_unlisted};
+use super::opening::add_openings;
 use crate::fanout::{GroupInfo, MemberVersion};
 use crate::frames::{self, push};
 use crate::group_subscriptions::GroupSubscription;
@@ -33,7 +34,7 @@ const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
 const CATCH_UP_CHECK: Duration = Duration::from_millis(50);
 /// How long to wait for the last entry of the client, if it is in the archive.
 const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
-/// Room to reserve for the reply to one group, in bytes. The reply itself is smaller.
+/// Room to reserve for the reply to one group, in bytes. Without an opening, it is smaller.
 const REPLY_BYTES: usize = 1_024;
 /// Most bytes of tentative entries that go with the replies, which do not wait for room. The
 /// client gets the rest when it is committed.
@@ -95,6 +96,7 @@ async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Acti
     outbound.reserve(REPLY_BYTES * prepared.len().min(64)).await;
     outbound.cork();
     let mut replies = go_live(session, prepared);
+    Box::pin(add_openings(session, &request.groups, &mut replies)).await;
     let tentative = tentative(session, &replies);
     let last = replies.pop().unwrap_or_default();
     let activated = |a| push(server_frame::Body::Activated(a));
@@ -248,6 +250,7 @@ async fn read_state(
         visible_from,
         error: None,
         keep_ms: session.period(group, &value, &head).keep_ms(),
+        opening: None,
     };
     let info = GroupInfo {
         head,

@@ -188,6 +188,11 @@ pub(super) async fn get_contacts(
     session: &Session,
     request: &GetContacts,
 ) -> Result<server_frame::Body, Fault> {
+    let contacts = list(session, request).await?;
+    Ok(server_frame::Body::Contacts(contacts))
+}
+
+pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Contacts, Fault> {
     let (is_first, mut after) = (request.page.is_empty(), Bytes::new());
     if is_first {
         // Otherwise the session could miss a change between this reply and the first push.
@@ -213,7 +218,7 @@ pub(super) async fn get_contacts(
         true => person(&*session.core.cluster_port, session.user).await?,
         false => None,
     };
-    Ok(server_frame::Body::Contacts(Contacts {
+    Ok(Contacts {
         contacts: changed.map(|(user, value)| contact(*user, value)).collect(),
         since: latest.unwrap_or_default().max(request.since),
         next: next.map(|(user, _)| user.to_bytes()).unwrap_or_default(),
@@ -226,7 +231,7 @@ pub(super) async fn get_contacts(
             unlisted: Some(card.unlisted),
             friends_only: Some(card.friends_only),
         }),
-    }))
+    })
 }
 
 /// The time from which on changes are sent to a client that knows those until `since`.

@@ -1,10 +1,12 @@
 //! How far members have read, and what has reached them.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    CursorValue, Cursors, GetCursors, Head, LastMessage, MarkRead, Ok as Done, Row, UserCursor,
-    row, server_frame,
+    CursorValue, Cursors, GetCursors, Head, LastMessage, MarkRead, Marked, Ok as Done, Row,
+    UserCursor, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -27,12 +29,16 @@ pub(super) async fn mark_read(
     let group = group_id(&request.group)?;
     let is_hidden = !session.recipient.has_receipts();
     let (core, reader) = (&session.core, Some(&*session.recipient));
-    move_cursor(core, group, session.user, request.seq, is_hidden, reader).await?;
-    Ok(server_frame::Body::Ok(Done {}))
+    let pause = move_cursor(core, group, session.user, request.seq, is_hidden, reader).await?;
+    let pause_ms = pause.as_millis() as u32;
+    Ok(match session.pauses_marks {
+        true => server_frame::Body::Marked(Marked { pause_ms }),
+        false => server_frame::Body::Ok(Done {}),
+    })
 }
 
 /// Moves the cursor of a member, and tells their devices. `is_hidden`: others get no receipt.
-/// `reader`: the session that asks.
+/// `reader`: the session that asks. Returns how long its next mark would wait.
 pub(crate) async fn move_cursor(
     core: &Core,
     group: GroupId,
@@ -40,7 +46,7 @@ pub(crate) async fn move_cursor(
     seq: u64,
     is_hidden: bool,
     reader: Option<&Recipient>,
-) -> Result<(), Fault> {
+) -> Result<Duration, Fault> {
     core.member(group, user).await?;
     if seq == 0 {
         return Err(invalid("seq: must be at least 1"));
@@ -61,11 +67,11 @@ pub(crate) async fn move_cursor(
         return Err(Fault::new(Code::CursorAhead, detail));
     }
     if let Some(reader) = reader
-        && core.mark_pause(reader.id, user, group).is_some()
+        && let Some(pause) = core.mark_pause(reader.id, user, group)
         && let Some(cursor) = cursor_at(core, group, &head, seq).await
         && core.pace_mark(reader, group, Mark { cursor, is_hidden })
     {
-        return Ok(());
+        return Ok(pause);
     }
     let progress = Progress {
         read: seq,
@@ -82,7 +88,7 @@ pub(crate) async fn move_cursor(
             core.own_state_changed(user, group, Some(cursor.count));
         }
     }
-    Ok(())
+    Ok(Duration::ZERO)
 }
 
 /// Older messages get no mark, in milliseconds. Nobody waits for it any longer, and after an upgrade

@@ -568,7 +568,11 @@ pub(super) async fn get_group(
     session: &Session,
     group: &[u8],
 ) -> Result<server_frame::Body, Fault> {
-    let group = group_id(group)?;
+    let info = group_info(session, group_id(group)?).await?;
+    Ok(server_frame::Body::Group(info))
+}
+
+pub(super) async fn group_info(session: &Session, group: GroupId) -> Result<GroupInfo, Fault> {
     let me = session.member(group).await?;
     let placement = session.core.cluster_port.placement();
     let home = session
@@ -578,12 +582,12 @@ pub(super) async fn get_group(
         .and_then(|shard| placement.region_name(shard.region))
         .unwrap_or_default()
         .to_owned();
-    Ok(server_frame::Body::Group(GroupInfo {
+    Ok(GroupInfo {
         group: group.to_bytes(),
         value: Some(session.group_value(group).await?),
         head: Some(session.head(group).await?),
         home,
         me: Some(me),
         cursor: session.own_cursor(group).await?,
-    }))
+    })
 }

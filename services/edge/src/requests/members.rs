@@ -25,11 +25,39 @@ pub(super) async fn get_members(
     if request.banned && me.authority.unwrap_or_default().role < Role::Admin as i32 {
         return Err(Fault::new(Code::Forbidden, "only admins can list the bans"));
     }
-    let answer = match sorted(request)? {
-        None => by_user(session, group, request).await?,
-        Some(sorted) => by_index(session, group, request, sorted).await?,
+    let page = page(session, group, request).await?;
+    Ok(server_frame::Body::Members(page))
+}
+
+/// The page as the user of this session may see it. The caller has checked the user's rights.
+pub(super) async fn page(
+    session: &Session,
+    group: GroupId,
+    request: &GetMembers,
+) -> Result<Members, Fault> {
+    if request.page.len() > limits::MEMBER_PAGE_TOKEN {
+        return Err(invalid_page());
+    }
+    let sorted = sorted(request)?;
+    let read = async {
+        match sorted {
+            None => by_user(session, group, request).await,
+            Some(sorted) => by_index(session, group, request, sorted).await,
+        }
     };
-    Ok(server_frame::Body::Members(answer))
+    // The node has the head of an active group, and so can tell whether a page is outdated.
+    let (core, viewer) = (&session.core, session.recipient.id);
+    let is_common = request.prefix.is_empty() && !request.banned;
+    let mut page = match core.fanout.members_if_active(viewer, &group) {
+        Some(members) if is_common && members > limits::SMALL_GROUP => {
+            let head = session.head(group).await?;
+            let shared = core.member_pages.page(request, &head, members);
+            shared.members.get_or_init(|| read).await.clone()?
+        }
+        _ => read.await?,
+    };
+    hide_settings(session, &mut page.members);
+    Ok(page)
 }
 
 fn invalid_page() -> Fault {
@@ -94,7 +122,7 @@ async fn by_user(
         group: group.to_bytes(),
         members: match request.banned {
             true => banned_users(session, rows),
-            false => visible_members(session, rows),
+            false => users_among(rows, is_member),
         },
         next,
         counts: Vec::new(),
@@ -107,9 +135,6 @@ async fn by_index(
     request: &GetMembers,
     sorted: Sorted,
 ) -> Result<Members, Fault> {
-    if request.page.len() > limits::MEMBER_PAGE_TOKEN {
-        return Err(invalid_page());
-    }
     let wanted = MembersWanted {
         sorted,
         after: request.page.clone(),
@@ -122,7 +147,7 @@ async fn by_index(
     };
     Ok(Members {
         group: group.to_bytes(),
-        members: visible_members(session, found.rows),
+        members: users_among(found.rows, is_member),
         next: found.next,
         counts,
     })
@@ -144,21 +169,19 @@ fn user_of(row: &Row) -> Option<UserId> {
 
 /// The members among the rows, with the fields that the user of this session may see.
 pub(super) fn visible_members(session: &Session, rows: Vec<Row>) -> Vec<Member> {
-    users_among(session, rows, is_member)
+    let mut members = users_among(rows, is_member);
+    hide_settings(session, &mut members);
+    members
 }
 
 fn banned_users(session: &Session, rows: Vec<Row>) -> Vec<Member> {
     let now_ms = session.core.cluster_port.wall_ms();
-    users_among(session, rows, |value| {
+    users_among(rows, |value| {
         bans::status_at(&value.authority.unwrap_or_default(), now_ms) == MemberStatus::Banned
     })
 }
 
-fn users_among(
-    session: &Session,
-    rows: Vec<Row>,
-    is_wanted: impl Fn(&MemberValue) -> bool,
-) -> Vec<Member> {
+fn users_among(rows: Vec<Row>, is_wanted: impl Fn(&MemberValue) -> bool) -> Vec<Member> {
     let member = |row: Row| {
         let user = user_of(&row)?;
         let Some(row::Value::Member(value)) = row.value else {
@@ -166,17 +189,19 @@ fn users_among(
         };
         is_wanted(&value).then(|| Member {
             user: user.to_bytes(),
-            value: Some(for_viewer(&session.user, &user, value)),
+            value: Some(value),
         })
     };
     rows.into_iter().filter_map(member).collect()
 }
 
-fn for_viewer(viewer: &UserId, user: &UserId, mut value: MemberValue) -> MemberValue {
-    if viewer != user
-        && let Some(own) = &mut value.self_
-    {
-        *own = seen_by_others(own);
+/// Removes the private settings of all but the user of this session.
+fn hide_settings(session: &Session, members: &mut [Member]) {
+    for Member { user, value } in members {
+        if user[..] != session.user.as_bytes()[..]
+            && let Some(own) = value.as_mut().and_then(|value| value.self_.as_mut())
+        {
+            *own = seen_by_others(own);
+        }
     }
-    value
 }

@@ -78,6 +78,22 @@ pub(super) async fn get_details(
     session: &Session,
     request: &GetDetails,
 ) -> Result<server_frame::Body, Fault> {
+    let people = details(session, user_ids(&request.users)?).await;
+    Ok(server_frame::Body::People(People { people }))
+}
+
+/// The details of the session's user, with the name that [`learn_name`] is about to store.
+pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
+    let me = details(session, vec![session.user]).await.pop();
+    let mut me = me.ok_or(Code::Unavailable)?;
+    let stored = person(&*session.core.cluster_port, session.user).await?;
+    if !session.token_nick.is_empty() && !stored.is_some_and(|person| person.chosen) {
+        me.name.clone_from(&session.token_nick);
+    }
+    Ok(me)
+}
+
+async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
     let (placement, own) = (
         session.core.cluster_port.placement(),
         session.own_person().await,
@@ -118,11 +134,9 @@ pub(super) async fn get_details(
             ..face
         })
     };
-    let reads = stream::iter(user_ids(&request.users)?.into_iter().map(read));
+    let reads = stream::iter(users.into_iter().map(read));
     let people: Vec<_> = reads.buffered(AT_ONCE).collect().await;
-    Ok(server_frame::Body::People(People {
-        people: people.into_iter().flatten().collect(),
-    }))
+    people.into_iter().flatten().collect()
 }
 
 fn user_ids(users: &[Bytes]) -> Result<Vec<UserId>, Fault> {

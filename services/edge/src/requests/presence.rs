@@ -39,13 +39,18 @@ pub(super) async fn watch(
         return Err(too_many());
     }
     let users = request.users.iter().map(|user| user_id(user));
-    let users: BTreeSet<UserId> = users.collect::<Result<_, _>>()?;
+    let mut users: BTreeSet<UserId> = users.collect::<Result<_, _>>()?;
+    // The watch of a member ends when the member leaves, so only new ids need a check. Nothing
+    // ends that of a colleague whom the user may no longer reach.
+    let presence = &session.core.presence;
+    let shown = match group == own {
+        true => Vec::new(),
+        false => presence.take_shown(session.recipient.id, group, &mut users),
+    };
     let mut members = members_among(session, group, users).await?;
+    members.extend(shown.into_iter().map(|user| (user, true)));
     let watch = |members| {
-        let known = session
-            .core
-            .presence
-            .watch(&session.recipient, group, members);
+        let known = presence.watch(&session.recipient, group, members);
         known.map_err(|_| too_many())
     };
     let mut users = watch(members.clone())?;

@@ -170,6 +170,10 @@ fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
 }
 
 pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_frame::Body, Fault> {
+    states(session, request).await.map(server_frame::Body::Own)
+}
+
+pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnStates, Fault> {
     let mut after = Bytes::new();
     if request.page.is_empty() {
         // Otherwise the session could miss a change between this reply and the first push.
@@ -198,7 +202,7 @@ pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_fr
             break;
         }
     }
-    Ok(server_frame::Body::Own(answer))
+    Ok(answer)
 }
 
 pub(super) async fn tell(

@@ -54,6 +54,14 @@ pub(super) async fn get_responses(
     session: &Session,
     request: &GetResponses,
 ) -> Result<server_frame::Body, Fault> {
+    let answer = responses(session, request).await?;
+    Ok(server_frame::Body::Responses(answer))
+}
+
+pub(super) async fn responses(
+    session: &Session,
+    request: &GetResponses,
+) -> Result<Responses, Fault> {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?.max(request.from);
     if request.to.saturating_sub(request.from) >= limits::RESPONSES {
@@ -82,7 +90,7 @@ pub(super) async fn get_responses(
             .map(|(seq, message)| MessageResponses { seq, ..message })
             .collect();
     }
-    Ok(server_frame::Body::Responses(answer))
+    Ok(answer)
 }
 
 /// The reactions to the messages `from` to `to`, and those of the user.

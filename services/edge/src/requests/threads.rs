@@ -33,11 +33,15 @@ pub(super) async fn mark(
     Ok(answer)
 }
 
-/// The copy that counts also checks that the user is a member: others have no inbox there.
 pub(super) async fn get_inbox(
     session: &Session,
     request: &GetInbox,
 ) -> Result<server_frame::Body, Fault> {
+    inbox(session, request).await.map(server_frame::Body::Inbox)
+}
+
+/// The copy that counts also checks that the user is a member: others have no inbox there.
+pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox, Fault> {
     if request.groups.len() > INBOX_GROUPS {
         let detail = format!("groups: {}, at most {INBOX_GROUPS}", request.groups.len());
         return Err(Fault::new(Code::TooLarge, detail));
@@ -69,5 +73,5 @@ pub(super) async fn get_inbox(
             false => answer.unknown.push(group.to_bytes()),
         }
     }
-    Ok(server_frame::Body::Inbox(answer))
+    Ok(answer)
 }

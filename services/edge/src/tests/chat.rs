@@ -120,6 +120,7 @@ async fn a_client_resumes_only_from_an_entry_of_this_log() {
             group: group.to_bytes(),
             seq,
             chain: with,
+            opening: None,
         }];
         let (_, welcome) = Client::hello(&world, back.clone()).await;
         let activated = &welcome.active[0];

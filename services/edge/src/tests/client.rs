@@ -271,6 +271,7 @@ impl Client {
             group: group.to_bytes(),
             seq,
             chain,
+            opening: None,
         };
         let groups = vec![resume];
         self.ask(Request::Activate(Activate { groups })).await

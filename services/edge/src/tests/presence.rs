@@ -10,12 +10,14 @@ use folkmoot_wire::proto::{
     Hello, Kind, MuteBody, OpenDirect, Ping, Presences, SetAway, Typing, UserPresence,
     WatchPresence,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use prost::Message;
 use tokio::time::{sleep, timeout};
 
 use super::client::{Client, error, hello};
 use super::receipts::raise_apply_version;
+use super::responses::chatting;
 use super::world::World;
 
 /// After this time, the answer of a home has arrived at all clients.
@@ -312,4 +314,21 @@ async fn a_visit_has_neither_presence_nor_bumps() {
     drop(visitor);
     sleep(limits::PRESENCE_GRACE).await;
     assert_eq!(at_home(&world, &ann).await, (Some(true), 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_watched_member_is_checked_again_only_after_leaving() {
+    let (world, mut ann, bob, group, _) = chatting().await;
+    ann.activate(group, 0, Bytes::new()).await;
+    let watched = [bob.user()];
+    watch(&mut ann, group, &watched).await;
+    sleep(SOON).await;
+    // A read of this row would find no member.
+    let row = RowKey::Member(bob.user.unwrap());
+    world.only_at_home.lock().insert(row);
+    assert_eq!(watch(&mut ann, group, &watched).await, watched);
+    world.only_at_home.lock().clear();
+    ann.ban(group, bob.user()).await;
+    sleep(SOON).await;
+    assert!(watch(&mut ann, group, &watched).await.is_empty());
 }

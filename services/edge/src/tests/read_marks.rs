@@ -7,13 +7,15 @@ use bytes::Bytes;
 use folkmoot_ports::{ClusterPort, EdgePort};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Deactivate, GetUnread, GroupPush, MarkRead, Row, SetAway, row};
+use folkmoot_wire::proto::{
+    Deactivate, GetUnread, GroupPush, Hello, MarkRead, Marked, Row, SetAway, row,
+};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, UserId, limits};
+use folkmoot_wire::{Code, GroupId, UserId, limits, version};
 use prost::Message;
 use tokio::time::sleep;
 
-use super::client::Client;
+use super::client::{Client, hello};
 use super::world::World;
 
 /// Longer than a round of the edge.
@@ -30,10 +32,14 @@ struct Room {
 impl Room {
     /// Returns Bob too, who has the group active. The edge takes it for one of `members`.
     async fn open(members: u32) -> (Self, Client) {
+        Self::open_with(members, hello("bob")).await
+    }
+
+    async fn open_with(members: u32, bob: Hello) -> (Self, Client) {
         let world = World::new();
         let mut ann = Client::connect(&world, "ann").await;
         let group = ann.create("square", |create| create.open = true).await;
-        let mut bob = Client::connect(&world, "bob").await;
+        let (mut bob, _) = Client::hello(&world, bob).await;
         bob.join(group, "bob").await;
         bob.activate(group, 0, Bytes::new()).await;
         let mut grown = world.row(group, RowKey::Group).await.unwrap().unwrap();
@@ -203,4 +209,17 @@ async fn a_reader_who_returns_at_once_stays_in_use() {
     }
     sleep(5 * MOMENT).await;
     assert_eq!(room.is_in_use(), Some(true));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_client_with_the_feature_learns_the_pause() {
+    for (members, pause_ms) in [(limits::LARGE_GROUP, 0), (10_000, 5_000)] {
+        let mut asking = hello("bob");
+        asking.features.push(version::MARK_PAUSES.into());
+        let (mut room, mut bob) = Room::open_with(members, asking).await;
+        let seq = room.ann.say(room.group, "news").await;
+        let group = room.group.to_bytes();
+        let answer = bob.call(Request::MarkRead(MarkRead { group, seq })).await;
+        assert_eq!(answer, Body::Marked(Marked { pause_ms }));
+    }
 }

@@ -75,6 +75,11 @@ async fn no_answer_and_no_push_has_the_id() {
             assert_eq!(names(&answer, group), *gets_it, "{answer:?}");
         }
     }
+    for (mut hello, gets_it) in [(hello("bob"), false), (hello_with_keys("bob"), true)] {
+        hello.own = Some(GetOwn::default());
+        let own = Client::hello(&world, hello).await.1.own.unwrap();
+        assert_eq!(names(&Body::Own(*own), group), gets_it);
+    }
     ann.ban(group, bob.user()).await;
     sleep(Duration::from_secs(2)).await;
     for (client, gets_it) in &mut sessions {
