@@ -14,20 +14,21 @@ import { Emitter } from "./emitter.ts";
 import type { Encryption } from "./encryption/types.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
+import { Faces } from "./faces.ts";
 import { Gate } from "./gate.ts";
 import {
-  CreateGroupSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema, type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
+  CreateGroupSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema, type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
+import { helloOf } from "./hello.ts";
 import { groupIdBytes, groupIdText, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
-import { canInflate } from "./inflate.ts";
-import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS, VERSION_MAX, VERSION_MIN } from "./limits.ts";
+import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
@@ -76,6 +77,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #groups = new Map<string, Group>();
   readonly #streams: IncomingHost["streams"] = new Map();
   readonly #kept: Own;
+  readonly #faces = new Faces((faces) => this.emit("faces", faces));
   readonly #threadMarks: ThreadMarks;
   readonly #deferred: Deferred;
   readonly #gate: Gate | undefined;
@@ -118,7 +120,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       hides: (group, seq) => this.hides(group, seq),
       gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), this.#conversations?.gotKeys(id, readsAgain)),
     });
-    this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
+    this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
     this.push = new Push(() => this.#need());
     this.#kept = new Own(options.store, (group, hidden) => {
       this.#conversations?.kept(group, hidden);
@@ -283,9 +285,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const bytes = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === undefined) {
-      const { maxEntries, store } = this.#options;
+      const { maxEntries, allMembers = true, store } = this.#options;
       group = new Group(bytes, {
-        maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
+        maxEntries, allMembers, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
@@ -481,6 +483,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   #setAway(isAway: boolean): void {
+    if (isAway) for (const group of this.#groups.values()) group.sendMark();
     if (isAway === this.#isAway) return;
     this.#isAway = isAway;
     this.#reportAway();
@@ -521,21 +524,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   #hello(token: string): Hello {
-    return create(HelloSchema, {
-      versionMin: VERSION_MIN,
-      versionMax: VERSION_MAX,
-      features: [
-        "rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks",
-        ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []), ...(this.#gate ? ["encrypted"] : []),
-      ],
-      token,
-      device: this.#device,
-      client: this.#options.client ?? "folkmoot-web/0.1.0",
-      changedSince: this.#changedSince,
-      active: [...this.#groups.values()].slice(0, HELLO_GROUPS).map((g) => g.resumePoint()),
-      away: this.#isSessionAway(),
-      visit: this.#options.visit ?? false,
-    });
+    const active = [...this.#groups.values()].slice(0, HELLO_GROUPS).map((group) => group.resumePoint());
+    return helloOf(this.#options, this.#edges.follows, { token, device: this.#device, changedSince: this.#changedSince, active, away: this.#isSessionAway() });
   }
 
   /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
@@ -715,6 +705,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#reportAway(); // it may have changed since Hello
     if (welcome.changed !== undefined) this.#changedSince = welcome.changed.changedSince;
     this.#gate?.tell((engine) => engine.attach());
+    this.people.attach(session);
     this.#set("online");
     this.emit("welcome", welcome);
     const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
@@ -744,6 +735,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
 
   #takePush(body: PushBody): void {
     if (body.case === "notesChanged") return this.emit("notes", body.value);
+    if (body.case === "faces") return this.#faces.take(body.value.people);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
     if (!bytes?.length) return;

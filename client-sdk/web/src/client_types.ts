@@ -3,6 +3,7 @@ import type { Carrier } from "./carriers.ts";
 import type { ClusterName } from "./edges.ts";
 import type { EncryptionModule, KeyStorage } from "./encryption/types.ts";
 import type { FolkmootError } from "./errors.ts";
+import type { Face } from "./faces.ts";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Notes } from "./gen/folkmoot/v1/notes_pb.ts";
 import type { Positions } from "./incoming/types.ts";
@@ -50,6 +51,11 @@ export interface ConnectOptions {
    * no push notifications back, and gets neither bumps nor presence. It shares no session with tabs.
    */
   visit?: boolean;
+  /**
+   * With false, a group of more than 200 members does not download its members: `group.members` has this user, the admins,
+   * and those who have joined or changed lately. Default: true.
+   */
+  allMembers?: boolean;
   /** Name and version of the application. Nodes write it to their logs. */
   client?: string;
   /** Maximum number of entries in each timeline. Default: 5,000. */
@@ -101,6 +107,8 @@ export type ClientEvents = {
   bump: Bumped;
   /** An open group has a further message whose call rang this user, at this time. `Rings` listens to this. */
   called: { readonly group: string; readonly time: number };
+  /** The faces that are new or have changed, by user id: see `people.face`. */
+  faces: ReadonlyMap<string, Face>;
   /** Notes of an open group have changed. `Notebook` listens to this. */
   notes: Notes;
   /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */

@@ -16,6 +16,7 @@ export type {
 } from "./encryption/types.ts";
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";
+export type { Face } from "./faces.ts";
 export { Group } from "./group.ts";
 export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.ts";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";

@@ -51,6 +51,8 @@ export class Gate implements SessionGate {
   }
 
   request(session: Session, request: Request): Promise<PushBody> | undefined {
+    // It has no text, and has to leave before a Goodbye that follows at once.
+    if (request.case === "markRead") return session.forward(request);
     if (!LISTS.has(request.case) && !isForEncrypted(request)) return undefined;
     return this.engine().then((engine) => engine.request(session, request));
   }

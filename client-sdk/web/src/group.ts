@@ -1,5 +1,4 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
-import { create } from "@bufbuild/protobuf";
 import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import type { Deferred, DeferredReaction } from "./deferred.ts";
@@ -7,18 +6,17 @@ import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, disconnected, ignorable } from "./errors.ts";
-import {
-  GetCursorsSchema, GetGroupSchema, type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Resume, type RowsChanged, type Sent, type Tentative,
-} from "./gen/folkmoot/v1/client_pb.ts";
+import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Presences, Resume, RowsChanged, Sent, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
 import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
-import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
+import { findMembers, findReactors, findReaders, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
 import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
+import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
@@ -75,6 +73,7 @@ export class Group extends Emitter<GroupEvents> {
   #draft = "";
   #notices: readonly Notice[] = [];
   readonly #roster = new Roster();
+  readonly #rows: GroupRows;
   readonly #tentative = new TentativeMessages();
   readonly #store: Store | undefined;
   readonly #user: () => string | undefined;
@@ -136,6 +135,16 @@ export class Group extends Emitter<GroupEvents> {
         drop: (seqs) => (this.#unread.expire(this.entries, seqs), this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
       },
       random: options.random,
+    });
+    this.#rows = new GroupRows(bytes, this.#roster, options.allMembers, {
+      session: () => this.#need(),
+      info: ({ me, head }) => {
+        if (this.me !== undefined) this.#roster.member(this.me, me); // the member list of a large group may lack it
+        this.#settings.saw(me?.self);
+        if (head !== undefined) this.#sawHead(head);
+      },
+      membersChanged: () => this.emit("members", this.members),
+      cursorsChanged: () => this.emit("cursors", this.cursors),
     });
     this.#reading = new Reading(bytes, options.random);
     this.#requestQueue = new RequestQueue(bytes, options.random);
@@ -205,9 +214,13 @@ export class Group extends Emitter<GroupEvents> {
   get delivered(): ReadonlyMap<string, number> {
     return this.#roster.delivered;
   }
-  /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
+  /** Members by user id. Unless `hasAllMembers`, these are only some of them: use `findMembers`. */
   get members(): ReadonlyMap<string, Member> {
     return this.#roster.members;
+  }
+  /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+  get hasAllMembers(): boolean {
+    return this.members.size >= (this.memberCount ?? Infinity);
   }
   /** Number of members; undefined until the client knows it. */
   get memberCount(): number | undefined {
@@ -497,37 +510,48 @@ export class Group extends Emitter<GroupEvents> {
    * even if the client has to reconnect first.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
-    return ignorable(this.#markRead(seq));
+    return ignorable(this.#mark(seq, false));
   }
 
-  async #markRead(seq: number): Promise<void> {
-    if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
+  /**
+   * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
+   * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+   */
+  markSeen(seq: number = this.tip?.seq ?? 0): void {
+    void ignorable(this.#mark(seq, true));
+    this.#moveCursor(Math.min(seq, this.#timeline.tip));
+  }
+
+  /** @internal */
+  sendMark(): void {
+    this.#reading.sendNow();
+  }
+
+  async #mark(seq: number, canWait: boolean): Promise<void> {
+    const known = this.#roster.cursors.get(this.me ?? "")?.seq ?? 0;
+    if (seq === 0 || (known >= seq && (canWait || this.#reading.unconfirmed < known))) return;
     const history = this.#histories;
-    await this.#reading.upTo(seq);
+    await this.#reading.upTo(seq, canWait);
     this.#changed();
-    const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
     // The server may have replaced the history in the meantime.
-    if (me === undefined || entry === undefined || history !== this.#histories) return;
-    if (this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
+    if (history === this.#histories) this.#moveCursor(seq);
+  }
+
+  #moveCursor(seq: number): void {
+    const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
+    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
   }
 
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users: readonly string[] = []): Promise<ReadonlyMap<string, Cursor>> {
-    const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
-    const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
-    let moved = this.#roster.rows(answer.delivered).cursors;
-    for (const { user, cursor } of answer.cursors) {
-      moved = this.#roster.cursor(userIdText(user), cursor) || moved;
-    }
-    if (moved) this.emit("cursors", this.#roster.cursors);
+    await this.#rows.cursors(users);
     return this.#roster.cursors;
   }
 
   /** Reads the member list again, up to 2,000 members. */
   async refreshMembers(): Promise<ReadonlyMap<string, Member>> {
     await this.info();
-    await readMembers(this.#need(), this.#bytes, this.#roster);
-    this.emit("members", this.#roster.members);
+    await this.#rows.members();
     return this.#roster.members;
   }
 
@@ -550,15 +574,8 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /** Reads the name, kind, number of members and home region of the group. */
-  async info(): Promise<GroupInfo> {
-    const value = create(GetGroupSchema, { group: this.#bytes });
-    const info = await this.#need().request({ case: "getGroup", value }, "group");
-    this.#roster.group(info.value);
-    if (this.me !== undefined) this.#roster.member(this.me, info.me); // the member list of a large group may lack it
-    this.#settings.saw(info.me?.self);
-    if (info.head !== undefined) this.#sawHead(info.head);
-    this.emit("members", this.#roster.members);
-    return info;
+  info(): Promise<GroupInfo> {
+    return this.#rows.info();
   }
 
   /** @internal Takes over a message from an earlier visit. */
@@ -646,8 +663,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#knowsRead = true;
     this.emit("cursors", this.#roster.cursors);
     this.#outbox.kick();
-    // The timeline works without members and cursors, so errors are ignored here.
-    await Promise.all([this.refreshMembers().catch(() => {}), this.refreshCursors().catch(() => {})]);
+    await this.#rows.activated(undefined, [], this.#timeline.started);
     this.emit("cursors", this.#roster.cursors);
   }
 
@@ -712,6 +728,7 @@ export class Group extends Emitter<GroupEvents> {
   /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
   shut(why: FolkmootError): void {
     this.#stopped = why;
+    this.sendMark();
     this.detach();
     this.#reading.close(why);
     this.#requestQueue.close(why);

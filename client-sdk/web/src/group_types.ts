@@ -101,6 +101,7 @@ export interface TextEdit {
 export interface GroupOptions {
   /** Maximum number of entries in the timeline. */
   maxEntries?: number | undefined;
+  allMembers: boolean;
   random: () => number;
   store?: Store | undefined;
   own: Own;

@@ -71,6 +71,14 @@ export const FETCH_TRIES = 6;
 export const CHAIN_TRIES = 3;
 /** Members in memory. Applications page through the members of larger groups. */
 export const MEMBERS_MAX = 2_000;
+/** Up to this number of members, a client reads all of them and their cursors. */
+export const SMALL_GROUP = 200;
+/** Admins whose rows a client reads in a larger group. `findMembers` finds the others. */
+export const ADMINS_MAX = 50;
+/** Names and pictures from pushes that a client remembers. It forgets the oldest. */
+export const FACES_MAX = 10_000;
+/** Longest time for which a server can make a read mark wait. */
+export const MARK_PAUSE_MAX_MS = 60_000;
 /** An accepted message is sent again if its result does not arrive within this time. */
 export const ACCEPTED_ASK_MS = 30_000;
 /** Tentative messages of other users in a group. Further ones are ignored. */

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { GetMembersSchema, GetReadersSchema, GetReceiptsSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetReactorsSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { userIdText } from "./ids.ts";
-import { MEMBERS_MAX } from "./limits.ts";
+import { ADMINS_MAX, MEMBERS_MAX } from "./limits.ts";
 import { stateOf, type Member, type Roster } from "./roster.ts";
 import type { Session } from "./session.ts";
 
@@ -114,6 +114,12 @@ export async function readMembers(session: Session, group: Uint8Array, roster: R
     // The timeline may skip the entries in which members left while this client was offline.
     if (page.length === 0) return roster.gone(before, listed);
   }
+}
+
+/** Reads the rows of the first members with a role. */
+export async function readRole(session: Session, group: Uint8Array, role: number): Promise<Members["members"]> {
+  const value = create(GetMembersSchema, { group, order: MemberOrder.ROLE, role, limit: ADMINS_MAX });
+  return (await session.request({ case: "getMembers", value }, "members")).members;
 }
 
 export async function findMembers(session: Session, group: Uint8Array, wanted: MemberQuery): Promise<MemberPage> {

@@ -3,11 +3,12 @@ import { create } from "@bufbuild/protobuf";
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { toWire } from "./attachments.ts";
 import type { Card, Contact, Contacts } from "./contacts.ts";
+import { faceOf, type Face, type Faces } from "./faces.ts";
 import {
-  FindUserSchema, GetDetailsSchema, GetPeopleSchema, UpdateDetailsSchema,
+  FindUserSchema, GetDetailsSchema, GetPeopleSchema, UpdateDetailsSchema, type Person,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { SetCardSchema, UpdateContactSchema } from "./gen/folkmoot/v1/contacts_pb.ts";
-import { groupIdBytes, groupIdText, objectIdText, selfGroupBytes, userIdBytes, userIdText } from "./ids.ts";
+import { groupIdBytes, groupIdText, selfGroupBytes, userIdBytes, userIdText } from "./ids.ts";
 import { NAMED_PEOPLE } from "./limits.ts";
 import type { Media } from "./media.ts";
 import type { FileData } from "./platform/platform.ts";
@@ -54,17 +55,56 @@ export interface QuietTime {
   readonly zone: string;
 }
 
+function detailsOf(person: Person): Details {
+  const { status, data, hidesReceipts, disabled, kind, untilMs, quietTime: quiet } = person;
+  return {
+    ...faceOf(person), status, data: dataFromWire(data),
+    ...(hidesReceipts && { hidesReceipts }), ...(disabled && { disabled }), ...(kind !== "" && { kind }), ...(untilMs > 0n && { until: Number(untilMs) }),
+    ...(quiet && { quietTime: { from: quiet.fromMinute, to: quiet.toMinute, until: Number(quiet.untilMs), zone: quiet.zone } }),
+  };
+}
+
 export class People {
   /** The friends, requests and blocked users of this user. */
   readonly contacts: Contacts;
   readonly #session: () => Session;
   readonly #media: (group: string) => Media;
+  readonly #faces: Faces;
+  /** The latest session, which may have ended. */
+  #latest: Session | undefined;
+  #own: Details | undefined;
 
   /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
-  constructor(session: () => Session, contacts: Contacts, media: (group: string) => Media) {
+  constructor(session: () => Session, contacts: Contacts, faces: Faces, media: (group: string) => Media) {
     this.#session = session;
     this.#media = media;
+    this.#faces = faces;
     this.contacts = contacts;
+  }
+
+  /** The details of this user when the latest session began. Undefined if its server has not sent them: ask `details` then. */
+  get own(): Details | undefined {
+    return this.#own;
+  }
+
+  /** Whether the server of the current session sends faces. */
+  get hasFaces(): boolean {
+    return this.#latest?.alive === true && this.#latest.welcome.features.includes("faces");
+  }
+
+  /**
+   * The name and picture of a user, if a server has sent them along with messages of a group with more than 200 members.
+   * The client's event "faces" reports new and changed ones. Ask `details` for those that do not arrive.
+   */
+  face(user: string): Face | undefined {
+    return this.#faces.known.get(user);
+  }
+
+  /** @internal A session began. */
+  attach(session: Session): void {
+    const { me } = session.welcome;
+    this.#latest = session;
+    this.#own = me && detailsOf(me);
   }
 
   /**
@@ -89,14 +129,9 @@ export class People {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data, hidesReceipts, disabled, erased, kind, untilMs, quietTime: quiet } of people) {
-        all.set(userIdText(user), {
-          name, picture: picture.length === 0 ? undefined : objectIdText(picture), status, data: dataFromWire(data),
-          ...(hidesReceipts && { hidesReceipts }), ...(disabled && { disabled }), ...(kind !== "" && { kind }), ...(untilMs > 0n && { until: Number(untilMs) }),
-          ...(erased && { erased }),
-          ...(quiet && { quietTime: { from: quiet.fromMinute, to: quiet.toMinute, until: Number(quiet.untilMs), zone: quiet.zone } }),
-        });
-      }
+      for (const person of people) all.set(userIdText(person.user), detailsOf(person));
+      // A face may have changed while the client was offline.
+      this.#faces.take(people.filter(({ user }) => this.face(userIdText(user))));
     }
     return all;
   }

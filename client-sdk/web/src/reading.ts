@@ -1,11 +1,13 @@
 /**
  * Sends the read position of the user in one group until a server accepts it. It sends one request at a time, and only
- * the latest position. It repeats a request if the server is busy or the session ends.
+ * the latest position. It repeats a request if the server is busy or the session ends. In a large group, the server names a
+ * pause in which it would pass on no further position.
  */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { asError, type FolkmootError } from "./errors.ts";
-import { MarkReadSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { MarkReadSchema, type Marked, type Ok } from "./gen/folkmoot/v1/client_pb.ts";
+import { MARK_PAUSE_MAX_MS } from "./limits.ts";
 import type { Session } from "./session.ts";
 
 /** Settles when the server has accepted the latest position. */
@@ -28,7 +30,14 @@ export class Reading {
   #session: Session | undefined;
   #seq = 0;
   #pending: Pending | undefined;
-  #running = false;
+  /** The position of the latest request, until it has ended; otherwise 0. */
+  #sent = 0;
+  #attempt = 0;
+  #pause: ReturnType<typeof setTimeout> | undefined;
+  /** The pending position does not wait for the pause. */
+  #isUrgent = false;
+  /** The position that the user is shown although no server has accepted it; otherwise 0. */
+  unconfirmed = 0;
   #closed: FolkmootError | undefined;
 
   /** `Group` makes it. */
@@ -38,16 +47,25 @@ export class Reading {
   }
 
   /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
-  async upTo(seq: number): Promise<void> {
+  async upTo(seq: number, canWait: boolean): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
     this.#seq = this.#pending === undefined ? seq : Math.max(this.#seq, seq);
     const { done } = (this.#pending ??= pending());
+    if (canWait) this.unconfirmed = this.#seq;
+    else this.#isUrgent = true;
     this.#kick();
     await done;
   }
 
+  /** Sends the position that waits before this call returns, also beside an open request. */
+  sendNow(): void {
+    this.#isUrgent = this.#pending !== undefined;
+    this.#kick(true);
+  }
+
   /** Resolves when the position that waits is accepted or refused. */
   async flush(): Promise<void> {
+    this.sendNow();
     await this.#pending?.done.catch(() => {});
   }
 
@@ -59,10 +77,12 @@ export class Reading {
 
   detach(): void {
     this.#session = undefined;
+    this.#pauseFor(0);
   }
 
   /** Gives up the position that waits: in another history, its seq names another entry. */
   discard(): void {
+    this.unconfirmed = 0;
     this.#settle();
   }
 
@@ -75,40 +95,44 @@ export class Reading {
   #settle(error?: FolkmootError): void {
     const settled = this.#pending;
     this.#pending = undefined;
+    this.#isUrgent = false;
     if (error === undefined) settled?.resolve();
     else settled?.reject(error);
   }
 
-  #kick(): void {
-    if (!this.#running) void this.#run();
+  #pauseFor(ms: number): void {
+    clearTimeout(this.#pause);
+    this.#pause = ms > 0 ? setTimeout(() => this.#pauseFor(0), Math.min(ms, MARK_PAUSE_MAX_MS)) : undefined;
+    this.#kick();
   }
 
-  async #run(): Promise<void> {
-    this.#running = true;
-    let attempt = 0;
+  #kick(isAtOnce = false): void {
+    const session = this.#session;
+    // Without a session, the next one continues.
+    if (this.#pending === undefined || !session?.alive || this.#sent === this.#seq) return;
+    const waits = this.#sent > 0 || (this.#pause !== undefined && !this.#isUrgent);
+    if (isAtOnce || !waits) void this.#send(session, (this.#sent = this.#seq));
+  }
+
+  async #send(session: Session, seq: number): Promise<void> {
+    let pauseMs = 0;
     try {
-      while (this.#pending !== undefined) {
-        const [session, seq] = [this.#session, this.#seq];
-        if (session === undefined) return; // the next session continues
-        try {
-          const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
-          await session.request({ case: "markRead", value }, "ok");
-          attempt = 0;
-          if (this.#seq === seq) this.#settle();
-        } catch (thrown) {
-          const error = asError(thrown);
-          if (!session.alive) {
-            if (this.#session === session) return; // the next session continues
-          } else if (error.temporary) {
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
-          } else {
-            this.#settle(error);
-          }
-        }
+      const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
+      const answer = (await session.request({ case: "markRead", value }, "ok")) as Ok | Marked;
+      if ("pauseMs" in answer && this.#session === session) pauseMs = answer.pauseMs;
+      this.#attempt = 0;
+      if (this.unconfirmed <= seq) this.unconfirmed = 0;
+      if (this.#seq === seq) this.#settle();
+    } catch (thrown) {
+      const error = asError(thrown);
+      if (session.alive && error.temporary) {
+        const wait = Math.max(error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
+        await new Promise((resolve) => setTimeout(resolve, wait));
+      } else if (session.alive) {
+        this.#settle(error);
       }
-    } finally {
-      this.#running = false;
     }
+    if (this.#sent === seq) this.#sent = 0;
+    this.#pauseFor(pauseMs);
   }
 }

@@ -52,9 +52,12 @@ export function closeError(close: number, text: string): FolkmootError {
   return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
 }
 
+/** Programs that send MarkRead themselves expect `ok`, also in a session with the feature "mark_pauses". */
+const isReply = (name: ReplyCase | undefined, expect: ReplyCase): boolean => name === expect || (name === "marked" && expect === "ok");
+
 /** Throws if the server has answered with something else. */
 export function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K> {
-  if (body.case !== expect) throw protocolError(`it answered with ${body.case} instead of ${expect}`);
+  if (!isReply(body.case, expect)) throw protocolError(`it answered with ${body.case} instead of ${expect}`);
   return body.value as Reply<K>;
 }
 
@@ -352,7 +355,7 @@ export class Session {
     clearTimeout(open.timer);
     if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
     else if (open.expect === undefined) open.resolve(body);
-    else if (body.case === open.expect) open.resolve(body.value);
+    else if (isReply(body.case, open.expect)) open.resolve(body.value);
     else open.reject(protocolError(`it answered with ${body.case ?? "nothing"} instead of ${open.expect}`));
   }
 

@@ -23,6 +23,8 @@ type Note =
   /** The leading tab has no session any more. */
   | { readonly kind: "offline" };
 
+const OK: PushBody = { case: "ok", value: { $typeName: "folkmoot.v1.Ok" } };
+
 export interface TabsHooks {
   /** The session of this tab's client. */
   session(): Session | undefined;
@@ -39,8 +41,8 @@ export class Tabs {
   readonly Socket: SocketConstructor;
   readonly #channel: BroadcastChannel;
   readonly #hooks: TabsHooks;
-  /** The groups of the other tabs. */
-  readonly #others = new Map<string, Set<string>>();
+  /** The other tabs, with their groups and the features of their Hello. */
+  readonly #others = new Map<string, { readonly groups: Set<string>; features?: readonly string[] }>();
   /** The other tabs that are in use, each with the timer that ends this if the tab falls silent. */
   readonly #inUse = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #sockets = new Map<string, TabSocket>();
@@ -73,7 +75,7 @@ export class Tabs {
 
   /** Returns whether another tab uses the group through this one. */
   uses(group: string): boolean {
-    return [...this.#others.values()].some((groups) => groups.has(group));
+    return [...this.#others.values()].some(({ groups }) => groups.has(group));
   }
 
   /** Whether the user is using another tab that shares this tab's session. */
@@ -150,7 +152,7 @@ export class Tabs {
     switch (note.kind) {
       case "open":
         if (this.#hooks.session() === undefined) return this.#tell({ kind: "wait", tab: note.tab });
-        this.#others.set(note.tab, new Set());
+        this.#others.set(note.tab, { groups: new Set() });
         return this.#tell({ kind: "opened", tab: note.tab });
       case "close":
         return this.#gone(note.tab);
@@ -161,7 +163,7 @@ export class Tabs {
 
   /** Deactivates the groups that only this tab used. */
   #gone(tab: string): void {
-    const groups = [...(this.#others.get(tab) ?? [])];
+    const groups = [...(this.#others.get(tab)?.groups ?? [])];
     this.#others.delete(tab);
     this.#setAway(tab, true);
     this.#deactivate(groups);
@@ -175,20 +177,22 @@ export class Tabs {
   /** Answers a request of another tab. */
   async #serve(tab: string, { id, request }: ClientFrame): Promise<void> {
     const session = this.#hooks.session();
-    const groups = this.#others.get(tab);
-    if (session === undefined || groups === undefined) return this.#tell({ kind: "close", tab });
+    const other = this.#others.get(tab);
+    if (session === undefined || other === undefined) return this.#tell({ kind: "close", tab });
+    const { groups } = other;
     try {
       switch (request.case) {
         case undefined:
           return;
         case "hello": {
+          other.features = request.value.features;
           this.#setAway(tab, request.value.away);
           // The other tab sets its clock by the stamp, and this session's latest one may be from before a sleep.
           const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
           // The other tab activates its groups itself, and stays with this session's node.
           const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
-          delete welcome.changed;
-          delete welcome.edges;
+          // These are as old as this session, so the other tab asks for them.
+          for (const field of ["changed", "edges", "own", "contacts", "me"] as const) delete welcome[field];
           return this.#answer(tab, id, { case: "welcome", value: welcome });
         }
         case "goodbye":
@@ -197,18 +201,20 @@ export class Tabs {
           const gone = request.value.groups.map(groupIdText);
           gone.forEach((group) => groups.delete(group));
           this.#deactivate(gone);
-          return this.#answer(tab, id, { case: "ok", value: { $typeName: "folkmoot.v1.Ok" } });
+          return this.#answer(tab, id, OK);
         }
         case "setAway":
           this.#setAway(tab, request.value.away);
-          return this.#answer(tab, id, { case: "ok", value: { $typeName: "folkmoot.v1.Ok" } });
+          return this.#answer(tab, id, OK);
         case "ping":
           if (this.#inUse.has(tab)) this.#setAway(tab, false);
           break;
         case "activate":
           for (const { group } of request.value.groups) groups.add(groupIdText(group));
       }
-      this.#answer(tab, id, await session.forward(request));
+      const reply = await session.forward(request);
+      // A tab that was opened before an update runs an older client.
+      this.#answer(tab, id, reply.case === "marked" && !other.features?.includes("mark_pauses") ? OK : reply);
     } catch (thrown) {
       const { code, name, message, temporary, retryAfterMs } = asError(thrown);
       const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });

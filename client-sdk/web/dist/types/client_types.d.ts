@@ -3,6 +3,7 @@ import type { Carrier } from "./carriers.js";
 import type { ClusterName } from "./edges.js";
 import type { EncryptionModule, KeyStorage } from "./encryption/types.js";
 import type { FolkmootError } from "./errors.js";
+import type { Face } from "./faces.js";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import type { Notes } from "./gen/folkmoot/v1/notes_pb.js";
 import type { Positions } from "./incoming/types.js";
@@ -49,6 +50,11 @@ export interface ConnectOptions {
      * no push notifications back, and gets neither bumps nor presence. It shares no session with tabs.
      */
     visit?: boolean;
+    /**
+     * With false, a group of more than 200 members does not download its members: `group.members` has this user, the admins,
+     * and those who have joined or changed lately. Default: true.
+     */
+    allMembers?: boolean;
     /** Name and version of the application. Nodes write it to their logs. */
     client?: string;
     /** Maximum number of entries in each timeline. Default: 5,000. */
@@ -99,6 +105,8 @@ export type ClientEvents = {
         readonly group: string;
         readonly time: number;
     };
+    /** The faces that are new or have changed, by user id: see `people.face`. */
+    faces: ReadonlyMap<string, Face>;
     /** Notes of an open group have changed. `Notebook` listens to this. */
     notes: Notes;
     /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */

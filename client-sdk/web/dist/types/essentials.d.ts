@@ -14,6 +14,7 @@ export type { Conversation, Conversations, ConversationsEvents, LastLine } from 
 export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, } from "./encryption/types.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
+export type { Face } from "./faces.js";
 export { Group } from "./group.js";
 export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.js";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.js";

@@ -1,9 +1,10 @@
+/** One group: its timeline, outgoing messages, read cursors and members. */
 import { type AppData } from "./app_data.js";
 import { Bots, type SlashCommand } from "./bots.js";
 import { Emitter } from "./emitter.js";
 import type { Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
-import { type GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
+import type { GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
@@ -61,8 +62,10 @@ export declare class Group extends Emitter<GroupEvents> {
     get cursors(): ReadonlyMap<string, Cursor>;
     /** The last message that has reached a device of each user, in groups of up to 20. `cursors` can be further. */
     get delivered(): ReadonlyMap<string, number>;
-    /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
+    /** Members by user id. Unless `hasAllMembers`, these are only some of them: use `findMembers`. */
     get members(): ReadonlyMap<string, Member>;
+    /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+    get hasAllMembers(): boolean;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
     /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
@@ -187,6 +190,11 @@ export declare class Group extends Emitter<GroupEvents> {
      * even if the client has to reconnect first.
      */
     markRead(seq?: number): Promise<void>;
+    /**
+     * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
+     * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+     */
+    markSeen(seq?: number): void;
     /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
     refreshCursors(users?: readonly string[]): Promise<ReadonlyMap<string, Cursor>>;
     /** Reads the member list again, up to 2,000 members. */

@@ -1,3 +1,4 @@
+import { type Members } from "./gen/folkmoot/v1/client_pb.js";
 import { type Member, type Roster } from "./roster.js";
 import type { Session } from "./session.js";
 /** Selects members by nick or by role. */
@@ -68,6 +69,8 @@ export interface ReactorPage {
 }
 /** Reads up to MEMBERS_MAX members into the roster. */
 export declare function readMembers(session: Session, group: Uint8Array, roster: Roster): Promise<void>;
+/** Reads the rows of the first members with a role. */
+export declare function readRole(session: Session, group: Uint8Array, role: number): Promise<Members["members"]>;
 export declare function findMembers(session: Session, group: Uint8Array, wanted: MemberQuery): Promise<MemberPage>;
 export declare function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts>;
 export declare function findReaders(session: Session, group: Uint8Array, seq: number, wanted: ReaderQuery): Promise<ReaderPage>;

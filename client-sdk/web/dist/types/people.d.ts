@@ -1,5 +1,6 @@
 import { type AppData } from "./app_data.js";
 import type { Card, Contact, Contacts } from "./contacts.js";
+import { type Face, type Faces } from "./faces.js";
 import type { Media } from "./media.js";
 import type { FileData } from "./platform/platform.js";
 import type { Session } from "./session.js";
@@ -46,7 +47,16 @@ export declare class People {
     /** The friends, requests and blocked users of this user. */
     readonly contacts: Contacts;
     /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
-    constructor(session: () => Session, contacts: Contacts, media: (group: string) => Media);
+    constructor(session: () => Session, contacts: Contacts, faces: Faces, media: (group: string) => Media);
+    /** The details of this user when the latest session began. Undefined if its server has not sent them: ask `details` then. */
+    get own(): Details | undefined;
+    /** Whether the server of the current session sends faces. */
+    get hasFaces(): boolean;
+    /**
+     * The name and picture of a user, if a server has sent them along with messages of a group with more than 200 members.
+     * The client's event "faces" reports new and changed ones. Ask `details` for those that do not arrive.
+     */
+    face(user: string): Face | undefined;
     /**
      * Reads the names of users, by user id. Users without a name have an empty one. Users whose names the server cannot
      * read now are missing.

@@ -74,10 +74,14 @@ function onAway(report: (isAway: boolean) => void): () => void {
   };
   const names = [...INPUT_EVENTS, "visibilitychange"];
   for (const name of names) page.addEventListener(name, noteInput, { capture: true, passive: true });
+  // Some browsers close a page without hiding it first.
+  const leave = (): void => report(true);
+  page.defaultView?.addEventListener("pagehide", leave);
   const timer = setInterval(check, AWAY_CHECK_MS);
   check();
   return () => {
     clearInterval(timer);
+    page.defaultView?.removeEventListener("pagehide", leave);
     for (const name of names) page.removeEventListener(name, noteInput, { capture: true });
   };
 }

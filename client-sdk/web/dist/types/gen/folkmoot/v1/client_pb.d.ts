@@ -905,6 +905,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "call";
     } | {
         /**
+         * answers MarkRead instead of Ok, with the feature "mark_pauses"
+         *
+         * @generated from field: folkmoot.v1.Marked marked = 82;
+         */
+        value: Marked;
+        case: "marked";
+    } | {
+        /**
          * With the feature "deflate": the ServerFrame of a large answer, compressed in the format of
          * zlib (RFC 1950). Inflated, it has at most `Welcome.max_frame` bytes and another body.
          *
@@ -1035,6 +1043,16 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         value: KeysChanged;
         case: "keysChanged";
     } | {
+        /**
+         * With the feature "faces": `user`, `name`, `picture` and `erased` of people. They come with the
+         * new entries and the pages of a group with more than 200 members, for their senders, and when
+         * those of a member of an active group change. A client asks for those that do not arrive.
+         *
+         * @generated from field: folkmoot.v1.People faces = 83;
+         */
+        value: People;
+        case: "faces";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -1134,6 +1152,20 @@ export type Hello = Message<"folkmoot.v1.Hello"> & {
      * @generated from field: bool visit = 10;
      */
     visit: boolean;
+    /**
+     * These three ask for the fields of the same names in Welcome.
+     *
+     * @generated from field: folkmoot.v1.GetOwn own = 11;
+     */
+    own?: GetOwn;
+    /**
+     * @generated from field: folkmoot.v1.GetContacts contacts = 12;
+     */
+    contacts?: GetContacts;
+    /**
+     * @generated from field: bool me = 13;
+     */
+    me: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Hello.
@@ -1160,12 +1192,98 @@ export type Resume = Message<"folkmoot.v1.Resume"> & {
      * @generated from field: bytes chain = 3;
      */
     chain: Uint8Array;
+    /**
+     * counts for the first 4 groups of a request that have it
+     *
+     * @generated from field: folkmoot.v1.GetOpening opening = 4;
+     */
+    opening?: GetOpening;
 };
 /**
  * Describes the message folkmoot.v1.Resume.
  * Use `create(ResumeSchema)` to create a new message.
  */
 export declare const ResumeSchema: GenMessage<Resume>;
+/**
+ * @generated from message folkmoot.v1.GetOpening
+ */
+export type GetOpening = Message<"folkmoot.v1.GetOpening"> & {
+    /**
+     * GroupProfile.version of the profile that the client has
+     *
+     * @generated from field: bytes profile_version = 1;
+     */
+    profileVersion: Uint8Array;
+    /**
+     * the number of newest entries whose responses it wants, at most 1,000
+     *
+     * @generated from field: uint32 responses = 2;
+     */
+    responses: number;
+    /**
+     * it wants its mentions and threads in this group
+     *
+     * @generated from field: bool inbox = 3;
+     */
+    inbox: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.GetOpening.
+ * Use `create(GetOpeningSchema)` to create a new message.
+ */
+export declare const GetOpeningSchema: GenMessage<GetOpening>;
+/**
+ * What a client needs to show a group, read after the activation. A push that follows can be older.
+ *
+ * @generated from message folkmoot.v1.Opening
+ */
+export type Opening = Message<"folkmoot.v1.Opening"> & {
+    /**
+     * @generated from field: folkmoot.v1.GroupInfo info = 1;
+     */
+    info?: GroupInfo;
+    /**
+     * missing: the client has this version
+     *
+     * @generated from field: folkmoot.v1.GroupProfile profile = 2;
+     */
+    profile?: GroupProfile;
+    /**
+     * The owner and up to 50 admins. Only in groups with more than 200 members.
+     *
+     * @generated from field: repeated folkmoot.v1.Member admins = 3;
+     */
+    admins: Member[];
+    /**
+     * as for GetResponses from `responses_from` to the seq of `info.head`
+     *
+     * @generated from field: folkmoot.v1.Responses responses = 4;
+     */
+    responses?: Responses;
+    /**
+     * 0: the client has not asked, or has to ask itself
+     *
+     * @generated from field: uint64 responses_from = 5;
+     */
+    responsesFrom: bigint;
+    /**
+     * as for GetInbox with this group
+     *
+     * @generated from field: folkmoot.v1.Inbox inbox = 6;
+     */
+    inbox?: Inbox;
+    /**
+     * false: GetScheduled would find no message
+     *
+     * @generated from field: bool has_scheduled = 7;
+     */
+    hasScheduled: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.Opening.
+ * Use `create(OpeningSchema)` to create a new message.
+ */
+export declare const OpeningSchema: GenMessage<Opening>;
 /**
  * @generated from message folkmoot.v1.Welcome
  */
@@ -1246,6 +1364,21 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: bool calls = 190;
      */
     calls: boolean;
+    /**
+     * The answers to GetOwn, to GetContacts, and to GetDetails for this user, if Hello asks for them.
+     * Missing: the edge could not read one at once, and the client sends that request.
+     *
+     * @generated from field: folkmoot.v1.OwnStates own = 13;
+     */
+    own?: OwnStates;
+    /**
+     * @generated from field: folkmoot.v1.Contacts contacts = 14;
+     */
+    contacts?: Contacts;
+    /**
+     * @generated from field: folkmoot.v1.Person me = 15;
+     */
+    me?: Person;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.
@@ -1636,6 +1769,12 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      * @generated from field: uint64 keep_ms = 110;
      */
     keepMs: bigint;
+    /**
+     * missing: the client sends the single requests
+     *
+     * @generated from field: folkmoot.v1.Opening opening = 8;
+     */
+    opening?: Opening;
 };
 /**
  * Describes the message folkmoot.v1.Activated.
@@ -1734,6 +1873,23 @@ export type MarkRead = Message<"folkmoot.v1.MarkRead"> & {
  * Use `create(MarkReadSchema)` to create a new message.
  */
 export declare const MarkReadSchema: GenMessage<MarkRead>;
+/**
+ * The edge would pass no further mark of this group on for this time, so the client can keep it until
+ * then. It sends a waiting mark before SetAway, Deactivate and Goodbye.
+ *
+ * @generated from message folkmoot.v1.Marked
+ */
+export type Marked = Message<"folkmoot.v1.Marked"> & {
+    /**
+     * @generated from field: uint32 pause_ms = 1;
+     */
+    pauseMs: number;
+};
+/**
+ * Describes the message folkmoot.v1.Marked.
+ * Use `create(MarkedSchema)` to create a new message.
+ */
+export declare const MarkedSchema: GenMessage<Marked>;
 /**
  * @generated from message folkmoot.v1.GetCursors
  */

@@ -1,0 +1,46 @@
+/** The names and pictures that a server has sent along with messages. */
+import type { Person } from "./gen/folkmoot/v1/client_pb.ts";
+import { objectIdText, userIdText } from "./ids.ts";
+import { FACES_MAX } from "./limits.ts";
+
+/** What a message shows of its sender. */
+export interface Face {
+  readonly name: string;
+  /** Id of the user's picture, for `pictureUrl`. */
+  readonly picture: string | undefined;
+  /** Set if the account was deleted. It has no name then. */
+  readonly erased?: true;
+}
+
+export const faceOf = ({ name, picture, erased }: Person): Face => ({
+  name,
+  picture: picture.length === 0 ? undefined : objectIdText(picture),
+  ...(erased && { erased }),
+});
+
+export class Faces {
+  /** By user id. The one that has arrived last is at the end. */
+  readonly known: Map<string, Face> = new Map();
+  readonly #changed: (faces: ReadonlyMap<string, Face>) => void;
+
+  constructor(changed: (faces: ReadonlyMap<string, Face>) => void) {
+    this.#changed = changed;
+  }
+
+  take(people: readonly Person[]): void {
+    const changed = new Map<string, Face>();
+    for (const person of people) {
+      const [user, face] = [userIdText(person.user), faceOf(person)];
+      const before = this.known.get(user);
+      const isSame = before?.name === face.name && before.picture === face.picture && before.erased === face.erased;
+      if (!isSame) changed.set(user, face);
+      this.known.delete(user);
+      this.known.set(user, isSame ? before : face);
+    }
+    for (const oldest of this.known.keys()) {
+      if (this.known.size <= FACES_MAX) break;
+      this.known.delete(oldest);
+    }
+    if (changed.size > 0) this.#changed(changed);
+  }
+}

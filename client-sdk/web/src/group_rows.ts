@@ -1,0 +1,79 @@
+/** Reads the rows of a group that its log does not contain: its own one, those of its members, and their cursors. */
+import { create } from "@bufbuild/protobuf";
+import { GetCursorsSchema, GetGroupSchema, type GroupInfo, type Member } from "./gen/folkmoot/v1/client_pb.ts";
+import { Role } from "./gen/folkmoot/v1/entry_pb.ts";
+import { userIdBytes, userIdText } from "./ids.ts";
+import { SMALL_GROUP } from "./limits.ts";
+import { readMembers, readRole } from "./members.ts";
+import type { Roster } from "./roster.ts";
+import type { Session } from "./session.ts";
+
+export interface RowsHooks {
+  /** Throws while the client is disconnected. */
+  session(): Session;
+  info(info: GroupInfo): void;
+  membersChanged(): void;
+  cursorsChanged(): void;
+}
+
+export class GroupRows {
+  readonly #group: Uint8Array;
+  readonly #roster: Roster;
+  readonly #wantsAllMembers: boolean;
+  readonly #hooks: RowsHooks;
+
+  /** `Group` makes it. */
+  constructor(group: Uint8Array, roster: Roster, wantsAllMembers: boolean, hooks: RowsHooks) {
+    this.#group = group;
+    this.#roster = roster;
+    this.#wantsAllMembers = wantsAllMembers;
+    this.#hooks = hooks;
+  }
+
+  /**
+   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
+   * left. The timeline works without members and cursors, so errors are ignored.
+   */
+  async activated(info: GroupInfo | undefined, admins: readonly Member[], hasAllEntries: boolean): Promise<void> {
+    const roster = this.#roster;
+    const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= Role.ADMIN));
+    if (info === undefined) await this.info().catch(() => {});
+    else this.#take(info);
+    if (roster.count === undefined) return;
+    const isSmall = roster.count <= SMALL_GROUP;
+    const readAdmins = async (): Promise<void> => {
+      const byRole = (role: Role) => readRole(this.#hooks.session(), this.#group, role);
+      const rows = info ? admins : (await Promise.all([Role.OWNER, Role.ADMIN].map(byRole))).flat();
+      for (const { user, value } of rows) roster.member(userIdText(user), value);
+      roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
+      this.#hooks.membersChanged();
+    };
+    await Promise.allSettled([isSmall || this.#wantsAllMembers ? this.members() : readAdmins(), isSmall && this.cursors([])]);
+  }
+
+  async info(): Promise<GroupInfo> {
+    const value = create(GetGroupSchema, { group: this.#group });
+    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
+    this.#take(info);
+    return info;
+  }
+
+  async members(): Promise<void> {
+    await readMembers(this.#hooks.session(), this.#group, this.#roster);
+    this.#hooks.membersChanged();
+  }
+
+  async cursors(users: readonly string[]): Promise<void> {
+    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
+    let moved = this.#roster.rows(answer.delivered).cursors;
+    for (const { user, cursor } of answer.cursors) moved = this.#roster.cursor(userIdText(user), cursor) || moved;
+    if (moved) this.#hooks.cursorsChanged();
+  }
+
+  #take(info: GroupInfo): void {
+    this.#roster.group(info.value);
+    this.#hooks.info(info);
+    this.#hooks.membersChanged();
+  }
+}
