@@ -14,9 +14,9 @@ use std::pin::pin;
 use std::sync::{Arc, OnceLock, Weak};
 
 use folkmoot_gossip::{Gossip, Member};
-use folkmoot_ports::EdgePort;
 use folkmoot_ports::events::Consumers;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::{ClusterPort, EdgePort};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{ExpiryCheck, MetaCommand, NodeStatus};
 use parking_lot::Mutex;
@@ -29,6 +29,7 @@ use tokio_util::task::TaskTracker;
 use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, StartError, StatusSource};
+use crate::face_changes;
 use crate::health::clock_sync::{ClockSync, ClockWatcher};
 use crate::health::lease_renewal::LeaseRenewal;
 use crate::health::log_scrubber::LogScrubber;
@@ -119,6 +120,7 @@ impl Cluster {
         let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
         let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
         self.serve_left_groups();
+        face_changes::serve(&self.questions, Weak::clone(&edge_port));
         let publish = self
             .reconciler
             .resubscriber
@@ -219,6 +221,14 @@ impl Cluster {
             .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
         let meetings = Arc::clone(&self.cluster_port.meetings);
         self.tasks.spawn(meetings.run(self.stop.clone()));
+        let faces = Arc::clone(&self.cluster_port.face_changes).run(
+            Arc::clone(&self.cluster_port) as Arc<dyn ClusterPort>,
+            Arc::clone(&self.peers),
+            Arc::clone(&self.view),
+            Weak::clone(edge_port),
+        );
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(faces));
         let copies = held_copies::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
         self.tasks
             .spawn(self.stop.clone().run_until_cancelled_owned(copies));

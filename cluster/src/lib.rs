@@ -4,6 +4,7 @@ mod cluster;
 pub mod cluster_port;
 pub mod deps;
 pub mod environment;
+mod face_changes;
 pub mod follow;
 pub mod health;
 pub mod join;

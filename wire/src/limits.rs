@@ -3,6 +3,7 @@
 
 pub mod calls;
 pub mod erasure;
+pub mod faces;
 pub mod keys;
 pub mod packs;
 pub mod search;

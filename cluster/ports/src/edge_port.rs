@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
 use crate::MediaService;
 use crate::calls::CallService;
 use crate::moderation::ModerationService;
+use crate::people::faces::FaceChange;
 
 /// Sessions of clients that are open now.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -40,6 +41,9 @@ pub trait EdgePort: Send + Sync + 'static {
 
     /// Shows the presence of users, as the leader of their shard reported it.
     fn presence(&self, states: &States);
+
+    /// Shows the new name or picture of a user in the groups of this user.
+    fn face_changed(&self, change: &FaceChange);
 
     /// Takes the round trips that clients of another node measured.
     fn network_medians(&self, told: &NetworkMedians);

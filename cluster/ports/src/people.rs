@@ -1,5 +1,7 @@
 //! The one way to name a person: in commands, in both APIs and in imports. A search creates nobody.
 
+pub mod faces;
+
 use std::collections::BTreeSet;
 
 use folkmoot_replication::meta;

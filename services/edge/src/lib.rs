@@ -18,18 +18,18 @@
 //! - `overload`: admission, quotas and memory budgets
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
-//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `member_pages`, `page_tokens`, `stats`, `timings`,
-//!   `withheld`: small modules that the others share
+//! - [`auth`], `directory`, `faces`, `frames`, `group_subscriptions`, `member_pages`,
+//!   `page_tokens`, `stats`, `timings`, `withheld`: small modules that the others share
 
 pub mod auth;
 mod calls;
 mod connection;
 mod directory;
+mod faces;
 mod fanout;
 mod frames;
 mod group_subscriptions;
 mod member_pages;
-mod names;
 mod options;
 pub mod outbound;
 mod overload;
@@ -53,6 +53,7 @@ use std::time::Duration;
 use folkmoot_ports::access::{Credential, SessionClaim, judge};
 use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
+use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
@@ -97,6 +98,7 @@ impl Edge {
         let fanout::FanoutWork {
             deadlines,
             mut ended,
+            face_reads,
             turns,
         } = work;
         edge.run(outbound::turns::wake_in_turns(turns));
@@ -105,6 +107,8 @@ impl Edge {
         }
         let windows = Arc::clone(&core);
         edge.run(async move { windows.fanout.close_windows(deadlines).await });
+        let reader = Arc::clone(&core);
+        edge.run(async move { reader.fanout.read_faces(face_reads).await });
         let notifier = Arc::clone(&core);
         edge.run(async move {
             loop {
@@ -115,6 +119,7 @@ impl Edge {
                 notifier.end_disabled();
                 notifier.send_due_marks(Instant::now());
                 notifier.notify_unread(Instant::now());
+                notifier.fanout.push_changed_faces();
             }
         });
         let lookups = Arc::clone(&core);
@@ -331,6 +336,10 @@ impl EdgePort for Edge {
 
     fn presence(&self, states: &States) {
         self.core.presence_pushed(states);
+    }
+
+    fn face_changed(&self, change: &FaceChange) {
+        self.core.fanout.face_changed(change);
     }
 
     fn network_medians(&self, told: &NetworkMedians) {

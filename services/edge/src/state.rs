@@ -20,10 +20,10 @@ use tokio_util::sync::CancellationToken;
 
 use crate::auth::Auth;
 use crate::directory::Directory;
+use crate::faces::Faces;
 use crate::fanout::{Fanout, FanoutWork, Lookups};
 use crate::group_subscriptions::GroupSubscriptions;
 use crate::member_pages::MemberPages;
-use crate::names::Names;
 use crate::options::EdgeOptions;
 use crate::outbound::recipient::{Recipient, SessionId};
 use crate::overload::admission::{Admission, WaiterLimit};
@@ -54,7 +54,7 @@ pub(crate) struct Core {
     pub(crate) find_users: AtomicBool,
     pub(crate) link_previews: AtomicBool,
     pub(crate) report_quota: ReportQuota,
-    pub(crate) names: Names,
+    pub(crate) faces: Arc<Faces>,
     pub(crate) directory: Directory,
     pub(crate) member_pages: MemberPages,
     pub(crate) history_budget: HistoryBudget,
@@ -107,10 +107,12 @@ impl Core {
     ) -> (Arc<Self>, FanoutWork) {
         let presence = Arc::new(Presence::new());
         let timings = Arc::new(Timings::new(Arc::clone(&cluster_port)));
+        let faces = Arc::new(Faces::new(Arc::clone(&cluster_port)));
         let (fanout, work) = Fanout::new(
             Arc::clone(&cluster_port),
             options.window,
             Arc::clone(&presence),
+            Arc::clone(&faces),
             Arc::clone(&timings),
         );
         let ledger = options.ledger.clone().unwrap_or_else(|| {
@@ -131,7 +133,7 @@ impl Core {
             find_users: options.find_users.into(),
             link_previews: options.link_previews.into(),
             report_quota: ReportQuota::default(),
-            names: Names::default(),
+            faces,
             directory: Directory::default(),
             member_pages: MemberPages::default(),
             options,

@@ -13,6 +13,7 @@ mod deflate;
 mod delivery;
 mod edges;
 mod encrypted;
+mod faces;
 mod fixtures;
 mod group_lists;
 mod group_streams;

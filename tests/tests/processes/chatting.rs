@@ -6,11 +6,16 @@ use bytes::Bytes;
 use folkmoot_client::{
     Card, Carrier, Client, ClientError, Code, NewPoll, Poll, Post, SendOptions, SqliteStore, View,
 };
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Hello, Resume};
+use folkmoot_wire::{GroupId, version};
 use tokio::time::{sleep, timeout};
 
 use super::node::{Cluster, Node};
 use super::offline::without_a_connection;
 use super::people::{connect, make_group, runtime};
+use super::raw::Raw;
 use super::sdk::{builder, open_group};
 use super::tentative::PATIENCE;
 
@@ -203,6 +208,37 @@ fn people_find_each_other_react_and_vote() {
     });
 }
 
+/// Bob has the group open at `other`, a node in another region than that of Ann.
+async fn a_new_name_reaches_an_open_group(ann: &Client, other: &Node, group: GroupId) {
+    let mut bob = Raw::connect(other, Carrier::Quic).await;
+    let hello = Hello {
+        version_min: 1,
+        version_max: 1,
+        token: other.at.token("bob"),
+        device: 2,
+        features: vec![version::FACES.into()],
+        active: vec![Resume {
+            group: group.to_bytes(),
+            ..Resume::default()
+        }],
+        ..Hello::default()
+    };
+    bob.ask(Request::Hello(hello)).await.expect("written");
+    assert!(matches!(bob.frame().await, Some(Body::Welcome(_))));
+    name(ann, "Ann").await;
+    name(ann, "Anna").await;
+    let pushed = async {
+        loop {
+            if let Body::Faces(faces) = bob.frame().await.expect("an open session")
+                && faces.people.iter().any(|face| face.name == "Anna")
+            {
+                break;
+            }
+        }
+    };
+    timeout(PATIENCE, pushed).await.expect("the new name");
+}
+
 #[test]
 fn reading_on_one_device_clears_the_badge_on_the_others() {
     let cluster = Cluster::start(&["eu", "us"], &[]);
@@ -227,5 +263,6 @@ fn reading_on_one_device_clears_the_badge_on_the_others() {
             assert!(told.is_ok(), "not {unread} unread: {:?}", list.list());
             laptop.group(id).mark_read(last).await.expect("a member");
         }
+        a_new_name_reaches_an_open_group(&ann, us, id).await;
     });
 }

@@ -13,6 +13,7 @@ use tokio::time::Instant;
 
 use super::head_subscription::HeadSubscription;
 use super::revocations::Revocations;
+use super::senders::Senders;
 use super::subscriber::{GroupInfo, Shared, Subscriber};
 use super::window::Window;
 use crate::frames::keys_changed;
@@ -134,6 +135,8 @@ pub(super) struct GroupState {
     /// joined without an entry, and in large groups the reactions to messages and the notes.
     delayed: BTreeMap<Bytes, Row>,
     window: Window,
+    /// Present from the first active session on that takes faces.
+    pub(super) senders: Option<Box<Senders>>,
     /// The last seq that was published here, or that is known to be readable.
     entries_to: u64,
 }
@@ -204,6 +207,10 @@ impl GroupState {
         let small = self.is_small();
         let gathered = self.window.open(now);
         gathered.add(&entries, &rows, head, small);
+        if !small && let Some(senders) = &mut self.senders {
+            senders.add(group, &entries);
+            self.window.hold(senders.is_waiting());
+        }
         if !revocations.is_empty() || self.window.is_due(now, options) {
             self.flush(group, now, options, &revocations, &mut effects);
         } else {
@@ -262,7 +269,7 @@ impl GroupState {
         effects
     }
 
-    fn is_small(&self) -> bool {
+    pub(super) fn is_small(&self) -> bool {
         self.members <= limits::SMALL_GROUP
     }
 
@@ -274,8 +281,35 @@ impl GroupState {
         now: Instant,
         options: &WindowOptions,
     ) -> PushEffects {
-        let mut effects = PushEffects::default();
         self.window.timer_fired();
+        self.flush_if_due(group, now, options)
+    }
+
+    /// The read of a sender's face has ended. A late face takes a window like an entry, so that
+    /// many of them share a frame.
+    pub(super) fn face_read(
+        &mut self,
+        group: GroupId,
+        user: UserId,
+        now: Instant,
+        options: &WindowOptions,
+    ) -> PushEffects {
+        if let Some(senders) = &mut self.senders {
+            if senders.read_ended(user) {
+                self.window.open(now);
+            }
+            self.window.hold(senders.is_waiting());
+        }
+        self.flush_if_due(group, now, options)
+    }
+
+    fn flush_if_due(
+        &mut self,
+        group: GroupId,
+        now: Instant,
+        options: &WindowOptions,
+    ) -> PushEffects {
+        let mut effects = PushEffects::default();
         if self.window.is_due(now, options) {
             self.flush(group, now, options, &Revocations::default(), &mut effects);
         } else {
@@ -337,11 +371,15 @@ impl GroupState {
         effects: &mut PushEffects,
     ) {
         let gathered = self.window.close(now, self.active.len(), options);
-        if gathered.is_empty() {
+        let faces = self.senders.as_deref_mut().and_then(Senders::take_faces);
+        if gathered.is_empty() && faces.is_none() {
             return;
         }
         let small = self.is_small();
-        let mut shared = Shared::default();
+        if faces.is_some() && !self.active.values().any(|one| one.recipient.faces) {
+            self.senders = None;
+        }
+        let mut shared = Shared::new(faces);
         let has_new_keys =
             group.is_encrypted() && gathered.rows.contains_key(&RowKey::GroupKeys.to_bytes());
         let new_keys = has_new_keys.then(|| keys_changed(&group));

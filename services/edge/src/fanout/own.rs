@@ -45,6 +45,7 @@ impl Fanout {
         // First, so that a disabled user learns the reason and not only the end of the session.
         for row in &changes.rows {
             if let Some(row::Value::Person(person)) = &row.value {
+                self.faces.update(user, person);
                 for recipient in self.sessions_of(&user) {
                     recipient.update(person, self.cluster_port.wall_ms());
                 }

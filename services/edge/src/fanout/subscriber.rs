@@ -21,6 +21,7 @@ use super::encode::{
 };
 use super::notes::notes_changed;
 use super::revocations::{MemberVersion, Revocation, Revocations};
+use super::senders::SenderFaces;
 use super::window::Gathered;
 use crate::frames::keys_changed;
 use crate::group_subscriptions::GroupSubscription;
@@ -112,6 +113,7 @@ impl Skipped {
 /// Frames that are encoded once for all sessions that get the same.
 #[derive(Default)]
 pub(super) struct Shared {
+    faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
     rows: Option<(Vec<Row>, Vec<Bytes>)>,
     reactions: Option<ChangedReactions>,
@@ -119,6 +121,21 @@ pub(super) struct Shared {
     profile: Option<Option<Bytes>>,
     /// The same for notes.
     notes: Option<Option<Bytes>>,
+}
+
+impl Shared {
+    pub(super) fn new(faces: Option<SenderFaces>) -> Self {
+        Self {
+            faces,
+            ..Self::default()
+        }
+    }
+
+    /// The faces for a session that may see the entries `from` to `to`.
+    fn faces_for(&self, recipient: &Recipient, from: u64, to: u64) -> Option<Bytes> {
+        let faces = self.faces.as_ref().filter(|_| recipient.faces)?;
+        faces.frame_for(from, to)
+    }
 }
 
 impl Subscriber {
@@ -266,7 +283,8 @@ impl Subscriber {
         true
     }
 
-    /// Queues the entries for this session. Returns the number of queued frames.
+    /// Queues the entries for this session, behind the faces of their senders. Returns the number
+    /// of queued frames with entries.
     pub(super) fn push_entries(
         &mut self,
         group: &GroupId,
@@ -291,6 +309,11 @@ impl Subscriber {
             self.suspend();
         }
         if gathered.from == 0 {
+            if self.is_live()
+                && let Some(late) = shared.faces_for(&self.recipient, self.visible_from, u64::MAX)
+            {
+                self.recipient.outbound.push_optional(group, late);
+            }
             return 0;
         }
         let next = match &mut self.state {
@@ -316,6 +339,7 @@ impl Subscriber {
         let whole = *next == gathered.from
             && end == gathered.to
             && gathered.is_visible_from(self.visible_from);
+        let mut faces = shared.faces_for(&self.recipient, self.visible_from, end);
         let own;
         let frames = if whole {
             shared
@@ -328,8 +352,12 @@ impl Subscriber {
         *next = end + 1;
         let mut queued = 0;
         for frame in frames {
-            let outbound = &self.recipient.outbound;
-            match outbound.push(*group, &gathered.head, frame.clone()) {
+            let (recipient, head) = (&self.recipient, &gathered.head);
+            let pushed = match faces.take() {
+                Some(faces) => recipient.push_with_faces(*group, head, faces, frame.clone()),
+                None => recipient.outbound.push(*group, head, frame.clone()),
+            };
+            match pushed {
                 Pushed::Queued => queued += 1,
                 Pushed::Collapsed => {
                     // The gap covers everything up to this head.

@@ -124,6 +124,8 @@ pub(super) struct Window {
     ended: Option<Instant>,
     /// Whether the timer knows a deadline of this group.
     has_timer: bool,
+    /// Whether even a quiet group waits for the deadline.
+    is_held: bool,
 }
 
 impl Window {
@@ -142,6 +144,11 @@ impl Window {
         &self.gathered
     }
 
+    /// While `is_held`, the open window closes only when it is full, or at its deadline.
+    pub(super) fn hold(&mut self, is_held: bool) {
+        self.is_held = is_held;
+    }
+
     /// Whether the gathered entries have to be sent now.
     pub(super) fn is_due(&self, now: Instant, options: &WindowOptions) -> bool {
         let Some(opened) = self.opened else {
@@ -150,7 +157,7 @@ impl Window {
         let is_quiet = self
             .ended
             .is_none_or(|ended| now + options.time * (AT_ONCE - 1) >= ended);
-        is_quiet
+        (is_quiet && !self.is_held)
             || now >= opened + options.time
             || (self.is_full(1, options) && now >= opened + FULL)
             || self.is_full(OVERFULL, options)
@@ -182,7 +189,7 @@ impl Window {
         sessions: usize,
         options: &WindowOptions,
     ) -> Gathered {
-        self.opened = None;
+        (self.opened, self.is_held) = (None, false);
         let sessions = u32::try_from(sessions).unwrap_or(u32::MAX);
         let length = options
             .per_session

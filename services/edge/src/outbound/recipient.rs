@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use bytes::Bytes;
 use folkmoot_ports::access::{Credential, SessionClaim, judge};
-use folkmoot_wire::proto::{PersonValue, SessionsValue};
+use folkmoot_wire::proto::{Head, PersonValue, SessionsValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, without};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::Outbound;
+use super::{Outbound, Pushed};
 
 /// The number of a session, in the order of arrival.
 pub(crate) type SessionId = u64;
@@ -30,6 +31,8 @@ pub(crate) struct Recipient {
     pub(crate) chat: bool,
     /// Whether the client counts followed threads.
     pub(crate) threads: bool,
+    /// Whether the client takes names and pictures from pushes.
+    pub(crate) faces: bool,
     pub(crate) groups: Mutex<SessionGroups>,
     /// The version up to which the session has the changes of the user's self group.
     pub(crate) own_version: AtomicU64,
@@ -69,6 +72,33 @@ impl Recipient {
         if let Err(end) = judge(Credential::ApplicationToken { issued_ms }, person, now_ms) {
             self.outbound.end(Fault::from(end).code);
         }
+    }
+
+    /// As [`Outbound::push`], behind a frame with faces. The writer wakes once, and takes both.
+    pub(crate) fn push_with_faces(
+        &self,
+        group: GroupId,
+        head: &Head,
+        faces: Bytes,
+        frame: Bytes,
+    ) -> Pushed {
+        if !self.outbound.shows(&group) {
+            return Pushed::Queued;
+        }
+        self.outbound.write(|queue| {
+            queue.push_optional(&group, faces);
+            queue.push(group, head, frame)
+        })
+    }
+
+    /// Queues a push if there is room. It takes the stream of the replies, so that the next one
+    /// does not overtake it.
+    pub(crate) fn push_before_reply(&self, frame: Bytes) {
+        self.outbound.write(|queue| {
+            if queue.reply_fits(frame.len()) {
+                queue.reply(frame);
+            }
+        });
     }
 
     /// Ends this session if that of its account has ended.

@@ -11,6 +11,7 @@ use folkmoot_wire::proto::{Head, History, LogSlice};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::arguments::group_id;
+use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
 
@@ -28,6 +29,13 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
             let mut result = history(&session, &request).await;
             if !session.reads_blanks {
                 result = result.map(|page| without_blanks::cut(page, is_backward(&request)));
+            }
+            if let Ok(page) = &result
+                && let Ok(group) = group_id(&request.group)
+                && has_faces(&session, group).await
+            {
+                let senders = newest_senders(page.entries());
+                push_faces(&session, group, senders).await;
             }
             pending.reply_page(result, reservation).await;
         }

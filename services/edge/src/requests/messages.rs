@@ -1,15 +1,18 @@
 //! Returns single messages, such as quoted ones, threads, and the hits of a search.
 
+use std::sync::Arc;
+
 use folkmoot_ports::search::Reader;
 use folkmoot_wire::proto::{GetMessages, Search, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 use tokio::time::Instant;
 
 use super::arguments::{group_id, invalid};
+use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::Session;
 
 pub(super) async fn get_messages(
-    session: &Session,
+    session: &Arc<Session>,
     request: GetMessages,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
@@ -24,6 +27,10 @@ pub(super) async fn get_messages(
     let found = found.await?;
     // The read may have waited for new entries, and one of them may remove the user.
     session.member(group).await?;
+    if has_faces(session, group).await {
+        let senders = newest_senders(found.entries.iter());
+        push_faces(session, group, senders).await;
+    }
     Ok(server_frame::Body::Messages(found))
 }
 

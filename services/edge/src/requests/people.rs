@@ -1,5 +1,7 @@
 //! What others see of users: name, picture, status and data. Each user's self group keeps them.
 
+pub(super) mod faces;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -48,18 +50,7 @@ pub(super) async fn person(
 
 /// The names of users, as far as their homes can be reached.
 pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<UserId, String> {
-    let core = &session.core;
-    let read = |user: UserId| async move {
-        if let Some(name) = core.names.get(&user) {
-            return Some((user, name));
-        }
-        let name = person(&*core.cluster_port, user).await.ok()?;
-        // A hold keeps the name of an erased user, but not for other users.
-        let name = name.filter(|person| person.erased_ms == 0);
-        let name = name.map_or_else(String::new, |person| person.name);
-        core.names.put(user, name.clone());
-        Some((user, name))
-    };
+    let read = |user: UserId| async move { Some((user, session.core.faces.name(user).await?)) };
     let reads = stream::iter(users.into_iter().map(read));
     let names: Vec<_> = reads.buffered(AT_ONCE).collect().await;
     names.into_iter().flatten().collect()
@@ -324,7 +315,7 @@ async fn store_person(
         by_token,
     });
     let answer = ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)?;
-    session.core.names.put(session.user, name.clone());
+    session.core.faces.expire(session.user);
     *session.recipient.name.lock() = name;
     Ok(answer)
 }

@@ -60,6 +60,10 @@ pub(super) struct World {
     pub(super) silent_at_home: Mutex<BTreeSet<RowKey>>,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
+    /// The same in addition for the rows of people.
+    pub(super) person_latency: Mutex<Duration>,
+    /// The self group of each read of such a row, without those at the home.
+    pub(super) person_reads: Mutex<Vec<GroupId>>,
     /// If set, the local copy ends at this head.
     pub(super) head_here: Mutex<Option<Head>>,
     pub(super) tentative: Mutex<BTreeMap<GroupId, Vec<SealedEntry>>>,
@@ -115,6 +119,8 @@ impl World {
             not_yet_at_home: Mutex::default(),
             silent_at_home: Mutex::default(),
             row_latency: Mutex::default(),
+            person_latency: Mutex::default(),
+            person_reads: Mutex::default(),
             head_here: Mutex::default(),
             tentative: Mutex::default(),
             no_stamp: AtomicBool::new(false),

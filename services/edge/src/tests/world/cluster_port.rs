@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::people::faces;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{
@@ -91,11 +92,22 @@ impl ClusterPort for World {
         if let Some(fault) = self.fail.lock().take() {
             return vec![Err(fault); ops.len()];
         }
+        let mut new_face = None;
+        if let Some(user) = group.self_user()
+            && faces::would_change(self, user, &ops).await
+        {
+            new_face = Some(user);
+        }
         let command = |op| Command {
             group: group.to_bytes(),
             op: Some(op),
         };
         let outcomes = self.apply(ops.into_iter().map(command).collect());
+        if let Some(user) = new_face
+            && let Some(change) = faces::read_change(self, user).await
+        {
+            self.edge().face_changed(&change);
+        }
         outcomes.into_iter().map(Ok).collect()
     }
 
@@ -194,7 +206,11 @@ impl ClusterPort for World {
             true => None,
             false => self.stored_row(group, key),
         };
-        let takes = *self.row_latency.lock();
+        let mut takes = *self.row_latency.lock();
+        if key == RowKey::Person {
+            self.person_reads.lock().push(group);
+            takes += *self.person_latency.lock();
+        }
         if !takes.is_zero() {
             tokio::time::sleep(takes).await;
         }

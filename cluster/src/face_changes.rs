@@ -1,0 +1,115 @@
+//! Tells the edges of all nodes of changed names and pictures. The node that has proposed the change
+//! tries this once: clients read a face again after some minutes anyway.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Weak};
+
+use bytes::Bytes;
+use folkmoot_ports::people::faces::{FaceChange, read_change};
+use folkmoot_ports::{ClusterPort, EdgePort};
+use folkmoot_wire::limits::faces::{CHANGE_WAIT, CHANGES_AT_ONCE, WAITING_CHANGES};
+use folkmoot_wire::proto::{Question, node_request};
+use folkmoot_wire::{Code, Fault, UserId};
+use futures_util::FutureExt;
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use prost::Message;
+use tokio::sync::Notify;
+
+use crate::peers::rpc_client::{Class, RpcClient};
+use crate::questions::Questions;
+use crate::view::ClusterView;
+
+const TOPIC: &str = "faces";
+
+#[derive(Message)]
+struct Request {
+    #[prost(message, repeated, tag = "1")]
+    changes: Vec<FaceChange>,
+}
+
+/// The users whose new faces the edges do not know yet.
+#[derive(Default)]
+pub(crate) struct FaceChanges {
+    waiting: Mutex<BTreeSet<UserId>>,
+    noted: Notify,
+}
+
+impl FaceChanges {
+    pub(crate) fn note(&self, user: UserId) {
+        let mut waiting = self.waiting.lock();
+        if waiting.len() < WAITING_CHANGES {
+            waiting.insert(user);
+            self.noted.notify_one();
+        }
+    }
+
+    fn take(&self) -> Vec<UserId> {
+        let mut waiting = self.waiting.lock();
+        let users = std::iter::from_fn(|| waiting.pop_first());
+        users.take(CHANGES_AT_ONCE).collect()
+    }
+
+    /// Never returns.
+    pub(crate) async fn run(
+        self: Arc<Self>,
+        port: Arc<dyn ClusterPort>,
+        peers: Arc<RpcClient>,
+        view: Arc<ClusterView>,
+        edge_port: Weak<dyn EdgePort>,
+    ) {
+        loop {
+            let mut reads = Vec::new();
+            for user in self.take() {
+                reads.push(read_change(&*port, user));
+            }
+            if reads.is_empty() {
+                self.noted.notified().await;
+                continue;
+            }
+            let found = join_all(reads).await;
+            let request = Request {
+                changes: found.into_iter().flatten().collect(),
+            };
+            if !request.changes.is_empty() {
+                tell_edge(&edge_port, &request);
+                tell_others(&peers, &view, request.encode_to_vec().into()).await;
+            }
+        }
+    }
+}
+
+/// Ignores the answers, such as `unknown_request` from an older node.
+async fn tell_others(peers: &RpcClient, view: &ClusterView, request: Bytes) {
+    let (placement, mut calls) = (view.placement(), Vec::new());
+    for (node, _) in placement.nodes() {
+        if node != peers.me() && view.alive(node) {
+            let question = node_request::Request::Question(Question {
+                topic: TOPIC.to_owned(),
+                json: request.clone(),
+            });
+            calls.push(peers.call(node, Class::Bulk, question, CHANGE_WAIT));
+        }
+    }
+    join_all(calls).await;
+}
+
+fn tell_edge(edge_port: &Weak<dyn EdgePort>, request: &Request) {
+    if let Some(edge_port) = edge_port.upgrade() {
+        for change in &request.changes {
+            edge_port.face_changed(change);
+        }
+    }
+}
+
+/// Takes the changes of other nodes from now on.
+pub(crate) fn serve(questions: &Questions, edge_port: Weak<dyn EdgePort>) {
+    let answerer = move |request: Bytes| std::future::ready(answer(&edge_port, request)).boxed();
+    questions.serve(TOPIC, Arc::new(answerer));
+}
+
+fn answer(edge_port: &Weak<dyn EdgePort>, request: Bytes) -> Result<Bytes, Fault> {
+    let request = Request::decode(request).map_err(|_| Code::Invalid)?;
+    tell_edge(edge_port, &request);
+    Ok(Bytes::new())
+}

@@ -1,0 +1,222 @@
+//! The faces of users, cached for a short time. A face is a name and a picture.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::access::person_of;
+use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY};
+use folkmoot_wire::proto::{People, Person, PersonValue, server_frame};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, UserId};
+use parking_lot::Mutex;
+use prost::Message;
+use prost::encoding::{DecodeContext, decode_key, decode_varint, skip_field};
+use tokio::sync::OnceCell;
+use tokio::time::Instant;
+
+use crate::frames::push;
+
+/// The number of the field `EntryHeader.sender`.
+const SENDER: u32 = 6;
+
+/// Has only `user`, `name`, `picture` and `erased`.
+pub(crate) type Face = Arc<Person>;
+
+/// What the edge knows about one user.
+#[derive(Default)]
+struct Slot {
+    /// `None`: the last read has failed, or there was none.
+    face: Option<Face>,
+    /// That of the row with this face. It grows with each change.
+    hlc: u64,
+    fresh_until: Option<Instant>,
+    /// When the face last went out with entries of the user.
+    shown: Option<Instant>,
+    /// The result of the read that is under way.
+    reading: Option<Arc<OnceCell<Option<Face>>>>,
+}
+
+impl Slot {
+    fn is_fresh(&self) -> bool {
+        self.fresh_until.is_some_and(|until| Instant::now() < until)
+    }
+
+    /// Whether the user has a name, or will never have one.
+    fn is_complete(&self) -> bool {
+        let face = self.face.as_ref();
+        face.is_some_and(|face| face.erased || !face.name.is_empty())
+    }
+
+    fn set(&mut self, user: UserId, person: &PersonValue) {
+        // A read can be overtaken by a change.
+        if self.is_fresh() && self.hlc > person.hlc {
+            return;
+        }
+        let mut face = Person {
+            user: user.to_bytes(),
+            erased: person.erased_ms > 0,
+            ..Person::default()
+        };
+        // A hold keeps the name of an erased user, but not for other users.
+        if !face.erased {
+            face.name.clone_from(&person.name);
+            // A slice would keep the whole message alive in which it has arrived.
+            face.picture = Bytes::copy_from_slice(&person.picture);
+        }
+        (self.face, self.hlc) = (Some(Arc::new(face)), person.hlc);
+        self.renew();
+    }
+
+    fn renew(&mut self) {
+        let kept = match self.is_complete() {
+            true => KEPT,
+            false => KEPT_BRIEFLY,
+        };
+        self.fresh_until = Some(Instant::now() + kept);
+    }
+}
+
+/// Finds or adds the slot of a user.
+fn slot_of(slots: &mut HashMap<UserId, Slot>, user: UserId) -> &mut Slot {
+    if slots.len() >= CACHED && !slots.contains_key(&user) {
+        // Requests for invented ids must not displace real users.
+        slots.retain(|_, slot| slot.is_complete() && slot.is_fresh());
+        if slots.len() > CACHED - CACHED / 10 {
+            slots.clear();
+        }
+    }
+    slots.entry(user).or_default()
+}
+
+/// The cache. No other lock is taken while its lock is held.
+pub(crate) struct Faces {
+    cluster_port: Arc<dyn ClusterPort>,
+    slots: Mutex<HashMap<UserId, Slot>>,
+}
+
+impl Faces {
+    pub(crate) fn new(cluster_port: Arc<dyn ClusterPort>) -> Self {
+        Self {
+            cluster_port,
+            slots: Mutex::default(),
+        }
+    }
+
+    /// Whether the user was read a short time ago, even if in vain.
+    pub(crate) fn is_fresh(&self, user: UserId) -> bool {
+        self.slots.lock().get(&user).is_some_and(Slot::is_fresh)
+    }
+
+    /// The cached face, of any age.
+    pub(crate) fn get(&self, user: UserId) -> Option<Face> {
+        self.slots.lock().get(&user)?.face.clone()
+    }
+
+    /// The same for a face that goes out with entries of the user.
+    pub(crate) fn show(&self, user: UserId) -> Option<Face> {
+        let mut slots = self.slots.lock();
+        let slot = slots.get_mut(&user)?;
+        slot.shown = Some(Instant::now());
+        slot.face.clone()
+    }
+
+    /// Whether clients may still have a face from [`Faces::show`].
+    pub(crate) fn was_shown(&self, user: UserId) -> bool {
+        let shown = self.slots.lock().get(&user).and_then(|slot| slot.shown);
+        shown.is_some_and(|at| at.elapsed() < KEPT)
+    }
+
+    /// Reads the face unless it is fresh.
+    pub(crate) async fn load(&self, user: UserId) {
+        self.find(user, false).await;
+    }
+
+    /// The name of a user. `None`: the home cannot be reached.
+    pub(crate) async fn name(&self, user: UserId) -> Option<String> {
+        let face = self.find(user, true).await?;
+        Some(face.name.clone())
+    }
+
+    /// Concurrent misses wait for one read. `needs_name`: a fresh slot without one is a miss too.
+    async fn find(&self, user: UserId, needs_name: bool) -> Option<Face> {
+        let reading = {
+            let mut slots = self.slots.lock();
+            let slot = slot_of(&mut slots, user);
+            if slot.is_fresh() && (slot.is_complete() || !needs_name) {
+                return slot.face.clone();
+            }
+            Arc::clone(slot.reading.get_or_insert_default())
+        };
+        let face = reading.get_or_init(|| self.read(user)).await;
+        face.clone()
+    }
+
+    async fn read(&self, user: UserId) -> Option<Face> {
+        let read = self.cluster_port.row(user.self_group(), RowKey::Person);
+        let read = read.await;
+        let mut slots = self.slots.lock();
+        let slot = slot_of(&mut slots, user);
+        slot.reading = None;
+        match read {
+            Ok(row) => slot.set(user, &person_of(row)),
+            Err(fault) if fault.code == Code::NotFound => slot.set(user, &PersonValue::default()),
+            Err(_) if slot.is_fresh() => {}
+            Err(_) => {
+                (slot.face, slot.hlc) = (None, 0);
+                slot.renew();
+            }
+        }
+        slot.face.clone()
+    }
+
+    /// Keeps a changed face, which the local copy of the row may not have yet.
+    pub(crate) fn put(&self, user: UserId, person: &PersonValue) {
+        slot_of(&mut self.slots.lock(), user).set(user, person);
+    }
+
+    /// The same, but only for a user who is in the cache.
+    pub(crate) fn update(&self, user: UserId, person: &PersonValue) {
+        if let Some(slot) = self.slots.lock().get_mut(&user) {
+            slot.set(user, person);
+        }
+    }
+
+    /// Makes the next use read the face again.
+    pub(crate) fn expire(&self, user: UserId) {
+        if let Some(slot) = self.slots.lock().get_mut(&user) {
+            slot.fresh_until = None;
+        }
+    }
+}
+
+/// The sender in an encoded header, which is read only up to this field.
+pub(crate) fn sender_of(mut header: &[u8]) -> Option<UserId> {
+    loop {
+        let (field, wire_type) = decode_key(&mut header).ok()?;
+        if field == SENDER {
+            let len = usize::try_from(decode_varint(&mut header).ok()?).ok()?;
+            return UserId::from_slice(header.get(..len)?).ok();
+        }
+        skip_field(wire_type, field, &mut header, DecodeContext::default()).ok()?;
+    }
+}
+
+/// The push with each of these faces once. `None`: there are none.
+pub(crate) fn faces_frame(faces: impl IntoIterator<Item = Face>) -> Option<Bytes> {
+    let (mut users, mut people, mut bytes) = (BTreeSet::new(), Vec::new(), 0);
+    for face in faces {
+        if users.insert(face.user.clone()) {
+            bytes += face.encoded_len();
+            if bytes > FRAME_BYTES {
+                break;
+            }
+            people.push(Person::clone(&face));
+        }
+    }
+    if people.is_empty() {
+        return None;
+    }
+    Some(push(server_frame::Body::Faces(People { people })))
+}

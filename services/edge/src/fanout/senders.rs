@@ -1,0 +1,106 @@
+//! The senders of the new entries of a large group, whose faces go out with these entries.
+//!
+//! A session gets a face again with each entry of its user. That costs a few bytes, and the edge need
+//! not remember which session knows whom.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::SealedEntry;
+use folkmoot_wire::{GroupId, UserId};
+use tokio::sync::mpsc;
+
+use crate::faces::{Face, Faces, faces_frame, sender_of};
+
+/// The senders whose faces the sessions of a group are yet to get.
+pub(super) struct Senders {
+    faces: Arc<Faces>,
+    /// Another task reads, because the publisher may hold locks that a read needs.
+    reads: mpsc::Sender<(GroupId, UserId)>,
+    /// For the next flush, each with the seq of an entry.
+    gathered: Vec<(u64, UserId)>,
+    /// Those whose faces are being read, each with the newest entry that has gone out without it.
+    reading: BTreeMap<UserId, Option<u64>>,
+}
+
+impl Senders {
+    pub(super) fn new(faces: Arc<Faces>, reads: mpsc::Sender<(GroupId, UserId)>) -> Self {
+        Self {
+            faces,
+            reads,
+            gathered: Vec::new(),
+            reading: BTreeMap::new(),
+        }
+    }
+
+    /// Adds the senders of new entries, and asks for the faces that are not cached.
+    pub(super) fn add(&mut self, group: GroupId, entries: &[(u64, SealedEntry)]) {
+        for (seq, entry) in entries {
+            let Some(user) = sender_of(&entry.header) else {
+                continue;
+            };
+            let is_missing = !self.reading.contains_key(&user) && !self.faces.is_fresh(user);
+            if is_missing {
+                if self.reads.try_send((group, user)).is_err() {
+                    continue;
+                }
+                self.reading.insert(user, None);
+            }
+            self.gathered.push((*seq, user));
+        }
+    }
+
+    /// Whether the window waits for a face. A slow read delays only one window.
+    pub(super) fn is_waiting(&self) -> bool {
+        self.reading.values().any(Option::is_none)
+    }
+
+    /// A read has ended. Returns whether it is late, so that its face needs another flush.
+    pub(super) fn read_ended(&mut self, user: UserId) -> bool {
+        let late = self.reading.remove(&user).flatten();
+        self.gathered.extend(late.map(|seq| (seq, user)));
+        late.is_some()
+    }
+
+    /// The faces for a flush, if there are any.
+    pub(super) fn take_faces(&mut self) -> Option<SenderFaces> {
+        let mut faces: Vec<(u64, Face)> = Vec::new();
+        for (seq, user) in std::mem::take(&mut self.gathered) {
+            match self.reading.get_mut(&user) {
+                Some(newest) => *newest = Some(seq),
+                None => faces.extend(self.faces.show(user).map(|face| (seq, face))),
+            }
+        }
+        let frame = faces_frame(faces.iter().map(|(_, face)| Arc::clone(face)))?;
+        Some(SenderFaces {
+            first: faces.iter().map(|(seq, _)| *seq).min()?,
+            last: faces.iter().map(|(seq, _)| *seq).max()?,
+            faces,
+            frame,
+        })
+    }
+}
+
+/// The faces of one flush.
+pub(super) struct SenderFaces {
+    /// Each with the seq of an entry of its user.
+    faces: Vec<(u64, Face)>,
+    /// The lowest and the highest of these seqs.
+    first: u64,
+    last: u64,
+    /// Has all of them.
+    frame: Bytes,
+}
+
+impl SenderFaces {
+    /// The frame for a session that may see the entries `from` to `to`.
+    pub(super) fn frame_for(&self, from: u64, to: u64) -> Option<Bytes> {
+        if from <= self.first && self.last <= to {
+            return Some(self.frame.clone());
+        }
+        let faces = self.faces.iter();
+        let visible = faces.filter(|(seq, _)| (from..=to).contains(seq));
+        faces_frame(visible.map(|(_, face)| Arc::clone(face)))
+    }
+}

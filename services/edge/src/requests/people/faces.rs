@@ -1,0 +1,89 @@
+//! Pushes the faces of the senders in a page of a large group, so that its client need not ask.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use folkmoot_wire::limits::faces::PAGE_WAIT;
+use folkmoot_wire::proto::SealedEntry;
+use folkmoot_wire::{GroupId, UserId, limits};
+use futures_util::future::BoxFuture;
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use tokio::time::{Instant, timeout, timeout_at};
+
+use crate::faces::{Face, faces_frame, sender_of};
+use crate::session::Session;
+
+type Reads = FuturesUnordered<BoxFuture<'static, Option<Face>>>;
+
+/// Whether the pages of this group come with faces in this session.
+pub(crate) async fn has_faces(session: &Session, group: GroupId) -> bool {
+    if !session.recipient.faces || group.is_direct() {
+        return false;
+    }
+    let fanout = &session.core.fanout;
+    let members = match fanout.members_if_active(session.recipient.id, &group) {
+        // It is 0 while the first session of this edge activates the group.
+        Some(members) if members > 0 => members,
+        _ => match timeout(PAGE_WAIT, session.group_value(group)).await {
+            Ok(Ok(value)) => value.member_count,
+            _ => 0,
+        },
+    };
+    members > limits::SMALL_GROUP
+}
+
+/// The senders of the last entries, each once.
+pub(crate) fn newest_senders<'a>(entries: impl Iterator<Item = &'a SealedEntry>) -> Vec<UserId> {
+    let (entries, mut seen) = (Vec::from_iter(entries), BTreeSet::new());
+    let newest_first = entries.into_iter().rev();
+    let senders = newest_first.filter_map(|entry| sender_of(&entry.header));
+    let senders = senders.filter(|user| seen.insert(*user));
+    senders.take(limits::PEOPLE).collect()
+}
+
+/// Queues the faces before the reply that the caller is about to send. Those that take long follow.
+pub(crate) async fn push_faces(session: &Arc<Session>, group: GroupId, senders: Vec<UserId>) {
+    let (faces, mut found, mut reads) = (&session.core.faces, Vec::new(), Reads::new());
+    for user in senders {
+        if faces.is_fresh(user) {
+            found.extend(faces.show(user));
+        } else {
+            let faces = Arc::clone(faces);
+            reads.push(Box::pin(async move {
+                faces.load(user).await;
+                faces.show(user)
+            }));
+        }
+    }
+    found.extend(next_faces(&mut reads).await);
+    if let Some(frame) = faces_frame(found) {
+        session.recipient.push_before_reply(frame);
+    }
+    if !reads.is_empty() {
+        session.spawn(push_late(Arc::clone(session), group, reads));
+    }
+}
+
+async fn push_late(session: Arc<Session>, group: GroupId, mut reads: Reads) {
+    let Ok(_permit) = session.late_faces.try_acquire() else {
+        return;
+    };
+    while !reads.is_empty() {
+        let Some(frame) = faces_frame(next_faces(&mut reads).await) else {
+            continue;
+        };
+        if session.member(group).await.is_err() {
+            return;
+        }
+        session.recipient.outbound.push_optional(&group, frame);
+    }
+}
+
+/// The faces that arrive within [`PAGE_WAIT`].
+async fn next_faces(reads: &mut Reads) -> Vec<Face> {
+    let (until, mut found) = (Instant::now() + PAGE_WAIT, Vec::new());
+    while let Ok(Some(face)) = timeout_at(until, reads.next()).await {
+        found.extend(face);
+    }
+    found
+}
