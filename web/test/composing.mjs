@@ -162,17 +162,17 @@ test("a refused or cancelled upload holds up nothing, and the user can let a tex
 test("a message whose emoji still load shows at once, keeps its place, and can be cancelled", async () => {
   const { uploads, group, posted, send } = queue();
   let finish;
-  const finalText = new Promise((resolve) => {
+  const final = new Promise((resolve) => {
     finish = resolve;
   });
-  for (const text of [":tea:", ":wrong:"]) uploads.send(group, { text }, [], { finalText });
+  for (const text of [":tea:", ":wrong:"]) uploads.send(group, { text }, [], { final });
   await send("after");
   assert.deepEqual(
     uploads.waiting(group).map(({ post }) => post.text),
     [":tea:", ":wrong:", "after"],
   );
   uploads.discard(uploads.waiting(group)[1]);
-  finish("🍵");
+  finish({ text: "🍵" });
   await turn();
   assert.deepEqual(posted, ["🍵", "after"]);
 });
@@ -216,7 +216,7 @@ test("a page that closes while a message goes to the outbox neither loses nor re
   };
   const first = page("bob", []);
   for (const text of ["in the outbox", "not yet"]) {
-    first.uploads.send(first.group, { text }, [], { finalText: Promise.resolve(text) });
+    first.uploads.send(first.group, { text }, [], { final: Promise.resolve({ text }) });
   }
   const waiting = first.uploads.waiting(first.group);
   while (!waiting.every(({ isKept }) => isKept)) await turn();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
+const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, possibleNames, removedByEdit } = await appModule("composer/mentions.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
@@ -19,6 +19,13 @@ test("a typed name means the members who have all of it", () => {
   for (const [text, users] of [
     ["@ann!", ["ann"]], ["@Ann Lee hi", ["lee"]], ["@annabel @ann_b bob@ann.org", []], ["你好＠李明在吗@ann在吗", ["li", "ann"]], ["@Daniel", ["d1", "d2"]],
   ]) assert.deepEqual(mentionedIn(text, members, []), users, text);
+});
+
+test("the name of an unknown member can end behind each word, and each Chinese character", () => {
+  assert.deepEqual(possibleNames("hi @Ann Lee, ok @Bob", 3), ["Ann", "Ann Lee", "Ann Lee,", "Ann Lee, ok"]);
+  assert.deepEqual(possibleNames("＠李明在\n吗", 0), ["李", "李明", "李明在"]);
+  assert.deepEqual(possibleNames("@ noon", 0), []);
+  assert.deepEqual(firstWords("@Ann Lee, @bob_7! me@mail.org @ noon"), ["Ann", "bob_7"]);
 });
 
 test("a chosen name means the chosen member", () => {

@@ -2,6 +2,7 @@
 import { createContext, useContext, useMemo } from "react";
 import type { Draft } from "./composer/drafts.ts";
 import { Keys } from "./encryption/keys.ts";
+import { isLarge } from "./group/size.ts";
 import { useEvents } from "./hooks.ts";
 import { LocalValues } from "./local_values.ts";
 import { Previews } from "./media/pictures.ts";
@@ -139,13 +140,16 @@ export class Chat {
         if (change.kind === "recalled") void this.previews.drop(group.entries.find(({ seq }) => seq === change.seq)?.attachments ?? []);
       }
     });
+    const expectFaces = (entries: readonly Entry[]): void => void (isLarge(group) && this.names.expect(entries.map(({ sender }) => sender)));
+    group.on("entries", expectFaces);
+    group.on("older", expectFaces);
     group.on("entries", (entries) => this.#checkErased(group, entries));
     group.on("presence", () => this.online.changed());
     group.on("error", () => this.#checkListed(id)); // the user may have been removed
     return group;
   }
 
-  /** No push says that an account is deleted, but the entries of its erasure hint at it. */
+  /** No push need say that the account of a former member is deleted, but the entries of its erasure hint at it. */
   #checkErased(group: Group, entries: readonly Entry[]): void {
     for (const { kind, header, nick, subject, sender } of entries) {
       const hasLeftUnnamed = kind === "leave" && nick === "";

@@ -10,6 +10,7 @@ import { BlockedPeer } from "./friends/blocked.tsx";
 import { useContact } from "./friends/contacts.ts";
 import { useWhyClosed } from "./group/closed.ts";
 import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/live.ts";
+import { mayBeMember } from "./group/members.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
 import { useParser } from "./markup.ts";
@@ -206,9 +207,8 @@ function Dissolved({ group }: { group: Group }) {
 export function Typing({ group }: { group: Group }) {
   useEvents(group, "presence", "members");
   const nameOf = useNamesIn(group);
-  // Of somebody who is banned while they type, the end may never arrive. Of a large group, the app knows only some members.
-  const mayBeMember = (user: string): boolean => group.members.has(user) || (group.memberCount ?? Infinity) > group.members.size;
-  const names = [...group.presence.people.values()].filter((one) => one.typing && mayBeMember(one.user)).map(({ user }) => isolated(nameOf(user)));
+  // Of somebody who is banned while they type, the end may never arrive.
+  const names = [...group.presence.people.values()].filter((one) => one.typing && mayBeMember(group, one.user)).map(({ user }) => isolated(nameOf(user)));
   return <div className="typing" aria-live="polite">{names.length > 0 && t.typing(names.slice(0, 2), Math.max(0, names.length - 2))}</div>;
 }
 

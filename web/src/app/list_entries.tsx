@@ -9,7 +9,7 @@ import { useEvents } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { plain } from "./markup.ts";
 import { lastInWords } from "./media/files.ts";
-import { useMe, useName, withBotLabel } from "./names.ts";
+import { useLastSender, useMe, withBotLabel } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { optionalPart } from "./parts/lazy.ts";
@@ -103,8 +103,9 @@ export function Entry({
     ? "failed"
     : (conversation.unsent ?? (files.length > 0 ? "waiting" : undefined));
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
+  const senderName = useLastSender(last?.sender ?? "", isCurrent) ?? last?.nick ?? "";
   // The first name leaves room for the text.
-  const sender = withBotLabel(last?.sender ?? "", (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0] ?? "");
+  const sender = withBotLabel(last?.sender ?? "", senderName.split(" ")[0] ?? "");
   const menu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu?.(pointOf(event));

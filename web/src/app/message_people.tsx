@@ -1,5 +1,6 @@
 /** Who has read a message, voted in its poll, or reacted to it. */
 import { useEffect, useState, type ReactNode } from "react";
+import { isLarge } from "./group/size.ts";
 import { useLoaded } from "./hooks.ts";
 import { useMe, useNames, useNamesIn } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
@@ -7,7 +8,7 @@ import { words } from "./people/texts.ts";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message, Reactor } from "./sdk.ts";
 import { withOwnEmoji } from "./stickers/emoji.tsx";
-import { LISTED_MOST, receiversOf } from "./timeline/readers.ts";
+import { receiversOf } from "./timeline/readers.ts";
 
 function Person({ id, name, right }: { id: string; name: string; right?: ReactNode }) {
   return <li className="person"><Avatar id={id} name={name} size={36} /><span className="grow" dir="auto">{name}</span>{right}</li>;
@@ -17,7 +18,7 @@ export function Readers({ group, seq }: { group: Group; seq: number }) {
   const nameOf = useNamesIn(group);
   const me = useMe();
   const { value, error } = useLoaded(async () => {
-    if ((group.memberCount ?? 0) > LISTED_MOST) {
+    if (isLarge(group)) {
       const { readers, members } = await group.receipts([seq]);
       return { count: readers.get(seq) ?? 0, members, people: undefined };
     }

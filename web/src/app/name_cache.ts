@@ -1,12 +1,20 @@
 /** The names, pictures and statuses of users, read once and kept for visits without a connection. */
 import { t } from "./preferences.ts";
-import { Code, userIdBytes, userIdText, type Details, type Folkmoot, type FolkmootError } from "./sdk.ts";
+import { Code, userIdBytes, userIdText, type Details, type Face, type Folkmoot, type FolkmootError, type Welcome } from "./sdk.ts";
 
 const KEPT_MOST = 2_000;
+/** People whom the page remembers. It forgets those whose faces came first. */
+const KNOWN_MOST = 10_000;
 /** Time in which questions for several names are put into one request, in milliseconds. */
 const GATHER_MS = 50;
-/** No server reports a new picture or status, so those on screen are read again after this time. */
+/** In a large group, the face of a sender comes by itself, at most this much later than the message. */
+const LATE_MS = 2_000;
+/** What no server reports is read again after this time, if it is on screen. */
 const FRESH_MS = 300_000;
+/** Pushes are lost while there is no connection. A new one reads the faces again that are older than this. */
+const TRUSTED_MS = 3_600_000;
+/** Pushed faces can come with each message. The browser stores them once in this time. */
+const SAVE_MS = 30_000;
 
 type Extras = { readonly [Key in "picture" | "status" | "hidesReceipts" | "disabled" | "erased" | "kind" | "until" | "quietTime"]?: Details[Key] | undefined };
 
@@ -21,13 +29,21 @@ function isUser(id: string): boolean {
 
 export class NameCache {
   readonly #client: Folkmoot;
-  readonly #key: string | undefined;
+  #key: string | undefined;
   #names = new Map<string, string>();
   #extras = new Map<string, Extras>();
-  /** When each user was last asked for. */
+  /** When the details of each user were last asked for, in this connection. */
   #asked = new Map<string, number>();
+  /** When the face of each user last came, alone or with the details. The latest one is last. */
+  #faces = new Map<string, number>();
+  /** Until when the faces of these senders may still come. */
+  #expected = new Map<string, number>();
+  /** Whose details the next request reads, and who is on screen with a face that is still expected. */
   #wanted = new Set<string>();
+  #late = new Set<string>();
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #lateTimer: ReturnType<typeof setTimeout> | undefined;
+  #saveTimer: ReturnType<typeof setTimeout> | undefined;
   #listeners = new Set<() => void>();
   /** Changes with the names. */
   version = 0;
@@ -47,12 +63,10 @@ export class NameCache {
     } catch {
       // The browser keeps nothing, or something else.
     }
-    if (client.welcome?.user.length) this.#me = userIdText(client.welcome.user);
-    client.on("welcome", ({ user }) => {
-      if (user.length > 0) this.#me = userIdText(user);
-      this.#asked.clear(); // names may have changed
-      this.#changed();
-    });
+    if (client.welcome !== undefined) this.#connected(client.welcome);
+    client.on("welcome", (welcome) => this.#connected(welcome));
+    client.on("faces", (faces) => this.#pushed(faces));
+    client.on("away", (isAway) => isAway || void this.renewOwn());
     client.people.contacts.on("change", () => this.#tell()); // remarks may have changed
   }
 
@@ -60,14 +74,49 @@ export class NameCache {
     return this.#me;
   }
 
-  /** The name of a user, or the one that only this user sees. If it is not known yet, the names change later. */
-  get(user: string): string | undefined {
-    this.#want(user);
-    if (this.isErased(user)) return t.deletedPerson;
-    return this.#client.people.contacts.get(user).remark || this.#names.get(user) || undefined;
+  /**
+   * The name of a user, or the one that only this user sees. If it is not known yet, the names change later. With
+   * `isInLargeGroup`, it is not read again: the server pushes a new one.
+   */
+  get(user: string, isInLargeGroup = false): string | undefined {
+    this.wantFace(user, user === this.#me || (isInLargeGroup && this.#client.people.hasFaces) ? Infinity : FRESH_MS);
+    return this.shown(user);
   }
 
-  /** The picture and the status of a user. If they are not known yet, the names change later. */
+  /** As `get`, without a request. */
+  shown(user: string): string | undefined {
+    if (this.isErased(user)) return t.deletedPerson;
+    return this.#client.people.contacts.get(user).remark || this.known(user);
+  }
+
+  /** The id of a user's picture. It is read again together with the name. */
+  picture(user: string): string | undefined {
+    this.wantFace(user);
+    return this.#extras.get(user)?.picture;
+  }
+
+  /** Reads the name and the picture of a user, unless they have come within this time, or are about to. */
+  wantFace(user: string, withinMs = Infinity): void {
+    // The client can be older than this cache.
+    const early = this.#names.has(user) ? undefined : this.#client.people.face(user);
+    if (early !== undefined) this.#take(user, early);
+    if (Date.now() - (this.#faces.get(user) ?? -Infinity) < withinMs) return;
+    if ((this.#expected.get(user) ?? 0) <= Date.now()) return this.#want(user);
+    this.#late.add(user);
+    this.#lateTimer ??= setTimeout(() => this.#wantLate(), LATE_MS);
+  }
+
+  /** These users have written in a large group, so their faces need no request. */
+  expect(senders: readonly string[]): void {
+    const now = Date.now();
+    for (const [user, until] of this.#expected) if (until <= now) this.#expected.delete(user);
+    for (const user of senders) {
+      if (this.#faces.has(user)) this.#renew(user);
+      else if (!this.#expected.has(user)) this.#expected.set(user, now + LATE_MS);
+    }
+  }
+
+  /** All details of a user. They need a request, so use them only where they show. The names change with the answer. */
   extras(user: string): Extras {
     this.#want(user);
     return this.#extras.get(user) ?? {};
@@ -85,11 +134,23 @@ export class NameCache {
 
   /** Whether this user shows receipts, and therefore sees those of others. */
   get hasReceipts(): boolean {
-    return this.extras(this.#me ?? "").hidesReceipts !== true;
+    return this.#own.hidesReceipts !== true;
   }
 
   get quietTime(): Details["quietTime"] {
-    return this.extras(this.#me ?? "").quietTime;
+    return this.#own.quietTime;
+  }
+
+  /** They come once with each connection. */
+  get #own(): Extras {
+    const me = this.#me ?? "";
+    if (!this.#asked.has(me)) this.#want(me);
+    return this.#extras.get(me) ?? {};
+  }
+
+  /** Resolves when the details of this user are recent, or cannot be read: another device may have changed them. */
+  async renewOwn(): Promise<void> {
+    if (this.#me !== undefined && !this.#isAsked(this.#me)) await this.#ask([this.#me]);
   }
 
   /** Reads a user again now. */
@@ -121,40 +182,103 @@ export class NameCache {
   }
 
   forget(): void {
-    clearTimeout(this.#timer);
+    for (const timer of [this.#timer, this.#lateTimer, this.#saveTimer]) clearTimeout(timer);
     this.#listeners.clear();
     try {
       if (this.#key !== undefined) localStorage.removeItem(this.#key);
     } catch {
       // Then there is nothing to forget.
     }
+    this.#key = undefined; // an answer can still be on its way
+  }
+
+  #connected({ user }: Welcome): void {
+    if (user.length > 0) this.#me = userIdText(user);
+    this.#asked.clear();
+    for (const [one, time] of this.#faces) if (Date.now() - time > TRUSTED_MS) this.#faces.delete(one);
+    const { own } = this.#client.people;
+    if (own !== undefined && this.#me !== undefined) {
+      this.#asked.set(this.#me, Date.now());
+      this.#takeDetails(this.#me, own);
+    }
+    this.#changed();
+  }
+
+  #pushed(faces: ReadonlyMap<string, Face>): void {
+    const changed = [...faces].filter(([user, face]) => this.#take(user, face));
+    if (changed.length === 0) return;
+    // The name of a deleted account must leave the device at once.
+    if (changed.some(([, { erased }]) => erased)) this.#save();
+    else this.#saveTimer ??= setTimeout(() => this.#save(), SAVE_MS);
+    this.#tell();
+  }
+
+  /** Returns whether the face has changed. */
+  #take(user: string, { name, picture, erased }: Face): boolean {
+    const before = this.#extras.get(user);
+    const isSame = this.#names.get(user) === name && before?.picture === picture && !before?.erased === !erased;
+    this.#names.delete(user); // the browser keeps the last ones
+    this.#names.set(user, name);
+    this.#extras.set(user, erased ? { erased: true } : { ...before, picture, erased: undefined });
+    this.#renew(user);
+    return !isSame;
+  }
+
+  #takeDetails(user: string, { name, data: _, ...extras }: Details): void {
+    this.#take(user, { name, ...extras });
+    this.#extras.set(user, extras);
+  }
+
+  #renew(user: string): void {
+    this.#faces.delete(user);
+    this.#faces.set(user, Date.now());
+    for (const oldest of this.#faces.keys()) {
+      if (this.#faces.size <= KNOWN_MOST) break;
+      if (oldest !== this.#me) for (const map of [this.#faces, this.#names, this.#extras, this.#asked]) map.delete(oldest);
+    }
+  }
+
+  #isAsked(user: string): boolean {
+    return Date.now() - (this.#asked.get(user) ?? 0) < FRESH_MS;
   }
 
   #want(user: string): void {
-    if (Date.now() - (this.#asked.get(user) ?? 0) < FRESH_MS || this.#wanted.has(user) || !isUser(user)) return;
+    if (this.#isAsked(user) || this.#wanted.has(user) || !isUser(user)) return;
     this.#wanted.add(user);
-    this.#timer ??= setTimeout(() => void this.#ask(), GATHER_MS);
+    this.#timer ??= setTimeout(() => {
+      const users = [...this.#wanted];
+      this.#timer = undefined;
+      this.#wanted.clear();
+      void this.#ask(users);
+    }, GATHER_MS);
+  }
+
+  /** Asks for the faces that have not come in their time, in one request. The others wait for the next turn. */
+  #wantLate(): void {
+    const users = [...this.#late];
+    this.#lateTimer = undefined;
+    this.#late.clear();
+    for (const user of users) {
+      // The SDK does not report a face that it has had before.
+      const again = this.#faces.has(user) ? undefined : this.#client.people.face(user);
+      if (again === undefined) this.wantFace(user);
+      else this.#pushed(new Map([[user, again]]));
+    }
   }
 
   async #read(users: readonly string[]): Promise<void> {
     const { people } = this.#client;
     try {
-      for (const [user, { name, data: _, ...extras }] of await people.details(users)) {
-        this.#names.set(user, name);
-        this.#extras.set(user, extras);
-      }
+      for (const [user, details] of await people.details(users)) this.#takeDetails(user, details);
     } catch (error) {
       if ((error as FolkmootError).code !== Code.UnknownRequest) throw error;
       // An older server knows only names.
-      for (const [user, name] of await people.get(users)) this.#names.set(user, name);
+      for (const [user, name] of await people.get(users)) this.#take(user, { name, picture: undefined });
     }
   }
 
-  async #ask(): Promise<void> {
-    this.#timer = undefined;
-    const users = [...this.#wanted];
-    this.#wanted.clear();
-    if (this.#client.state !== "online") return; // `welcome` makes everybody ask again
+  async #ask(users: readonly string[]): Promise<void> {
+    if (this.#client.state !== "online") return; // after `welcome`, the page asks for what it still lacks
     for (const user of users) this.#asked.set(user, Date.now());
     try {
       await this.#read(users);
@@ -165,14 +289,22 @@ export class NameCache {
   }
 
   #changed(): void {
+    this.#save();
+    this.#tell();
+  }
+
+  #save(): void {
+    clearTimeout(this.#saveTimer);
+    this.#saveTimer = undefined;
+    if (this.#key === undefined) return;
     try {
-      const names = [...this.#names].slice(-KEPT_MOST);
-      const extras = [...this.#extras].filter(([, { picture, status, hidesReceipts, disabled, kind, quietTime }]) => picture || status || hidesReceipts || disabled || kind === "guest" || quietTime).slice(-KEPT_MOST);
-      if (this.#key !== undefined) localStorage.setItem(this.#key, JSON.stringify({ me: this.#me, names, extras }));
+      const names = [...this.#names].filter(([user], at, all) => user === this.#me || at >= all.length - KEPT_MOST);
+      const kept = new Set(names.map(([user]) => user));
+      const extras = [...this.#extras].filter(([user, { picture, status, hidesReceipts, disabled, erased, kind, quietTime }]) => kept.has(user) && (picture || status || hidesReceipts || disabled || erased || kind === "guest" || quietTime));
+      localStorage.setItem(this.#key, JSON.stringify({ me: this.#me, names, extras }));
     } catch {
       // There is no space: the names are read again next time.
     }
-    this.#tell();
   }
 
   #tell(): void {

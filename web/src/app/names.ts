@@ -1,17 +1,30 @@
 /** Hooks that give components the names of users. */
-import { useSyncExternalStore } from "react";
+import { useEffect, useSyncExternalStore } from "react";
 import { useChat } from "./chat.ts";
+import { isLarge } from "./group/size.ts";
 import type { NameCache } from "./name_cache.ts";
 import { t } from "./preferences.ts";
 import type { Group, Member } from "./sdk.ts";
 
-/** In larger groups, a search knows only the nicks, and the names that were on screen. */
-const ASKED_MEMBERS_MOST = 500;
+/** A sender whose message is the last one for this time is worth a request. */
+const LAST_MS = 2_000;
 
 /** The name of a user, as soon as it is known. */
 export function useName(user: string | undefined): string | undefined {
   const { names } = useChat();
   return useSyncExternalStore((changed) => names.on(changed), () => (user === undefined ? undefined : names.get(user)));
+}
+
+/** The name of the sender of a last line. The lines of a lively group cause no request, and neither does one that `isOpen`. */
+export function useLastSender(user: string, isOpen: boolean): string | undefined {
+  const { names, client } = useChat();
+  const isOnline = client.state === "online";
+  useEffect(() => {
+    if (isOpen || !isOnline) return;
+    const timer = setTimeout(() => names.wantFace(user), LAST_MS);
+    return () => clearTimeout(timer);
+  }, [names, user, isOpen, isOnline]);
+  return useSyncExternalStore((changed) => names.on(changed), () => names.shown(user));
 }
 
 /** The status of a user, as soon as it is known; empty if there is none. That of a disabled user says so. */
@@ -30,7 +43,7 @@ export function useNames(): NameCache {
 /** Returns a function for the names of users in a group: the one that they have chosen, or the nick in the group. */
 export function useNamesIn(group: Group): (user: string, nick?: string) => string {
   const names = useNames();
-  return (user, nick = "") => names.get(user) || nick || group.members.get(user)?.nick || t.unknownPerson;
+  return (user, nick = "") => names.get(user, isLarge(group)) || nick || group.members.get(user)?.nick || t.unknownPerson;
 }
 
 /** A name for a line of text. One that runs from right to left would otherwise pull the numbers and names beside it along. */
@@ -45,11 +58,10 @@ export function useSenderNames(group: Group): (message: { readonly sender: strin
   return ({ sender, nick }) => withBotLabel(sender, nameOf(sender, nick));
 }
 
-/** Returns a function for all names by which the user may look for a member. */
+/** Returns a function for all names by which the user may look for a member. In a large group, they need no request. */
 export function useAllNames(group: Group): (member: Member) => string[] {
   const names = useNames();
-  const asksAll = group.members.size <= ASKED_MEMBERS_MOST;
-  return ({ user, nick }) => [nick, names.known(user), asksAll ? names.get(user) : undefined].filter((name) => name !== undefined);
+  return ({ user, nick }) => [nick, names.known(user), isLarge(group) ? names.shown(user) : names.get(user)].filter((name) => name !== undefined);
 }
 
 /** The id of the connected user. */

@@ -1,6 +1,7 @@
 /** Asks for the presence of the people who are on screen. */
 import { useEffect } from "react";
 import { useChat } from "./chat.ts";
+import { isLarge } from "./group/size.ts";
 import { useEvents } from "./hooks.ts";
 import type { Online } from "./online.ts";
 import type { Group } from "./sdk.ts";
@@ -26,7 +27,7 @@ export function useOnline(): Online {
 export function useWatched(group: Group | undefined, part: string, users: readonly string[]): void {
   const chat = useChat();
   const [wanted, few] = [users.slice(0, WATCHED).sort().join(), users.slice(0, WATCHED_ELSEWHERE)];
-  const others = chat.openGroups.filter((other) => other !== group && few.some((user) => other.members.has(user))).slice(-OTHER_GROUPS);
+  const others = chat.openGroups.filter((other) => other !== group && !isLarge(other) && few.some((user) => other.members.has(user))).slice(-OTHER_GROUPS);
   useEffect(() => {
     const timer = setTimeout(() => {
       const all = wanted === "" ? [] : wanted.split(",");
@@ -38,9 +39,14 @@ export function useWatched(group: Group | undefined, part: string, users: readon
   useEffect(() => () => chat.online.watch(part, new Map()), [chat, part]);
 }
 
-/** Watches the members who wrote last. */
+/** Watches the members who wrote last, in a small group. In a large one, each viewer would ask again for each new writer. */
 export function useWriters(group: Group, me: string | undefined): void {
   useEvents(group, "members");
+  const isSmall = group.memberCount !== undefined && !isLarge(group);
+  useWatched(group, `timeline ${group.id}`, isSmall ? writersOf(group, me) : []);
+}
+
+function writersOf(group: Group, me: string | undefined): string[] {
   const { messages } = group.view;
   const users = new Set<string>();
   for (const { sender } of messages.slice(-LOOKED_AT).reverse()) users.add(sender);
@@ -50,5 +56,5 @@ export function useWriters(group: Group, me: string | undefined): void {
   }
   users.delete("");
   if (me !== undefined) users.delete(me);
-  useWatched(group, `timeline ${group.id}`, [...users]);
+  return [...users];
 }

@@ -62,6 +62,7 @@ export class Session {
       token: () => this.#token(),
       store: this.store,
       maxEntries: MAX_ENTRIES,
+      allMembers: false,
       client: "folkmoot-app/0.1.0",
       // Other pages have no WebCrypto. Strict modes of browsers turn WebAssembly off.
       ...(isSecureContext && "WebAssembly" in globalThis && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),
@@ -85,7 +86,7 @@ export class Session {
     const { me, subject, client, names } = this.chat;
     if (me === undefined) return;
     try {
-      const known = (await client.people.get([me])).get(me);
+      const known = client.people.own?.name || (await client.people.get([me])).get(me);
       if (known !== "") return;
       await client.people.setCard({ name: subject });
       names.set(me, subject);

@@ -4,6 +4,7 @@ import { readCall } from "../../../../client-sdk/web/src/calls/read.ts";
 import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/src/notify.ts";
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
+import { SMALL_GROUP_MOST } from "../group/size.ts";
 import { lastInWords } from "../media/files.ts";
 import { useNames, withBotLabel } from "../names.ts";
 import { showNotification, useNotifications } from "../notifications.ts";
@@ -35,8 +36,8 @@ async function isRinging(client: Chat["client"], group: string): Promise<boolean
   return call !== undefined && call.ringMs > 0 && "RTCPeerConnection" in globalThis;
 }
 
-/** Whether the user's settings for the conversation want a notification. */
-async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
+/** Whether the user's settings for the conversation want a notification. `sizes` keeps the numbers of members, by group. */
+async function isWanted({ client, me, openGroups }: Chat, news: News, sizes: Map<string, number>): Promise<boolean> {
   const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
   // A ring needs no banner. A user who is away gets a notification, which outlasts the ring.
@@ -55,7 +56,10 @@ async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
   if (peer !== undefined) return wants(2, "nobody");
   // Ask the server only if its answer can matter.
   if (!wants(2, "all")) return false;
+  const size = openGroups.find(({ id }) => id === group)?.memberCount ?? sizes.get(group) ?? 0;
+  if (size > SMALL_GROUP_MOST) return wants(size, news.isForAll ? "all" : "nobody");
   const { members, mentionsAll } = await readNews(client, group, after, message.seq);
+  sizes.set(group, members);
   return wants(members, mentionsAll ? "all" : "nobody");
 }
 
@@ -98,6 +102,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     const { client } = chat;
     /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
     const asking = new Set<string>();
+    const sizes = new Map<string, number>();
     const alert = async (news: Alert): Promise<void> => {
       const { group, name, peer } = news.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
@@ -105,7 +110,9 @@ function useAlerts(onBanner: (news: Alert) => void): void {
       const notifiesInstead = client.away && notifications;
       // With a subscription, the push service brings the same messages.
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
-      if (!hasWork || isQuiet(chat.names.quietTime) || !(await isWanted(chat, news))) return;
+      if (!hasWork || !(await isWanted(chat, news, sizes))) return;
+      await chat.names.renewOwn();
+      if (isQuiet(chat.names.quietTime)) return;
       if (notifiesInstead) {
         const { message } = await withMessage(chat, news);
         if (message === undefined) return showNotification(chat, name, withoutText(news), { group });

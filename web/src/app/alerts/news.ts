@@ -8,6 +8,8 @@ export interface News {
   /** Missing if the list does not have the text: for a reply in a thread, and for a mention among other messages. */
   readonly message: LastLine | undefined;
   readonly isMention: boolean;
+  /** Set if the list counts a new mention of all members. */
+  readonly isForAll?: true;
   /** A thread that the user follows has a reply. */
   readonly isInThread: boolean;
   /** Set if no count has grown: only the server knows whether an entry after this seq is a reply in an unread thread. */
@@ -34,7 +36,8 @@ export function newsIn(now: Conversation, before: Conversation | undefined, sinc
     // If several messages have arrived together, the last one need not be the one that passes the mute.
     const onlyMentions = muted || now.notify === "mentions";
     const isUnsure = isMention && onlyMentions && unread - (before?.unread ?? 0) > mentions - (before?.mentions ?? 0);
-    news.push({ ...about, message: isUnsure ? undefined : last, isMention, isInThread: false });
+    const forAll = (now.mentionsAll ?? 0) > (before?.mentionsAll ?? 0) && { isForAll: true as const };
+    news.push({ ...about, ...forAll, message: isUnsure ? undefined : last, isMention, isInThread: false });
   }
   return news;
 }

@@ -6,6 +6,7 @@ import { useContact } from "../friends/contacts.ts";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { useMute } from "../group/muted.ts";
+import { isLarge } from "../group/size.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
@@ -72,7 +73,8 @@ export function CallBanner({ group }: { group: Group }) {
   const phone = usePhone();
   const running = useCallIn(group);
   const isShown = useHasCalls() && group.lost === undefined && phone.current?.group.id !== group.id;
-  const text = useWhoIsIn(group, useRunningCall(group, isShown ? running?.seq : undefined));
+  // Not all viewers of a large group shall ask who is in its call: the preview shows that.
+  const text = useWhoIsIn(group, useRunningCall(group, isShown && !isLarge(group) ? running?.seq : undefined));
   if (!isShown || running === undefined) return null;
   return (
     <div className="above call-banner">

@@ -3,9 +3,9 @@ import { useEffect, useRef } from "react";
 import { createPortal } from "react-dom";
 import type { CallInfo } from "../../../../client-sdk/web/src/calls/read.ts";
 import { isQuiet } from "../alerts/quiet_time.ts";
-import { useChat, useConversation } from "../chat.ts";
+import { useConversation } from "../chat.ts";
 import { useHost } from "../host.ts";
-import { isolated, useName } from "../names.ts";
+import { isolated, useName, useNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
@@ -62,7 +62,7 @@ function useRingNotification({ group, seq }: CallInfo, title: string, body: stri
 }
 
 export function Incoming({ call }: { call: CallInfo }) {
-  const { names } = useChat();
+  const names = useNames();
   const { overlays } = useHost();
   const phone = usePhone();
   const w = words();
@@ -75,6 +75,8 @@ export function Incoming({ call }: { call: CallInfo }) {
   const ignore = (): void => phone.rings.ignore(call);
   const dialog = useModal(ignore);
   const mayDisturb = !isQuiet(names.quietTime);
+  // Another device may have turned it on.
+  useEffect(() => void names.renewOwn(), [names]);
   const isInCall = phone.current !== undefined;
   // Not a button: the user may be typing, and the next space would press it.
   useEffect(() => dialog.current?.focus(), [dialog]);

@@ -11,6 +11,8 @@ import { outcomeOf } from "./outcome.ts";
 
 /** No server reports the end of a call in a group that is not open. Its row in the list asks this often. */
 const AGAIN_MS = 5_000;
+/** A group can be huge, so there each pause is this much longer than the one before. */
+const SLOWER = 1.25;
 
 export function CallLine({ group, message, call }: { group: Group; message: Message; call: CallSummary }) {
   const me = useMe() ?? "";
@@ -51,15 +53,16 @@ function useSummary(id: string, seq: number): CallSummary | undefined {
   const asks = useLooking(client) && client.state === "online" && !live?.people && !isSettled;
   useEffect(() => {
     if (!asks) return;
-    const ask = (): void => {
+    let timer: ReturnType<typeof setTimeout>;
+    const ask = (pause: number): void => {
+      timer = setTimeout(() => ask(isDirect(id) ? pause : SLOWER * pause), pause);
       readCallSummary(client, id, seq).then(
         (call) => setRead({ call }),
         () => {}, // the timer asks again
       );
     };
-    ask();
-    const timer = setInterval(ask, AGAIN_MS);
-    return () => clearInterval(timer);
+    ask(AGAIN_MS);
+    return () => clearTimeout(timer);
   }, [client, id, seq, asks]);
   return live?.people ? live : read?.call;
 }

@@ -1,7 +1,8 @@
 /** The choice of the members whom a call in a group rings. */
 import { useState } from "react";
 import { RUNG_MAX } from "../../../../client-sdk/web/src/limits.ts";
-import { useEvents, useLoaded } from "../hooks.ts";
+import { useCandidates } from "../group/members.ts";
+import { useEvents } from "../hooks.ts";
 import { contains } from "../matching.ts";
 import { useAllNames, useMe, useNames } from "../names.ts";
 import { moveInList, PeopleList } from "../people/list.tsx";
@@ -13,6 +14,7 @@ const SMALL_MOST = 10;
 
 export interface Rung {
   readonly users: readonly string[];
+  /** Of a large group, only some. */
   readonly others: readonly string[];
   readonly choose: (users: readonly string[]) => void;
 }
@@ -32,16 +34,9 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
   const names = useNames();
   const namesOf = useAllNames(group);
   const [wanted, setWanted] = useState("");
-  // Of a very large group, the page knows only some members.
-  const prefix = (group.memberCount ?? 0) > group.members.size ? wanted.trim() : "";
-  const { value: found = [] } = useLoaded(
-    async () => (prefix ? (await group.findMembers({ prefix })).members : []),
-    prefix,
-  );
-  const known = [...group.members.values()].filter((member) => namesOf(member).some((name) => contains(name, wanted)));
-  const people = [...new Map([...known, ...found].map(({ user, nick }) => [user, names.known(user) || nick]))]
-    .filter(([user]) => user !== me)
-    .map(([user, name]) => ({ user, name, isFriend: false, group: undefined }))
+  const people = useCandidates(group, wanted.trim(), RUNG_MAX)
+    .filter((member) => member.user !== me && namesOf(member).some((name) => contains(name, wanted)))
+    .map(({ user, nick }) => ({ user, name: names.known(user) || nick, isFriend: false, group: undefined }))
     .sort((a, b) => a.name.localeCompare(b.name));
   const toggle = ({ user }: { user: string }): void =>
     choose(users.includes(user) ? users.filter((one) => one !== user) : [...users, user].slice(0, RUNG_MAX));
@@ -52,7 +47,7 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
         <span className="grow" role="status">
           {w.rung(users.length, RUNG_MAX)}
         </span>
-        {others.length <= RUNG_MAX && (
+        {group.hasAllMembers && others.length <= RUNG_MAX && (
           <button type="button" className="link-button" onClick={() => choose(others)}>
             {w.everybody}
           </button>
@@ -61,7 +56,7 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
           {w.nobody}
         </button>
       </p>
-      {others.length >= SMALL_MOST && (
+      {(group.memberCount ?? 0) > SMALL_MOST && (
         <input
           className="field"
           type="search"

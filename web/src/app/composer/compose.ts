@@ -1,11 +1,13 @@
 /** Makes a message of what the user has typed: the same way for sending, editing and scheduling. */
 import type { Chat } from "../chat.ts";
+import { knownMembers, needsSearch } from "../group/members.ts";
 import { withBoldStars } from "../markup.ts";
 import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
-import { mentionedIn, mentionsEverybody, type Picked } from "./mentions.ts";
+import { mentionedIn, mentionsEverybody, type Picked, signsIn } from "./mentions.ts";
 import { ifSoon } from "./soon.ts";
+import { findTypedNames } from "./typed_names.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
 const TEXT_MOST = 60_000;
@@ -25,11 +27,31 @@ export interface Typed {
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
 
+/** Whom a text mentions, among the members whom the page knows now. */
+function mentionsIn(
+  chat: Chat,
+  group: Group,
+  { text, picked, mayMentionAll }: Typed,
+): Pick<Composed, "mentions" | "mentionsAll"> {
+  const members = [...knownMembers(group).values()].flatMap(({ user, nick }) => [
+    { user, nick },
+    { user, nick: chat.names.known(user) ?? "" },
+  ]);
+  return {
+    mentions: mentionedIn(text, members, picked).slice(0, MENTIONS_MOST),
+    mentionsAll: mayMentionAll && mentionsEverybody(text, members, picked),
+  };
+}
+
 /**
- * Returns the message at once. If its emoji or the parser have to load, `finalText` resolves with the text to send, and
- * never rejects. Throws an error for the user.
+ * Returns the message at once. If its emoji or the parser have to load, or the server has to find the members whom it
+ * mentions, `final` resolves with the parts that change, and never rejects. Throws an error for the user.
  */
-export function composeNow(chat: Chat, group: Group, typed: Typed): { post: Composed; finalText?: Promise<string> } {
+export function composeNow(
+  chat: Chat,
+  group: Group,
+  typed: Typed,
+): { post: Composed; final?: Promise<Partial<Composed>> } {
   const { picked, before } = typed;
   const action = before === undefined && /^\s*\/me \s*\S/.test(typed.text);
   const written = typed.text.trim().slice(action ? "/me ".length : 0);
@@ -38,33 +60,38 @@ export function composeNow(chat: Chat, group: Group, typed: Typed): { post: Comp
   const bold = isCommand ? written : withBoldStars(written, before ?? "");
   const text = bold ?? written;
   if (new TextEncoder().encode(text).length > TEXT_MOST) throw new RangeError(t.tooLong);
-  const members = [...group.members.values()].flatMap(({ user, nick }) => [
-    { user, nick },
-    { user, nick: chat.names.known(user) ?? "" },
-  ]);
   const post = {
     text,
     action,
     preview: typeof typed.preview === "boolean" ? undefined : typed.preview,
-    mentions: mentionedIn(typed.text, members, picked).slice(0, MENTIONS_MOST),
-    mentionsAll: typed.mayMentionAll && mentionsEverybody(typed.text, members, picked),
+    ...mentionsIn(chat, group, typed),
   };
-  if (isCommand || (bold !== undefined && emojiCodesIn(text).length === 0)) return { post };
-  const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, written, before ?? ""));
-  return { post, finalText: ifSoon(finished, EMOJI_WAIT_MS).then((final) => final ?? text) };
+  const isTextFinal = isCommand || (bold !== undefined && emojiCodesIn(text).length === 0);
+  const unchosen = needsSearch(group)
+    ? signsIn(typed.text).filter((sign) => !picked.some(({ at }) => at === sign))
+    : [];
+  if (isTextFinal && unchosen.length === 0) return { post };
+  const finish = async (): Promise<string> =>
+    isTextFinal ? text : (await import("./finish_text.ts")).finishText(chat, group, written, before ?? "");
+  const waits = Promise.all([ifSoon(finish(), EMOJI_WAIT_MS), ifSoon(findTypedNames(group, typed.text, unchosen))]);
+  return { post, final: waits.then(([finished = text]) => ({ text: finished, ...mentionsIn(chat, group, typed) })) };
 }
 
-/** Waits for the emoji and the preview. Rejects with an error for the user. */
+/** Waits for the emoji, the mentions and the preview. Rejects with an error for the user. */
 export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
-  const { post, finalText } = composeNow(chat, group, typed);
-  const text = (await finalText) ?? post.text;
-  if (typed.preview !== true) return { ...post, text };
-  const preview = await ifSoon(import("../links/previews.ts").then(({ previewIn }) => previewIn(chat.client, text)));
-  return { ...post, text, preview };
+  const now = composeNow(chat, group, typed);
+  const post = { ...now.post, ...(await now.final) };
+  if (typed.preview !== true) return post;
+  const preview = await ifSoon(
+    import("../links/previews.ts").then(({ previewIn }) => previewIn(chat.client, post.text)),
+  );
+  return { ...post, preview };
 }
 
 /** The mentions of a message that is in the composer again: their names still mean these users, and no namesakes. */
-export const pickedAgain = (chat: Chat, group: Group, users: readonly string[]): Picked[] =>
-  users.flatMap((user) =>
-    [chat.names.known(user), group.members.get(user)?.nick].flatMap((nick) => (nick ? [{ user, nick, at: -1 }] : [])),
+export function pickedAgain(chat: Chat, group: Group, users: readonly string[]): Picked[] {
+  const members = knownMembers(group);
+  return users.flatMap((user) =>
+    [chat.names.known(user), members.get(user)?.nick].flatMap((nick) => (nick ? [{ user, nick, at: -1 }] : [])),
   );
+}

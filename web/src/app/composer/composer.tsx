@@ -3,7 +3,9 @@ import { Suspense, useEffect, useImperativeHandle, useRef, useState, type Keyboa
 import { useChat } from "../chat.ts";
 import { useMayMentionAll, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
+import { needsSearch } from "../group/members.ts";
 import { isDirect, useMute } from "../group/muted.ts";
+import { isLarge } from "../group/size.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -27,12 +29,14 @@ import { isInCodeBlock } from "./code_block.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
-import { removedByEdit } from "./mentions.ts";
+import { removedByEdit, signsIn } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
+import { ifSoon } from "./soon.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
+import { findTypedNames } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
@@ -146,9 +150,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   })));
 
   const reportTyping = (): void => {
-    if (Date.now() - typedAt.current < TYPING_MS || client.state !== "online") return;
+    if (Date.now() - typedAt.current < TYPING_MS || client.state !== "online" || isLarge(group)) return;
     typedAt.current = Date.now();
-    group.presence.typing().catch(() => {}); // large groups do not show it
+    group.presence.typing().catch(() => {});
   };
   const reportStopped = (): void => {
     // Also after a message, which can reach others before the "typing" from before it.
@@ -218,17 +222,19 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const send = async (): Promise<void> => {
     if (slow?.mustWait === true) return tell(slow.words);
-    const { post, finalText } = composeNow(chat, group, typed(false));
+    const { post, final } = composeNow(chat, group, typed(false));
     const addPreview = (outgoing: Outgoing): void => {
       import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
     };
-    uploads.send(group, { ...post, ...placed }, files, { finalText, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
+    uploads.send(group, { ...post, ...placed }, files, { final, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
     cleared();
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
   const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
-    const post = await composed();
+    // Only a known name shows that the edit removes its mention.
+    const earlier = needsSearch(group) && mentioned.length > 0 && ifSoon(findTypedNames(group, before, signsIn(before)));
+    const [post] = await Promise.all([composed(), earlier]);
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
     if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });

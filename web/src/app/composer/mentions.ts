@@ -16,7 +16,7 @@ export interface Picked extends Named {
 }
 
 /** The positions of the signs that begin a mention, but not of those in mail addresses. Chinese keyboards write ＠. */
-const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
+export const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
 
 /** The name that the user is writing: what stands between an @ and the caret. */
 export function mentionAt(text: string, caret: number): { start: number; prefix: string } | undefined {
@@ -25,6 +25,15 @@ export function mentionAt(text: string, caret: number): { start: number; prefix:
   const prefix = text.slice(start + 1, caret);
   return prefix.length > NAME_MOST || /^\s|[\n@＠]|\s\s/.test(prefix) ? undefined : { start, prefix };
 }
+
+/** The names that can follow the @ at this position, the shortest first. */
+export function possibleNames(text: string, sign: number): string[] {
+  const signs = [...(/^(?!\s)[^\n@＠]*/.exec(text.slice(sign + 1))?.[0] ?? "")];
+  return signs.slice(0, NAME_MOST).flatMap((last, at) => (/\s/.test(last) || isInsideWord(last, signs[at + 1]) ? [] : [signs.slice(0, at + 1).join("")]));
+}
+
+/** The first word after each @: what a text shows of mentioned people whose names are unknown. */
+export const firstWords = (text: string): string[] => signsIn(text).flatMap((at) => /^[\p{L}\p{N}_-]+/u.exec(text.slice(at + 1))?.[0] ?? []);
 
 /** Moves the mentions with their text. `caret` stands behind what has changed. */
 export function afterEdit(picked: readonly Picked[], before: string, after: string, caret: number): Picked[] {

@@ -1,6 +1,7 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
+import { useCandidates } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
 import { rankOf } from "../matching.ts";
 import { useAllNames, useNames } from "../names.ts";
@@ -26,29 +27,14 @@ export interface Suggestion {
 const MEMBERS_SHOWN = 6;
 const EMOJI_SHOWN = 6;
 const COMMANDS_SHOWN = 8;
-/** Time after the last key until the server gets the question. */
-const WAIT_MS = 120;
 
 /** The members whose names contain this. The server finds those who are not in memory, by the beginning of a word. */
 function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
   const names = useNames();
   const namesOf = useAllNames(group);
-  const [page, setPage] = useState<readonly Member[]>([]);
-  // The server must not get what the user types into an encrypted conversation.
-  const isLarge = !isEncrypted(group.id) && (group.memberCount ?? 0) > group.members.size;
-  useEffect(() => {
-    if (prefix === undefined || !isLarge) return;
-    let isCurrent = true;
-    const timer = setTimeout(() => {
-      group.findMembers({ prefix, limit: MEMBERS_SHOWN + 1 }).then(({ members }) => isCurrent && setPage(members), () => {});
-    }, WAIT_MS);
-    return () => {
-      isCurrent = false;
-      clearTimeout(timer);
-    };
-  }, [group, prefix, isLarge]);
+  const candidates = useCandidates(group, prefix, MEMBERS_SHOWN + 1);
   if (prefix === undefined) return [];
-  const found = [...group.members.values(), ...page.filter(({ user }) => isLarge && !group.members.has(user))].flatMap((member) => {
+  const found = candidates.flatMap((member) => {
     const rank = member.user === me || names.isDisabled(member.user, false) ? Infinity : rankOf(namesOf(member), prefix);
     return rank === Infinity ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, rank }];
   });

@@ -1,11 +1,14 @@
 /** Keeps messages up to date that are shown outside of the timeline, which may not have them. */
-import { useEffect, useReducer } from "react";
+import { type RefObject, useEffect, useReducer, useRef } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import type { Group, Message } from "../sdk.ts";
 
-/** A key for `useLoaded`. It changes when one of these messages may have: by an edit, a recall, or its end. */
-export function useRevision(group: Group, seqs: readonly number[]): string {
+/**
+ * A key for `useLoaded`. It changes when one of these messages may have: by an edit, a recall, or its end. It also changes
+ * with a new connection, unless they are loaded: the entries that the group then reads show each change.
+ */
+export function useRevision(group: Group, seqs: readonly number[], isLoaded?: RefObject<boolean>): string {
   const { client } = useChat();
   const [revision, raise] = useReducer((count: number) => count + 1, 0);
   const names = seqs.join();
@@ -16,18 +19,20 @@ export function useRevision(group: Group, seqs: readonly number[]): string {
       group.view.on("change", (changes) => {
         if (changes.some(({ kind }) => kind === "hidden" || kind === "expired" || kind === "restarted")) raise();
       }),
-      client.on("welcome", raise),
+      client.on("welcome", () => isLoaded?.current || raise()),
     ];
     return () => {
       for (const end of ends) end();
     };
-  }, [client, group, names]);
+  }, [client, group, names, isLoaded]);
   return `${group.id} ${names} ${revision}`;
 }
 
 /** The current version of a message. Undefined while it loads, and if the user cannot see it. */
 export function useMessage(group: Group, seq: number | undefined): Message | undefined {
-  const revision = useRevision(group, seq === undefined ? [] : [seq]);
+  const isLoaded = useRef(false);
+  const revision = useRevision(group, seq === undefined ? [] : [seq], isLoaded);
   const { value } = useLoaded(async () => (seq === undefined ? undefined : group.message(seq)), revision);
+  isLoaded.current = value !== undefined;
   return seq === undefined ? undefined : (group.view.get(seq) ?? (value?.seq === seq ? value : undefined));
 }

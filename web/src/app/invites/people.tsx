@@ -10,7 +10,7 @@ import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
 import { AddMember } from "../people/add_member.tsx";
-import { useKnownPeople } from "../people/known.ts";
+import { useOutsiders } from "../people/outsiders.ts";
 import { words as peopleWords } from "../people/texts.ts";
 import { day, reason, short, t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
@@ -194,7 +194,7 @@ function Friends({ group, mayAdd, invited, onChange }: { group: Group; mayAdd: b
   const online = useOnline();
   const w = words();
   const [text, setText] = useState("");
-  const friends = useKnownPeople(text).filter(({ user }) => !group.members.has(user)).slice(0, FRIENDS_MOST);
+  const friends = useOutsiders(group, text, true).slice(0, FRIENDS_MOST);
   const invite = (user: string): void => attempt(async () => {
     await group.invites.user(user);
     onChange();

@@ -23,12 +23,12 @@ export interface Chosen extends KeptFile {
 }
 
 export interface SendOptions {
-  /** Replaces the text of the message, which waits for it. It must not reject. After a reload, the first text leaves. */
-  readonly finalText?: Promise<string> | undefined;
+  /** Replaces parts of the message, which waits for them. It must not reject. After a reload, the first version leaves. */
+  readonly final?: Promise<Post> | undefined;
   readonly onPosted?: ((outgoing: Outgoing) => void) | undefined;
 }
 
-/** A message whose files are not at the server yet or whose emoji still load, or one behind such a message. */
+/** A message whose files are not at the server yet or whose emoji or mentions still load, or one behind such a message. */
 export interface Waiting extends KeptMessage, SendOptions {
   post: Post;
   readonly files: readonly Chosen[];
@@ -142,16 +142,16 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   /** Sends a message with these chosen files, as soon as the server has them and the earlier messages have left. */
-  send(group: Group, post: Post, files: readonly Chosen[], { finalText, onPosted }: SendOptions = {}): void {
+  send(group: Group, post: Post, files: readonly Chosen[], { final, onPosted }: SendOptions = {}): void {
     const isBehind = this.#waiting.some((one) => !one.isFailed && placeOf(one) === placeOf({ group: group.id, post }));
-    const mustWait = isBehind || finalText !== undefined;
+    const mustWait = isBehind || final !== undefined;
     if (files.length === 0 && !mustWait) {
       const outgoing = group.post(post);
       return onPosted?.(outgoing);
     }
     const time = (this.#time = Math.max(Date.now(), this.#time + 1));
     const id = `${time} ${Math.random().toString(36).slice(2)}`;
-    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, finalText, onPosted };
+    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, final, onPosted };
     this.#choose(group, post.thread, this.chosen(group, post.thread).filter((one) => !files.includes(one)));
     this.#wait(message);
     if (!mustWait && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
@@ -169,8 +169,8 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   async #finish(message: Waiting): Promise<void> {
-    if (message.finalText !== undefined) {
-      message.post = { ...message.post, text: await message.finalText };
+    if (message.final !== undefined) {
+      message.post = { ...message.post, ...(await message.final) };
       void this.#kept?.note(message);
     }
     try {

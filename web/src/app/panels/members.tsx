@@ -3,7 +3,9 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { EncryptionSummary } from "../encryption/panel.tsx";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
+import { findMembers, knownMembers, SEARCH_WAIT_MS } from "../group/members.ts";
 import { moderationWords } from "../group/moderation_texts.ts";
+import { isLarge } from "../group/size.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { contains } from "../matching.ts";
@@ -20,9 +22,10 @@ import { useActions } from "../timeline/actions.ts";
 
 const ROW_PX = 52;
 const PAGE = 100;
-const WAIT_MS = 120;
 /** Members come and go: the beginning of the list is read again after this time. */
 const AGAIN_MS = 1_000;
+/** In a large group they do so all the time. */
+const AGAIN_IN_LARGE_MS = 10_000;
 
 export const roleName = (role: number): string =>
   ({ [Role.OWNER]: t.owner, [Role.ADMIN]: t.admin, [Role.READ_ONLY]: t.readOnly })[role] ?? "";
@@ -37,7 +40,7 @@ function usePages(group: Group, prefix: string) {
     const own = page === undefined ? ++turn.current : turn.current;
     isBusy.current = true;
     try {
-      const found = await group.findMembers({ prefix, limit: PAGE, ...(page === undefined ? {} : { page }) });
+      const found = await findMembers(group, { prefix, limit: PAGE, ...(page === undefined ? {} : { page }) });
       if (own !== turn.current) return;
       // A render from before the last answer can ask for the same page again.
       setState((now) => (page !== undefined && page !== now?.next ? now : {
@@ -51,11 +54,12 @@ function usePages(group: Group, prefix: string) {
     }
   }, [group, prefix]);
   useEffect(() => {
-    const timer = setTimeout(() => void load(), WAIT_MS);
+    const timer = setTimeout(() => void load(), SEARCH_WAIT_MS);
     return () => clearTimeout(timer);
   }, [load]);
   // Users who have scrolled further keep the list that they read.
   const version = useEvents(group, "members");
+  const isAdmin = useRole(group) >= Role.ADMIN; // they want to see what they have changed
   const isLong = (state?.members.length ?? 0) > PAGE;
   const again = useRef({ load, isLong, version, timer: 0 }).current;
   Object.assign(again, { load, isLong });
@@ -64,13 +68,13 @@ function usePages(group: Group, prefix: string) {
     again.timer = window.setTimeout(() => {
       again.timer = 0;
       if (!again.isLong) void again.load();
-    }, AGAIN_MS);
+    }, isLarge(group) && !isAdmin ? AGAIN_IN_LARGE_MS : AGAIN_MS);
   }, [again, version]);
   useEffect(() => () => clearTimeout(again.timer), [again]);
   const namesOf = useAllNames(group);
   const fromServer = state?.prefix === prefix ? state.members : undefined;
   const found = (): readonly Member[] => {
-    const known = [...group.members.values()].filter((member) => prefix === "" || namesOf(member).some((name) => contains(name, prefix)));
+    const known = [...knownMembers(group).values()].filter((member) => prefix === "" || namesOf(member).some((name) => contains(name, prefix)));
     const byUser = new Map([...known, ...(fromServer ?? [])].map((member) => [member.user, member]));
     return [...byUser.values()].sort((a, b) => a.nick.localeCompare(b.nick));
   };

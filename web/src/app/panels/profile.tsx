@@ -5,8 +5,10 @@ import { SafetyDialog } from "../encryption/safety.tsx";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/direct.ts";
+import { mayBeMember, useMember } from "../group/members.ts";
 import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
+import { isLarge } from "../group/size.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useNamesIn, useStatus } from "../names.ts";
@@ -15,7 +17,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
-import { useOnline } from "../presence.ts";
+import { useOnline, useWatched } from "../presence.ts";
 import { useRights } from "../rights.ts";
 import { isEncrypted, Role, type Group } from "../sdk.ts";
 import { roleName } from "./members.tsx";
@@ -36,12 +38,13 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const { kind, until } = names.extras(user);
   const online = useOnline();
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban" | "safety">();
-  const member = group.members.get(user);
+  const member = useMember(group, user, name);
+  useWatched(group, `card ${group.id}`, isLarge(group) && user !== me && user !== "" ? [user] : []);
   const own = group.members.get(me ?? "")?.role ?? 0;
   const role = member?.role ?? 0;
-  // Admins also ban those who have left. Of a very large group, the app knows only some members.
+  // Admins also ban those who have left.
   const mayBan = user !== me && own >= Role.ADMIN && own > role;
-  const mayRule = mayBan && (member !== undefined || (group.memberCount ?? 0) > group.members.size);
+  const mayRule = mayBan && (member !== undefined || mayBeMember(group, user));
   const isMuted = (member?.mutedUntil ?? 0) > Date.now();
   const moderation = moderationWords();
   const attempt = (work: () => Promise<unknown>) => async (): Promise<void> => {

@@ -122,7 +122,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   // Replies that this device does not have must stay unread.
   const seen = (isPlaced || mayBeUnread) && !missed.isMoving && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
-  useSeen(list.box, seen, isUnread && !hasUnopened(replies, unread?.read ?? root), async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
+  useSeen(list.box, seen, isUnread && !hasUnopened(replies, unread?.read ?? root), (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 
   const latest = useRef(replies);
   latest.current = replies;

@@ -38,7 +38,7 @@ function Picture({ id, isGroup, object }: { id: string; isGroup: boolean; object
 
 function UserPicture({ user }: { user: string }) {
   const { names, hasFiles } = useChat();
-  const object = useSyncExternalStore((changed) => names.on(changed), () => names.extras(user).picture);
+  const object = useSyncExternalStore((changed) => names.on(changed), () => names.picture(user));
   // The name changes with it, so this needs no listener.
   if (names.isErased(user)) return <span className="erased-face"><Icon name="person" /></span>;
   return hasFiles && object !== undefined && <Picture id={user} isGroup={false} object={object} />;

@@ -6,8 +6,9 @@ import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Folkmoot, type FoundUser, type Group } from "../sdk.ts";
-import { meantBy, useKnownPeople } from "./known.ts";
+import { meantBy } from "./known.ts";
 import { moveInList, PeopleList } from "./list.tsx";
+import { useOutsiders } from "./outsiders.ts";
 import { words } from "./texts.ts";
 
 /** Tells the user if the person is not in the group afterwards. */
@@ -30,8 +31,8 @@ export function AddMember({ group }: { group: Group }) {
   const { client } = useChat();
   const [text, setText] = useState("");
   const [isOpen, setOpen] = useState(false);
-  const fitting = useKnownPeople(text).filter(({ user }) => !group.members.has(user));
   const wanted = text.trim();
+  const fitting = useOutsiders(group, text, isOpen || wanted !== "");
   const add = (person: FoundUser): void => {
     setText("");
     setOpen(false);

@@ -66,8 +66,8 @@ function useCircles(text: string): { circles: readonly Circle[]; names: Readonly
   return { circles: [...circles, ...searched], names };
 }
 
-/** The known people whose names contain `text`, the best ones first. */
-export function useKnownPeople(text: string): readonly KnownPerson[] {
+/** The known people whose names contain `text`, the best ones first. It leaves out those whom it has met in the group `outside`. */
+export function useKnownPeople(text: string, outside?: string): readonly KnownPerson[] {
   const cache = useNames();
   const contacts = useContacts();
   const conversations = useConversations();
@@ -85,6 +85,7 @@ export function useKnownPeople(text: string): readonly KnownPerson[] {
   for (const { peer, name } of conversations) if (peer !== undefined) meet(peer, 1, name);
   for (const { group, members } of circles) for (const { user, nick } of members) meet(user, 2, nick, group.name);
   for (const { user, name } of colleagues) meet(user, 3, name);
+  for (const { group, members } of circles) if (group.group === outside) for (const { user } of members) met.delete(user);
   return [...met].flatMap(([user, { closeness, group, nicks }]) => {
     const { remark, blocked } = contacts.get(user);
     const all = [remark, cache.known(user), names?.get(user), ...nicks].filter((name): name is string => Boolean(name));

@@ -2,8 +2,9 @@
 import { memo } from "react";
 import { changeInWords } from "../group/events.ts";
 import { ENDLESS_MS, isDirect } from "../group/muted.ts";
+import { isLarge } from "../group/size.ts";
 import { lengthInWords } from "../group/slow.ts";
-import { isolated, useNamesIn } from "../names.ts";
+import { isolated, useNames, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { clock, dayAndTime, isSameDay, t } from "../preferences.ts";
 import type { Entry, Group, Message, Notice } from "../sdk.ts";
@@ -40,8 +41,12 @@ function ruling(event: string, { time, text }: Entry, until = Infinity): string 
 function EventText({ group, message: { entry, nick } }: { group: Group; message: Message }) {
   const subject = entry.subject === "" || entry.subject === entry.sender ? undefined : entry.subject;
   const nameOf = useNamesIn(group);
+  const names = useNames();
   const by = isolated(nameOf(entry.sender, nick || (entry.kind === "join" ? entry.text : "")));
-  const who = subject === undefined ? by : isolated(nameOf(subject, entry.kind === "join" ? entry.text : ""));
+  const joinedAs = entry.kind === "join" ? entry.text : "";
+  // Only the faces of senders come by themselves, and not all viewers of a large group shall ask for each new member.
+  const nameOfSubject = (user: string): string => (joinedAs !== "" && isLarge(group) ? names.shown(user) ?? joinedAs : nameOf(user, joinedAs));
+  const who = subject === undefined ? by : isolated(nameOfSubject(subject));
   const { events } = t;
   const isByServer = entry.sender === "" && nick === "";
   switch (entry.kind) {

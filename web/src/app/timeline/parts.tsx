@@ -1,7 +1,8 @@
 /** What sent and unsent messages have in common. */
 import { type ComponentProps, type CSSProperties, type ReactNode, Suspense } from "react";
-import { ALL_NAMES } from "../composer/mentions.ts";
+import { ALL_NAMES, firstWords } from "../composer/mentions.ts";
 import { useMessage } from "../group/messages.ts";
+import { isLarge } from "../group/size.ts";
 import { Markdown } from "../markdown.tsx";
 import { plain, useParser } from "../markup.ts";
 import { inWords } from "../media/files.ts";
@@ -68,8 +69,11 @@ export function Text({
   const nameOf = useNamesIn(group);
   // People may have had another name when the message was written.
   const names = mentions
-    .flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""])
+    .flatMap((user) => [known.known(user) ?? (isLarge(group) ? "" : nameOf(user)), group.members.get(user)?.nick ?? ""])
     .filter((name) => name !== "");
+  // The viewers of a large group do not ask for those who are mentioned, and have few of their nicks.
+  const isShown = (user: string): boolean => group.members.has(user) || text.includes(known.known(user) ?? "\0");
+  if (isLarge(group) && !mentions.every(isShown)) names.push(...firstWords(text));
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
   if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
   return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;

@@ -1,12 +1,14 @@
 /** Who has read the messages of this user, and whom they have reached. */
 import { useEffect, useRef, useState } from "react";
+import { useChat } from "../chat.ts";
+import { isLarge } from "../group/size.ts";
+import { useLooking } from "../hooks.ts";
 import { useNames } from "../names.ts";
 import type { Group } from "../sdk.ts";
 
-/** In larger groups, the server does not tell how far each member has read. */
-export const LISTED_MOST = 200;
-/** Time between two questions for the readers of a message. */
-const ASK_MS = 2_000;
+/** A large group has no cursors. The pause between two questions for its readers doubles, and they end at the longest. */
+const FIRST_PAUSE_MS = 2_000;
+const LONGEST_PAUSE_MS = 600_000;
 
 /** The other members who have read a message, or with `orReached` also those whose devices have it. */
 export function receiversOf(group: Group, seq: number, orReached: boolean): string[] {
@@ -22,7 +24,6 @@ export function receiversOf(group: Group, seq: number, orReached: boolean): stri
 /** Returns the number of readers of a message of this user. */
 export function useReaders(group: Group, me: string | undefined, seq: number): number {
   const [counts, setCounts] = useState<ReadonlyMap<number, number>>(new Map());
-  const isLarge = (group.memberCount ?? 0) > LISTED_MOST;
   const { hasReceipts } = useNames();
   const hadReceipts = useRef(hasReceipts);
   useEffect(() => {
@@ -30,22 +31,18 @@ export function useReaders(group: Group, me: string | undefined, seq: number): n
     if (hasReceipts && !hadReceipts.current) group.refreshCursors().catch(() => {});
     hadReceipts.current = hasReceipts;
   }, [group, hasReceipts]);
-  const isAsking = hasReceipts && isLarge;
+  const isAsking = useLooking(useChat().client) && hasReceipts && isLarge(group);
   useEffect(() => {
     if (!isAsking) return;
-    const ask = async (): Promise<void> => {
-      if (document.hidden) return;
-      try {
-        setCounts((await group.receipts([seq])).readers);
-      } catch {
-        // The next question repeats it.
-      }
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const ask = (pause: number): void => {
+      group.receipts([seq]).then(({ readers }) => setCounts(readers), () => {}); // the next question repeats it
+      if (pause <= LONGEST_PAUSE_MS) timer = setTimeout(() => ask(2 * pause), pause);
     };
-    void ask();
-    const timer = setInterval(() => void ask(), ASK_MS);
-    return () => clearInterval(timer);
+    ask(FIRST_PAUSE_MS);
+    return () => clearTimeout(timer);
   }, [group, seq, isAsking]);
   if (!hasReceipts || me === undefined) return 0;
-  if (isLarge) return Math.max(0, (counts.get(seq) ?? 0) - 1); // the sender is one of them
+  if (isLarge(group)) return Math.max(0, (counts.get(seq) ?? 0) - 1); // the sender is one of them
   return receiversOf(group, seq, false).length;
 }

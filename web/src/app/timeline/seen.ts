@@ -13,19 +13,19 @@ export const isCovered = (element: HTMLElement): boolean =>
   (element.getRootNode() as ParentNode).querySelector("dialog.viewer[open]") !== null;
 
 /**
- * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: one call at a time, and at most one in
- * `pauseMs`, except when the user leaves. Who leaves within `glanceMs` has read nothing.
+ * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: at most once in `pauseMs`, except when the
+ * user leaves. Who leaves within `glanceMs` has read nothing.
  */
 export function useSeen(
   box: RefObject<HTMLElement | null>,
   seen: number,
   isUnread: boolean,
-  markRead: (seq: number) => Promise<void>,
+  markRead: (seq: number) => void,
   { pauseMs = 0, glanceMs = SEEN_MS } = {},
 ): void {
   const latest = useRef({ seen, markRead });
   latest.current = { seen, markRead };
-  const state = useRef({ reported: 0, isBusy: false, nextTime: 0, openedTime: Date.now() }).current;
+  const state = useRef({ reported: 0, nextTime: 0, openedTime: Date.now() }).current;
   useEffect(() => {
     const element = box.current;
     if (!isUnread || element === null) return;
@@ -33,14 +33,12 @@ export function useSeen(
     const report = (): void => {
       const { seen, markRead } = latest.current;
       if (!isVisible || seen <= state.reported) return;
-      Object.assign(state, { reported: seen, isBusy: true, nextTime: Date.now() + pauseMs });
-      void markRead(seen)
-        .catch(() => {})
-        .finally(() => Object.assign(state, { isBusy: false }));
+      Object.assign(state, { reported: seen, nextTime: Date.now() + pauseMs });
+      markRead(seen);
     };
     const timer = setInterval(() => {
       isVisible = !isCovered(element);
-      if (!state.isBusy && Date.now() >= state.nextTime) report();
+      if (Date.now() >= state.nextTime) report();
     }, SEEN_MS);
     return () => {
       clearInterval(timer);

@@ -61,7 +61,7 @@ export function markThreadRead(group: Group, root: number, seq: number): void {
   const unread = (entries[0]?.seq ?? Infinity) > readTo + 1 ? [] : entries.filter((one) => one.seq > readTo && one.seq <= seq && one.header.countable);
   const other = unread.findIndex(({ header }) => Number(header.thread) !== root);
   const last = (other < 0 ? unread : unread.slice(0, other)).at(-1);
-  if (last !== undefined) group.markRead(last.seq).catch(() => {});
+  if (last !== undefined) group.markSeen(last.seq);
 }
 
 export function markAllThreadsRead(group: Group): void {

@@ -4,6 +4,7 @@ import { useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
+import { isLarge } from "../group/size.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { plain } from "../markup.ts";
@@ -119,7 +120,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     const first = (): number => group.entries[0]?.seq ?? 0;
     const furthest = first() - pagesMost * LARGE_PAGE;
     for (let calls = 0; calls < 3 * pagesMost && first() > furthest && !isLoaded(); calls++) {
-      if (!(await group.loadOlder(Math.min(LARGE_PAGE, first() - furthest)).catch(() => false))) break;
+      const end = isLarge(group) ? Math.max(furthest, start()) : furthest;
+      if (!(await group.loadOlder(Math.min(LARGE_PAGE, first() - end)).catch(() => false))) break;
     }
     setBefore(start());
     setSearch("loaded");
@@ -166,10 +168,12 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const isLooking = useLooking(client);
   const isLocked = isEncrypted(group.id) && hasUnopened(messages, read ?? 0);
   useReadLive(box, group.id, isLooking && !isLocked && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
-  useSeen(box, seen, isLooking && !isLocked && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
+  useSeen(box, seen, isLooking && !isLocked && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
   const threads = useUnreadThreads(group);
 
-  const older = useOlder(group, list.rowsAbove <= AHEAD);
+  // Most viewers of a large group never scroll back, so it reads ahead only for those who do.
+  const staysAtEnd = isLarge(group) && isAtEnd && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
+  const older = useOlder(group, list.rowsAbove <= AHEAD && !staysAtEnd);
 
   const latest = useRef(all);
   latest.current = all;

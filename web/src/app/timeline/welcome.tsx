@@ -20,7 +20,7 @@ export function Welcome({ group }: { group: Group }) {
   const title = useTitle(conversation);
   const settings = useSettings(group);
   const role = useRole(group);
-  const lacksPicture = useNames().extras(useMe() ?? "").picture === undefined;
+  const lacksPicture = useNames().picture(useMe() ?? "") === undefined;
   const { notifications } = usePreferences();
   const peer = conversation?.peer;
   const isPrivate = isOnlyForOwner(settings);

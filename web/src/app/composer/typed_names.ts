@@ -1,0 +1,20 @@
+/** Looks for the members of a large group whose names the user has typed or pasted, without choosing them. */
+import { findMembers } from "../group/members.ts";
+import type { Group } from "../sdk.ts";
+import { possibleNames } from "./mentions.ts";
+
+/** The mentions of a message that are looked for, and the requests for each. */
+const SIGNS_MOST = 16;
+const REQUESTS_MOST = 6;
+
+/** A longer name is asked for only if too many nicks begin with the shorter one. */
+async function findName(group: Group, text: string, sign: number): Promise<void> {
+  for (const prefix of possibleNames(text, sign).slice(0, REQUESTS_MOST)) {
+    if ((await findMembers(group, { prefix })).next === undefined) return;
+  }
+}
+
+/** Afterwards `knownMembers` has those who can be meant by the @ signs at these positions. It never rejects. */
+export async function findTypedNames(group: Group, text: string, signs: readonly number[]): Promise<void> {
+  await Promise.allSettled(signs.slice(0, SIGNS_MOST).map((sign) => findName(group, text, sign)));
+}

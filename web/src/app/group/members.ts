@@ -1,0 +1,89 @@
+/** Finds the members of a group. Of a large one, `group.members` has only a few: the others are asked for on demand. */
+import { useEffect, useState } from "react";
+import { useLoaded } from "../hooks.ts";
+import { type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
+
+/** The newest entries, among which the writers are looked for. */
+const LOOKED_AT = 1_000;
+/** Members of a group whom the page remembers from searches. */
+const FOUND_MOST = 2_000;
+/** Time after the last key until the server gets the question. */
+export const SEARCH_WAIT_MS = 120;
+
+/** The latest one is last. */
+const found = new WeakMap<Group, Map<string, Member>>();
+
+/** Asks the server. The page then knows these members. */
+export async function findMembers(group: Group, query: MemberQuery): Promise<MemberPage> {
+  const page = await group.findMembers(query);
+  const known = found.get(group) ?? new Map<string, Member>();
+  found.set(group, known);
+  for (const member of page.members) {
+    known.delete(member.user);
+    known.set(member.user, member);
+  }
+  for (const user of [...known.keys()].slice(0, -FOUND_MOST)) known.delete(user);
+  return page;
+}
+
+/** The nicks of those whom the newest entries show. Undefined: the last one says that they have left. */
+function nicksInLog(group: Group): Map<string, string | undefined> {
+  const nicks = new Map<string, string | undefined>();
+  for (const { kind, sender, subject, nick, text, header } of group.entries.slice(-LOOKED_AT)) {
+    const user = subject || sender;
+    if (kind === "leave" || kind === "ban") nicks.set(user, undefined);
+    else if (kind === "join" || kind === "rename") nicks.set(user, text || nick);
+    else if (header.countable) nicks.set(sender, nick);
+  }
+  nicks.delete("");
+  return nicks;
+}
+
+/** The members whom the page knows without a request, by user id: also those who have written, or were found before. */
+export function knownMembers(group: Group): ReadonlyMap<string, Member> {
+  if (group.hasAllMembers) return group.members;
+  const known = new Map(found.get(group));
+  for (const [user, nick] of nicksInLog(group)) {
+    if (nick === undefined) known.delete(user);
+    else if (!known.has(user)) known.set(user, { user, nick, role: Role.MEMBER });
+  }
+  for (const [user, member] of group.members) known.set(user, member);
+  return known;
+}
+
+/** False if the user is known to be no member. */
+export function mayBeMember(group: Group, user: string): boolean {
+  if (group.members.has(user) || group.hasAllMembers) return group.members.has(user);
+  const nicks = nicksInLog(group);
+  return !nicks.has(user) || nicks.get(user) !== undefined;
+}
+
+/** The server must not get what the user types into an encrypted conversation. Those are small. */
+export const needsSearch = (group: Group): boolean => !group.hasAllMembers && !isEncrypted(group.id);
+
+/**
+ * The known members, and up to `limit` whose nicks have a word that begins with `prefix`, as soon as the server has found
+ * them. Without a prefix, nobody.
+ */
+export function useCandidates(group: Group, prefix: string | undefined, limit: number): readonly Member[] {
+  const [, setAnswer] = useState<MemberPage>();
+  const asks = prefix !== undefined && needsSearch(group);
+  useEffect(() => {
+    if (!asks) return;
+    // Without an answer, the known ones are shown.
+    const ask = (): void => void findMembers(group, { prefix, limit }).then(setAnswer, () => {});
+    const timer = setTimeout(ask, SEARCH_WAIT_MS);
+    return () => clearTimeout(timer);
+  }, [group, prefix, limit, asks]);
+  return prefix === undefined ? [] : [...knownMembers(group).values()];
+}
+
+/** The current row of a member. Servers find members only by their nicks: `name` is the guess if the page knows none. */
+export function useMember(group: Group, user: string, name: string): Member | undefined {
+  const asks = needsSearch(group) && user !== "" && user !== group.me;
+  const { value } = useLoaded(async () => {
+    const prefix = asks ? knownMembers(group).get(user)?.nick || name : "";
+    return prefix === "" ? [] : (await findMembers(group, { prefix })).members;
+  }, `${group.id} ${user} ${asks}`);
+  return value?.find((one) => one.user === user) ?? group.members.get(user);
+}

@@ -1,0 +1,201 @@
+// What a viewer costs: the requests of the app and of `<Conversation>`, by kind, against tests/room_requests.json.
+// FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { AppServer } from "./app_server.mjs";
+import { Browser } from "./browser.mjs";
+import { dist, require, sdkModule } from "./bundle.mjs";
+import { component, place, serve } from "./package.mjs";
+import { size } from "./size.mjs";
+import { apiOf, step, User } from "./user.mjs";
+
+const { fromBinary } = require("@bufbuild/protobuf");
+const { ClientFrameSchema } = await sdkModule("gen/folkmoot/v1/client_pb.ts");
+const ALLOWED = JSON.parse(readFileSync(place("../../tests/room_requests.json"), "utf8"));
+const PAGE = `<!doctype html><html lang="en"><title>Shop</title><link rel="icon" href="data:,">
+  <body><script type="module" src="page.js"></script></body></html>`;
+/** At the arrival in a group of more than 200 members. */
+const BYTES_MOST = 15_000;
+const MESSAGES = 20;
+/** More than the first page. */
+const EARLIER = 60;
+const PAUSE_MS = size(100, 1_000);
+/** A phase ends when a page has sent nothing for this time. Later requests count for the next phase. */
+const QUIET_MS = size(1_200, 5_000);
+
+const range = (length, make) => Array.from({ length }, (_, at) => make(at));
+/** Half of them have written before the viewers arrive. */
+const WRITERS = range(2 * MESSAGES, (n) => ({ sub: `writer${n}`, name: `Writer ${n} Smith` }));
+/** They never write. */
+const SILENT = ["Zelda Quiet", "Yann Silent"].map((name) => ({ sub: name.split(" ")[0].toLowerCase(), name }));
+
+/** A browser that counts its frames. */
+async function viewer(t, kind) {
+  const user = await User.start(t, Browser, "about:blank", 1280, 800);
+  let tally = { requests: {}, bytes: 0 };
+  let lastTime = 0;
+  user.browser.on("Network.webSocketFrameSent", ({ response }) => {
+    const name = fromBinary(ClientFrameSchema, Buffer.from(response.payloadData, "base64")).body.case;
+    const request = name[0].toUpperCase() + name.slice(1);
+    if (request === "Ping") return;
+    tally.requests[request] = (tally.requests[request] ?? 0) + 1;
+    lastTime = Date.now();
+  });
+  user.browser.on("Network.webSocketFrameReceived", ({ response }) => {
+    tally.bytes += Buffer.byteLength(response.payloadData, "base64");
+  });
+  await user.browser.call("Network.enable");
+  const embedded = component(user, ".chat");
+  return Object.assign(user, {
+    kind,
+    shows: kind === "app" ? (selector, text = "") => user.reads(text, selector) : embedded.reads,
+    /** What it has sent and received since the last call. */
+    async count() {
+      for (lastTime = Date.now(); Date.now() < lastTime + QUIET_MS; ) await sleep(50);
+      const counted = tally;
+      tally = { requests: {}, bytes: 0 };
+      return counted;
+    },
+  });
+}
+
+/** A node with the people who write, each with a picture. */
+async function startNode(t) {
+  const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
+  t.after(() => server.stop());
+  const api = await apiOf(server);
+  const { key } = await server.node.post("/v1/keys", { name: "pictures", scopes: ["users"] });
+  const picture = readFileSync(join(dist, "app/icon-180.png"));
+  await Promise.all([...WRITERS, ...SILENT].map((person) => api("POST", "users", person)));
+  for (const { sub } of WRITERS) {
+    const request = { method: "PUT", headers: { authorization: `Bearer ${key}` }, body: picture };
+    const answer = await fetch(`http://${server.node.local}/v1/users/sub:${sub}/picture`, request);
+    assert.ok(answer.ok, await answer.text());
+  }
+  return { server, api };
+}
+
+/** A group with a history, which two new users then join. The others have no names: that makes them cheap. */
+async function makeRoom(api, members) {
+  const named = [...WRITERS, ...SILENT].slice(0, members - 2).map(({ sub }) => `sub:${sub}`);
+  const writers = named.slice(0, WRITERS.length);
+  const others = [...named.slice(1), ...range(members - 2 - named.length, (n) => `sub:member${n}`)];
+  const { id } = await api("POST", "groups", { name: `Room ${members}`, owner: named[0], member_cap: members });
+  const add = (users) => api("POST", `groups/${id}/members`, { members: users });
+  await Promise.all(range(Math.ceil(others.length / 100), (n) => add(others.slice(100 * n, 100 * n + 100))));
+  const post = (n, text) =>
+    api("POST", `groups/${id}/messages?as=${writers[n % writers.length]}`, {
+      text: `${text}: some words, as people write them in a chat`,
+    });
+  await Promise.all(range(EARLIER, (n) => post(n % MESSAGES, `earlier ${n}`)));
+  const subs = { app: `app${members}`, component: `component${members}` };
+  for (const sub of Object.values(subs)) await api("POST", "users", { sub, name: `Viewer ${sub}` });
+  await add(Object.values(subs).map((sub) => `sub:${sub}`));
+  await post(0, "welcome");
+  return { id, subs, post };
+}
+
+/** In a group whose members the app has not loaded. */
+async function findsMembers({ server, api }, app, room) {
+  const mentioned = async (text) => {
+    await app.reads(text, ".message[data-seq] .mention");
+    const { entries } = await api("GET", `groups/${room.id}/messages?limit=1`);
+    return entries[0].mentions;
+  };
+  const idOf = async (sub) => (await api("GET", `users/sub:${sub}`)).id;
+  await step("a chosen name mentions its member", async () => {
+    await app.write("@quie");
+    await app.reads("Zelda Quiet", ".suggestion");
+    await app.browser.press("Tab");
+    await app.holds("@Zelda Quiet ");
+    await app.press("Send", ".composer");
+    assert.deepEqual(await mentioned("@Zelda"), [await idOf("zelda")]);
+  });
+  await step("a pasted name does so too", async () => {
+    await app.say("Ask @Yann Silent, please\n");
+    assert.deepEqual(await mentioned("@Yann"), [await idOf("yann")]);
+  });
+  await step("the card of a member has the role", async () => {
+    await api("PATCH", `groups/${room.id}/members/sub:yann`, { role: "read_only" });
+    await app.reload();
+    await app.click(".conversation-title");
+    await app.write("yann", ".panel input[type=search]");
+    await app.choose(".member-list .person", "Yann Silent");
+    await app.sees(`document.querySelector(".profile .role")`, "the role");
+    await app.browser.press("Escape");
+  });
+  await step("an admin is offered only those who are not in the group", async () => {
+    await api("POST", "users", { sub: "otto", name: "Otto Outside" });
+    const client = await server.node.connect(room.subs.app);
+    for (const sub of ["zelda", "otto"]) await client.openDirect(await idOf(sub));
+    await api("PATCH", `groups/${room.id}/members/sub:${room.subs.app}`, { role: "admin" });
+    await app.reads("Zelda Quiet", ".sidebar");
+    await app.write("", ".add-member .field");
+    await app.reads("Otto Outside", ".add-member");
+    await app.sees(`document.querySelectorAll(".known-person").length === 1`, "nobody else");
+  });
+}
+
+test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async (t) => {
+  const { server, api } = await startNode(t);
+  const page = await serve(t, "room_page.tsx", PAGE);
+
+  for (const members of [2_500, 300, 10]) {
+    await t.test(`among ${members} members`, async (t) => {
+      const isLarge = members > 200;
+      const [room, app, embedded] = await Promise.all([
+        makeRoom(api, members),
+        viewer(t, "app"),
+        viewer(t, "component"),
+      ]);
+      const both = (work) => Promise.all([app, embedded].map(work));
+      const wrong = [];
+      const check = (phase, lastText) =>
+        both(async (user) => {
+          await user.shows(".timeline", lastText);
+          const { requests, bytes } = await user.count();
+          const allowed = ALLOWED[user.kind][members][phase];
+          const where = `${user.kind}, ${phase}`;
+          t.diagnostic(`${where}: ${JSON.stringify(requests)}, ${bytes} bytes down`);
+          for (const [request, count] of Object.entries(requests)) {
+            if (count > (allowed[request] ?? 0)) wrong.push(`${where}: ${count} ${request}`);
+          }
+          if (isLarge && phase === "arrival" && bytes > BYTES_MOST) wrong.push(`${where}: ${bytes} bytes`);
+          // The benchmark copies this mix.
+          const unsent = Object.keys(allowed).filter((request) => !(request in requests));
+          if (user === app && members === 2_500 && unsent.length > 0) wrong.push(`${where}: no ${unsent}`);
+        });
+
+      const url = new URL("v1/ws", server.url.replace("http", "ws"));
+      const query = new URLSearchParams({ url, token: await server.node.token(room.subs.component), group: room.id });
+      await embedded.browser.go(`${page}?${query}`);
+      await app.browser.go(`${server.url}#name=${room.subs.app}`);
+      await app.choose(".entry", `Room ${members}`);
+      await check("arrival", "welcome:");
+
+      for (let n = 0; n < MESSAGES; n++) await Promise.all([room.post(MESSAGES + n, `message ${n}`), sleep(PAUSE_MS)]);
+      const last = WRITERS[(2 * MESSAGES - 1) % Math.min(WRITERS.length, members - 2)];
+      const lastRow = ".timeline-row:last-child";
+      await step("the last writer has a picture, and a new name arrives", async () => {
+        await both((user) => user.shows(`${lastRow} .name`, last.name));
+        await both((user) => user.shows(`${lastRow} .avatar img`));
+        await api("PATCH", `users/sub:${last.sub}`, { name: `Renamed among ${members}` });
+        await both((user) => user.shows(`${lastRow} .name`, `Renamed among ${members}`));
+        await api("PATCH", `users/sub:${last.sub}`, { name: last.name });
+      });
+      await check("messages", `message ${MESSAGES - 1}:`);
+
+      server.cut = true;
+      for (let n = 0; n < 3; n++) await room.post(n, `missed ${n}`);
+      server.cut = false;
+      await check("return", "missed 2:");
+
+      assert.deepEqual(wrong, []);
+      if (members === 300) await findsMembers({ server, api }, app, room);
+      assert.deepEqual([...app.faults, ...embedded.faults], []);
+    });
+  }
+});
