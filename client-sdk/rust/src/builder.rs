@@ -21,11 +21,13 @@ use crate::engine::{Engine, EngineOptions, Shared};
 use crate::error::{ClientError, Result};
 use crate::event::{EVENT_QUEUE, Event, Events};
 use crate::expiry::Expiry;
+use crate::faces::Faces;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::{Keyring, Parts};
 use crate::keys::Keys;
+use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenFn, TokenProvider};
@@ -76,6 +78,7 @@ pub struct ClientBuilder {
     name: String,
     is_in_front: bool,
     is_visit: bool,
+    wants_faces: bool,
     /// The name of this device, if it has encrypted conversations.
     #[cfg(feature = "encryption")]
     encryption: Option<String>,
@@ -109,6 +112,7 @@ impl Default for ClientBuilder {
             name: concat!("folkmoot-client/", env!("CARGO_PKG_VERSION")).into(),
             is_in_front: true,
             is_visit: false,
+            wants_faces: false,
             #[cfg(feature = "encryption")]
             encryption: None,
             #[cfg(feature = "encryption")]
@@ -339,6 +343,14 @@ impl ClientBuilder {
         self
     }
 
+    /// Sets whether the edge pushes the names and pictures of senders in groups with more than 200
+    /// members. Turn it on if your screens show them: see [`People::faces`](crate::People::faces).
+    #[must_use]
+    pub fn faces(mut self, wants_faces: bool) -> Self {
+        self.wants_faces = wants_faces;
+        self
+    }
+
     /// Sets the time between two signs of life of an idle session: 1 to 30 seconds, by default 5.
     /// Client and edge notice a broken connection 10 seconds after a missing sign. On phones, use
     /// [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
@@ -419,6 +431,7 @@ impl ClientBuilder {
             asks_for_edges: self.follows_edges,
             is_in_front: self.is_in_front,
             is_visit: self.is_visit,
+            wants_faces: self.wants_faces,
             keep_alive: self.keep_alive,
         };
         let mut failures = events.subscribe();
@@ -431,6 +444,8 @@ impl ClientBuilder {
         let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
         let expiry = Arc::<Expiry>::default();
+        let open = Arc::<OpenGroups>::default();
+        let faces = Arc::<Faces>::default();
         #[cfg(feature = "encryption")]
         let keyring = match self.encryption {
             Some(name) => {
@@ -470,6 +485,8 @@ impl ClientBuilder {
             called: called.clone(),
             contacts: contacts.clone(),
             own: own.clone(),
+            open_groups: Arc::clone(&open),
+            faces: Arc::clone(&faces),
             archive: archive.clone(),
             keys: keys.clone(),
         };
@@ -516,6 +533,8 @@ impl ClientBuilder {
             contacts,
             own,
             expiry,
+            open,
+            faces,
             archive,
             files,
             keys,

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Responses, Unread};
+use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
 
@@ -15,11 +15,13 @@ use crate::commands::Command;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::expiry::Expiry;
+use crate::faces::Faces;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::Keyring;
 use crate::keys::Keys;
+use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
@@ -40,9 +42,9 @@ pub(crate) struct Inner {
     pub(crate) wakers: Arc<Wakers>,
     pub(crate) unsents: Arc<Unsents>,
     /// Active groups with new entries, or with another read position.
-    pub(crate) changed: broadcast::Sender<GroupId>,
+    pub(crate) changed: broadcast::Sender<RowChange>,
     /// Changed reactions in active groups.
-    pub(crate) responses: broadcast::Sender<Responses>,
+    pub(crate) responses: broadcast::Sender<ResponseNews>,
     /// Changed notes in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
     /// Active groups with a call that mentions this user.
@@ -51,6 +53,8 @@ pub(crate) struct Inner {
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
     pub(crate) expiry: Arc<Expiry>,
+    pub(crate) open: Arc<OpenGroups>,
+    pub(crate) faces: Arc<Faces>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) files: FileRequests,
     pub(crate) keys: Option<Arc<dyn Keys>>,
@@ -187,11 +191,11 @@ impl Client {
         self.inner.wakers.clone()
     }
 
-    pub(crate) fn changed_groups(&self) -> &broadcast::Sender<GroupId> {
+    pub(crate) fn changed_groups(&self) -> &broadcast::Sender<RowChange> {
         &self.inner.changed
     }
 
-    pub(crate) fn responses(&self) -> &broadcast::Sender<Responses> {
+    pub(crate) fn responses(&self) -> &broadcast::Sender<ResponseNews> {
         &self.inner.responses
     }
 
@@ -218,6 +222,15 @@ impl Client {
 
     pub(crate) fn expiry(&self) -> &Expiry {
         &self.inner.expiry
+    }
+
+    /// The groups with a view. `open_groups` lists those that everybody can join.
+    pub(crate) fn viewed_groups(&self) -> &OpenGroups {
+        &self.inner.open
+    }
+
+    pub(crate) fn faces(&self) -> &Faces {
+        &self.inner.faces
     }
 
     pub(crate) fn unsents(&self) -> &Arc<Unsents> {

@@ -54,6 +54,12 @@ pub(crate) enum Command {
     Deactivate {
         group: GroupId,
     },
+    /// A read mark that can wait. The answer says whether the engine has room for it.
+    MarkSeen {
+        group: GroupId,
+        seq: u64,
+        reply: oneshot::Sender<bool>,
+    },
     Watch {
         group: GroupId,
         users: BTreeSet<UserId>,

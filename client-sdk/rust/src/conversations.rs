@@ -11,6 +11,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GroupSummary, LastMessage, ListGroups, NotifyAbout};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
+use futures_util::FutureExt;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, sleep_until};
@@ -20,10 +21,11 @@ use crate::client::Client;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
+use crate::open_groups::RowChange;
 
 /// Groups that the edge accepts in one request.
 pub(crate) const AT_ONCE: usize = 50;
-/// The time between two requests for changed groups.
+/// The time between two requests for changed groups, and between two writes to the local store.
 const PAUSE: Duration = Duration::from_secs(1);
 /// The same after a failure.
 const RETRY: Duration = Duration::from_secs(5);
@@ -133,7 +135,7 @@ pub struct Conversations {
     list: Vec<Conversation>,
     groups: Summaries,
     events: Events,
-    changed: broadcast::Receiver<GroupId>,
+    changed: broadcast::Receiver<RowChange>,
     /// Reports what the user keeps about groups.
     own: watch::Receiver<()>,
     /// The groups to ask for.
@@ -141,6 +143,9 @@ pub struct Conversations {
     /// Whether to ask for the whole list.
     all_stale: bool,
     ask_at: Instant,
+    /// Whether the local store lacks a row that the client has computed.
+    is_unkept: bool,
+    keep_at: Instant,
 }
 
 impl Client {
@@ -162,6 +167,8 @@ impl Client {
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
+            is_unkept: false,
+            keep_at: Instant::now(),
         };
         self.own().restored().await;
         let kept = match self.archive() {
@@ -203,9 +210,18 @@ impl Conversations {
                         return Some(());
                     }
                 }
-                event = self.events.next() => self.note(event?),
-                group = self.changed.recv() => match group {
-                    Ok(group) => drop(self.stale.insert(group)),
+                event = self.events.next() => {
+                    if self.note(event?) {
+                        return Some(());
+                    }
+                }
+                change = self.changed.recv() => match change {
+                    Ok(RowChange::Progress(group)) => {
+                        if self.follow(group) {
+                            return Some(());
+                        }
+                    }
+                    Ok(RowChange::Other(group)) => drop(self.stale.insert(group)),
                     Err(RecvError::Lagged(_)) => self.all_stale = true,
                     Err(RecvError::Closed) => return None,
                 },
@@ -216,7 +232,14 @@ impl Conversations {
                         return Some(());
                     }
                 }
+                () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
+                    // After a return, one request answers for the open groups too.
+                    while let Some(Some(event)) = self.events.next().now_or_never() {
+                        if self.note(event) {
+                            return Some(());
+                        }
+                    }
                     let before = self.list.clone();
                     match self.ask().await {
                         Ok(()) if self.list != before => return Some(()),
@@ -229,7 +252,8 @@ impl Conversations {
         }
     }
 
-    fn note(&mut self, event: Event) {
+    /// Returns whether the list has changed.
+    fn note(&mut self, event: Event) -> bool {
         match event {
             Event::Bump { group, .. } | Event::AccessLost { group, .. } => {
                 self.stale.insert(group);
@@ -239,7 +263,7 @@ impl Conversations {
                 let own_cursor = RowKey::Cursor(self.client.user());
                 let mut keys = rows.iter().map(|row| RowKey::from_slice(&row.key));
                 if keys.any(|key| key.is_ok_and(|key| key == own_cursor)) {
-                    self.stale.insert(group);
+                    return self.follow(group);
                 }
             }
             Event::HistoryReset { group } => {
@@ -251,6 +275,36 @@ impl Conversations {
             Event::Connected { .. } | Event::Missed(_) => self.all_stale = true,
             _ => {}
         }
+        false
+    }
+
+    /// Computes the row of a group, or else asks for it soon. Returns whether the list has changed.
+    fn follow(&mut self, group: GroupId) -> bool {
+        let computed = self
+            .groups
+            .get(&group)
+            .and_then(|row| self.computed(group, row));
+        let Some(row) = computed else {
+            self.stale.insert(group);
+            return false;
+        };
+        if self.groups.get(&group) == Some(&row) {
+            return false;
+        }
+        self.groups.insert(group, row);
+        self.is_unkept = true;
+        let before = std::mem::take(&mut self.list);
+        self.show();
+        self.list != before
+    }
+
+    /// A row with what the pushes of its group have brought since. `None`: only the edge knows it.
+    fn computed(&self, group: GroupId, row: &GroupSummary) -> Option<GroupSummary> {
+        let computed = self.client.viewed_groups().with(group, |open| {
+            let mut row = row.clone();
+            open.update(&mut row).then_some(row)
+        });
+        computed.flatten()
     }
 
     /// Asks the edge for what may have changed.
@@ -292,10 +346,15 @@ impl Conversations {
             }
         }
         self.ask_at = Instant::now() + PAUSE;
+        self.keep();
+        Ok(())
+    }
+
+    fn keep(&mut self) {
+        (self.is_unkept, self.keep_at) = (false, Instant::now() + PAUSE);
         if let Some(archive) = self.client.archive() {
             archive.keep_groups(self.groups.values().cloned().collect());
         }
-        Ok(())
     }
 
     async fn page(&self, page: Bytes, groups: Vec<Bytes>) -> Result<(Vec<GroupSummary>, Bytes)> {
@@ -313,7 +372,11 @@ impl Conversations {
     }
 
     fn update(&mut self, groups: Vec<GroupSummary>, before: &Summaries) {
-        self.groups.extend(with_last_messages(groups, before));
+        for (group, row) in with_last_messages(groups, before) {
+            // The edge lacks a mark that waits.
+            let row = self.computed(group, &row).unwrap_or(row);
+            self.groups.insert(group, row);
+        }
         self.show();
     }
 

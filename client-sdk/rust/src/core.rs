@@ -8,6 +8,7 @@ pub(crate) mod guard;
 pub(crate) mod incoming;
 pub mod messages;
 pub(crate) mod note_draft;
+pub(crate) mod open_group;
 pub mod outbox;
 pub(crate) mod own;
 pub(crate) mod packets;

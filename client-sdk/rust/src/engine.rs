@@ -9,6 +9,8 @@ mod encrypted;
 mod follows;
 mod frames;
 mod hello;
+mod marks;
+mod prepared;
 mod sends;
 mod watches;
 
@@ -20,9 +22,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{
-    ClientFrame, Contacts, Edges, FindEdges, Goodbye, Responses, RoundTrip, Settled,
-};
+use folkmoot_wire::proto::{ClientFrame, Contacts, Edges, FindEdges, Goodbye, RoundTrip, Settled};
 use folkmoot_wire::{DeviceId, GroupId};
 use prost::Message;
 use rand::RngCore;
@@ -37,8 +37,10 @@ use crate::core::timeline::Point;
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::expiry::Expiry;
+use crate::faces::Faces;
 use crate::feed::Wakers;
 use crate::keys::{KeyNews, Keys};
+use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::receipt::Sent;
 use crate::store::{Archive, Identity, Record, Saved};
@@ -48,6 +50,8 @@ use calls::Calls;
 use encrypted::Encrypting;
 use follows::Follows;
 pub(crate) use hello::Greeting;
+use marks::Marks;
+use prepared::Prepared;
 use watches::Watches;
 
 /// If the edge does not answer a Hello within this time, the client tries
@@ -70,6 +74,8 @@ pub(crate) struct EngineOptions {
     pub(crate) is_in_front: bool,
     /// Whether the sessions are visits, which do not make the user online.
     pub(crate) is_visit: bool,
+    /// Whether the edge should push the names and pictures of senders.
+    pub(crate) wants_faces: bool,
     /// The time between two keepalive packets of the transport.
     pub(crate) keep_alive: Duration,
 }
@@ -80,9 +86,9 @@ pub(crate) struct Shared {
     pub(crate) wakers: Arc<Wakers>,
     pub(crate) unsents: Arc<Unsents>,
     /// Active groups with new entries.
-    pub(crate) changed: broadcast::Sender<GroupId>,
+    pub(crate) changed: broadcast::Sender<RowChange>,
     /// Changed reactions in active groups.
-    pub(crate) responses: broadcast::Sender<Responses>,
+    pub(crate) responses: broadcast::Sender<ResponseNews>,
     /// Changed notes in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
     /// Active groups with a call that mentions this user.
@@ -91,6 +97,8 @@ pub(crate) struct Shared {
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
     pub(crate) expiry: Arc<Expiry>,
+    pub(crate) open_groups: Arc<OpenGroups>,
+    pub(crate) faces: Arc<Faces>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,
 }
@@ -106,6 +114,8 @@ enum Open {
     Deactivate,
     Fetch(GroupId),
     Watch(GroupId),
+    /// A read mark up to this seq.
+    Mark(GroupId, u64),
     /// A request for a group that has been closed since. If the group is open
     /// again, the answer is about another position or an earlier membership.
     Abandoned,
@@ -167,6 +177,8 @@ pub(crate) struct Engine {
     calls: Calls,
     follows: Follows,
     watches: Watches,
+    marks: Marks,
+    prepared: Prepared,
     away: AwayReport,
     /// Whether the application has paused the client.
     is_paused: bool,
@@ -174,13 +186,15 @@ pub(crate) struct Engine {
     events: broadcast::Sender<Event>,
     wakers: Arc<Wakers>,
     unsents: Arc<Unsents>,
-    changed: broadcast::Sender<GroupId>,
-    responses: broadcast::Sender<Responses>,
+    changed: broadcast::Sender<RowChange>,
+    responses: broadcast::Sender<ResponseNews>,
     notes: broadcast::Sender<Notes>,
     called: broadcast::Sender<GroupId>,
     contacts: broadcast::Sender<Contacts>,
     own: Arc<Own>,
     expiry: Arc<Expiry>,
+    open_groups: Arc<OpenGroups>,
+    faces: Arc<Faces>,
     archive: Option<Arc<dyn Archive>>,
     keys: Option<Arc<dyn Keys>>,
     encrypting: Encrypting,
@@ -207,6 +221,8 @@ impl Engine {
             contacts,
             own,
             expiry,
+            open_groups,
+            faces,
             archive,
             keys,
         } = shared;
@@ -238,6 +254,8 @@ impl Engine {
             calls: Calls::default(),
             follows: Follows::default(),
             watches: Watches::default(),
+            marks: Marks::default(),
+            prepared: Prepared::default(),
             away: AwayReport::default(),
             is_paused: false,
             saved_points: saved.read,
@@ -251,6 +269,8 @@ impl Engine {
             contacts,
             own,
             expiry,
+            open_groups,
+            faces,
             archive,
             keys,
             encrypting: Encrypting::default(),
@@ -307,6 +327,9 @@ impl Engine {
                 reply,
             } => self.show(group, point, feed, reply),
             Command::Deactivate { group } => self.deactivate(group, now),
+            Command::MarkSeen { group, seq, reply } => {
+                let _ = reply.send(self.mark_seen(group, seq));
+            }
             Command::Watch {
                 group,
                 users,
@@ -362,6 +385,7 @@ impl Engine {
                 self.calls.retry_at(),
                 self.follows.retry_at(),
                 self.watches.retry_at(),
+                self.marks.wake_at(),
                 self.away.retry_at,
             ]);
         }
@@ -419,11 +443,13 @@ impl Engine {
         }
         self.follows_disconnected();
         self.watches.disconnected();
+        self.marks.disconnected();
     }
 
     /// Creates the last frame of a session that this client ends.
     pub(crate) fn goodbye(&mut self, now: Duration) {
         if self.greeting.is_some() {
+            self.send_marks(now);
             self.request(Request::Goodbye(Goodbye {}), Open::Deactivate, now);
         }
     }
@@ -447,6 +473,7 @@ impl Engine {
 
     fn pump(&mut self, now: Duration) {
         if self.greeting.is_some() {
+            self.pump_marks(now);
             self.pump_away(now);
             self.pump_calls(now);
             self.pump_sends(now);
@@ -479,6 +506,7 @@ impl Engine {
             Open::Activate(group) => self.activation_failed(group, late, now),
             Open::Fetch(group) => self.fetch_failed(group, &late, now),
             Open::Watch(group) => self.watch_failed(group, &late, now),
+            Open::Mark(group, seq) => self.mark_failed(group, seq, &late, now),
         }
         Ok(())
     }

@@ -45,6 +45,8 @@ struct Shared {
     /// The last entry that the reader has finished, because it asked for the
     /// next one.
     done: Option<Point>,
+    /// The first entry that the reader shows, if it is a view.
+    view_from: Option<u64>,
 }
 
 /// The engine's end of the stream.
@@ -74,6 +76,10 @@ impl Feed {
 
     pub(crate) fn done(&self) -> Option<Point> {
         lock(&self.shared).done
+    }
+
+    pub(crate) fn view_from(&self) -> Option<u64> {
+        lock(&self.shared).view_from
     }
 }
 
@@ -131,6 +137,11 @@ impl Entries {
     #[must_use]
     pub fn group(&self) -> GroupId {
         self.group
+    }
+
+    /// Tells the engine that the reader is a view, and where it begins.
+    pub(crate) fn set_view_from(&self, seq: u64) {
+        lock(&self.shared).view_from = Some(seq);
     }
 
     pub(crate) fn opened_by(mut self, keys: Option<Arc<dyn Keys>>, patience: Patience) -> Self {

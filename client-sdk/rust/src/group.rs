@@ -19,6 +19,7 @@ use crate::error::{ClientError, Result, unexpected_answer};
 use crate::feed::{Entries, Feed, feed};
 use crate::keys::Patience;
 use crate::message::SendOptions;
+use crate::open_groups::RowChange;
 use crate::receipt::{Receipt, Sent};
 
 /// The settings of a new group.
@@ -171,6 +172,7 @@ impl Group {
     pub(crate) async fn entries_after(&self, point: Point, wait: bool) -> Result<Entries> {
         let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
         let entries = entries.opened_by(self.keys()?, Patience::Brief);
+        entries.set_view_from(point.seq.saturating_add(1));
         let (reply, answer) = oneshot::channel();
         let group = self.id;
         let command = Command::Show {
@@ -290,12 +292,27 @@ impl Group {
         let group = self.id.to_bytes();
         let request = Request::MarkRead(MarkRead { group, seq });
         match self.client.call(request).await? {
-            Body::Ok(_) => {
-                // An error means that nobody has a list of conversations.
-                let _ = self.client.changed_groups().send(self.id);
-                Ok(())
-            }
+            Body::Ok(_) | Body::Marked(_) => Ok(()),
             other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// Like [`Group::mark_read`], for a screen that calls it for each message. It does not wait for
+    /// the edge, which gets one mark for each of its pauses in a large group, and the last one before
+    /// the user turns away, the group is deactivated, or the client pauses or closes. Without a
+    /// connection, the mark waits in memory.
+    ///
+    /// # Errors
+    /// When the client has ended. While marks wait in 64 other groups, as [`Group::mark_read`].
+    pub async fn mark_seen(&self, seq: u64) -> Result<()> {
+        let (reply, is_kept) = oneshot::channel();
+        let group = self.id;
+        let command = Command::MarkSeen { group, seq, reply };
+        self.client.command(command).await?;
+        match is_kept.await {
+            Ok(true) => Ok(()),
+            Ok(false) => self.mark_read(seq).await,
+            Err(_) => Err(self.client.ended()),
         }
     }
 
@@ -479,7 +496,7 @@ impl Group {
         match self.client.call(request).await? {
             Body::Ok(_) => {
                 // An error means that nobody has a list of conversations.
-                let _ = self.client.changed_groups().send(self.id);
+                let _ = self.client.changed_groups().send(RowChange::Other(self.id));
                 Ok(())
             }
             other => Err(unexpected_answer(&other)),

@@ -31,6 +31,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
+use crate::open_groups::RowChange;
 
 /// The pause after the list could not be read, or lacked a group with news.
 const LIST_RETRY: Duration = Duration::from_millis(500);
@@ -101,7 +102,7 @@ pub enum Arrival {
 pub struct Incoming {
     source: Source,
     events: Events,
-    active_changes: broadcast::Receiver<GroupId>,
+    active_changes: broadcast::Receiver<RowChange>,
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
     current: Option<CurrentTurn>,
@@ -213,8 +214,8 @@ impl Incoming {
                     let event = event.ok_or_else(|| self.source.client.ended())?;
                     self.note(event)?;
                 }
-                group = self.active_changes.recv() => match group {
-                    Ok(group) => self.changed(group, None),
+                change = self.active_changes.recv() => match change {
+                    Ok(change) => self.changed(change.group(), None),
                     Err(RecvError::Lagged(_)) => self.list_all_at = Instant::now(),
                     Err(RecvError::Closed) => return Err(self.source.client.ended()),
                 },

@@ -38,6 +38,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry::Expiry;
 use crate::keys::{KeyNews, Keys, Patience, Showing};
+use crate::open_groups::RowChange;
 use crate::store::{Archive, Identity, KeyStore};
 use crate::unreadable::Unreadable;
 pub(crate) use rekeys::Wish;
@@ -69,7 +70,7 @@ pub(crate) struct Parts {
     /// Has the time of the cluster. The clock of the device counts nowhere.
     pub(crate) expiry: Arc<Expiry>,
     /// Groups whose list entry is outdated.
-    pub(crate) changed: broadcast::Sender<GroupId>,
+    pub(crate) changed: broadcast::Sender<RowChange>,
 }
 
 pub(crate) struct Keyring {

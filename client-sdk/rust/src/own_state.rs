@@ -20,6 +20,7 @@ use crate::core::own::Owned;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::keys::Keys;
+use crate::open_groups::RowChange;
 use crate::store::Archive;
 
 /// A draft is saved when its user has not written for this time.
@@ -91,7 +92,7 @@ pub(crate) struct Own {
     runtime: Handle,
     archive: Option<Arc<dyn Archive>>,
     /// Groups whose list entry is outdated.
-    groups: broadcast::Sender<GroupId>,
+    groups: broadcast::Sender<RowChange>,
     keys: Option<Arc<dyn Keys>>,
 }
 
@@ -105,7 +106,7 @@ impl Own {
     /// Call this in a runtime.
     pub(crate) fn new(
         archive: Option<Arc<dyn Archive>>,
-        groups: broadcast::Sender<GroupId>,
+        groups: broadcast::Sender<RowChange>,
         keys: Option<Arc<dyn Keys>>,
     ) -> Self {
         Self {
@@ -230,7 +231,7 @@ impl Own {
         drop(state);
         for group in changed.iter().filter_map(|one| one.hidden) {
             // An error means that nobody has a list of conversations.
-            let _ = self.groups.send(group);
+            let _ = self.groups.send(RowChange::Other(group));
         }
         self.changes.send_replace(());
     }

@@ -13,6 +13,7 @@ use folkmoot_wire::{UserId, limits, text};
 use crate::app_data::{self, AppData};
 use crate::client::Client;
 use crate::error::{Result, unexpected_answer};
+use crate::faces::{Face, FaceChanges};
 use crate::files::{Download, Upload};
 
 /// What other users see of a user.
@@ -100,8 +101,10 @@ impl People {
     /// # Errors
     /// When no edge answered in time.
     pub async fn get(&self, users: &[UserId]) -> Result<BTreeMap<UserId, String>> {
-        let mut names = BTreeMap::new();
-        for users in users.chunks(limits::PEOPLE) {
+        let (known, others) = self.client.faces().find(users);
+        let names = known.into_iter().map(|(user, face)| (user, face.name));
+        let mut names: BTreeMap<UserId, String> = names.collect();
+        for users in others.chunks(limits::PEOPLE) {
             let users = users.iter().map(UserId::to_bytes).collect();
             names.extend(
                 self.request(Request::GetPeople(GetPeople { users }))
@@ -109,6 +112,35 @@ impl People {
             );
         }
         Ok(names)
+    }
+
+    /// The names and pictures of users, for a screen. With
+    /// [`ClientBuilder::faces`](crate::ClientBuilder::faces), those of the senders in a large group
+    /// cost no request. Users whose home is unreachable are missing.
+    ///
+    /// # Errors
+    /// When no edge answered in time.
+    pub async fn faces(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Face>> {
+        if self.client.viewed_groups().has_large() {
+            self.client.faces().wait_for(users).await;
+        }
+        let (mut faces, others) = self.client.faces().find(users);
+        for (user, details) in self.details(&others).await? {
+            let face = Face {
+                name: details.name,
+                picture: details.picture,
+                erased: details.erased,
+            };
+            faces.insert(user, face);
+        }
+        Ok(faces)
+    }
+
+    /// The faces that the edge pushes from now on, such as the new name of a member of an active
+    /// group. Needs [`ClientBuilder::faces`](crate::ClientBuilder::faces).
+    #[must_use]
+    pub fn face_changes(&self) -> FaceChanges {
+        self.client.faces().changes(self.client.events())
     }
 
     /// Name, picture, status and data of users. Users whose home is unreachable are missing.
@@ -234,7 +266,10 @@ impl People {
 
     async fn update(&self, request: Request) -> Result<()> {
         match self.client.call(request).await? {
-            Body::Ok(_) => Ok(()),
+            Body::Ok(_) => {
+                self.client.faces().forget(self.client.user());
+                Ok(())
+            }
             other => Err(unexpected_answer(&other)),
         }
     }

@@ -1,5 +1,7 @@
 //! Reactions to messages, threads, and single messages.
 
+use std::ops::RangeInclusive;
+
 use bytes::Bytes;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
@@ -14,9 +16,9 @@ use crate::core::messages::Message;
 use crate::core::responses::Asked;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
-use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::keys::{Patience, Showing, require_trusted_key};
+use crate::open_groups::ResponseNews;
 
 /// A part of a thread.
 #[derive(Debug, Clone, PartialEq)]
@@ -194,6 +196,8 @@ pub(crate) fn only(seq: u64) -> GetMessages {
 pub(crate) enum News {
     Push(Responses),
     Answer(Asked, Responses),
+    /// The responses to these entries, from the opening of the group.
+    Opened(RangeInclusive<u64>, Responses),
     /// Pushes may have been missed: ask again.
     Missed,
 }
@@ -203,8 +207,7 @@ pub(crate) enum News {
 pub(crate) struct ResponseFeed {
     client: Client,
     group: GroupId,
-    events: Events,
-    pushes: broadcast::Receiver<Responses>,
+    pushes: broadcast::Receiver<ResponseNews>,
     answers: mpsc::UnboundedReceiver<(Asked, Responses)>,
     asked: mpsc::UnboundedSender<(Asked, Responses)>,
 }
@@ -213,7 +216,6 @@ impl ResponseFeed {
     pub(crate) fn new(client: &Client, group: GroupId) -> Self {
         let (asked, answers) = mpsc::unbounded_channel();
         Self {
-            events: client.events(),
             pushes: client.responses().subscribe(),
             client: client.clone(),
             group,
@@ -257,17 +259,20 @@ impl ResponseFeed {
         loop {
             tokio::select! {
                 push = self.pushes.recv() => match push {
-                    Ok(push) if push.group == self.group.to_bytes() => return News::Push(push),
+                    Ok(ResponseNews::Pushed(push)) if push.group == self.group.to_bytes() => {
+                        return News::Push(push);
+                    }
+                    Ok(ResponseNews::Begun(group, so_far)) if group == self.group => {
+                        return match so_far {
+                            Some((seqs, responses)) => News::Opened(seqs, responses),
+                            None => News::Missed,
+                        };
+                    }
                     Ok(_) => {}
                     Err(RecvError::Lagged(_)) => return News::Missed,
                     Err(RecvError::Closed) => std::future::pending().await,
                 },
                 Some((asked, answer)) = self.answers.recv() => return News::Answer(asked, answer),
-                event = self.events.next() => match event {
-                    Some(Event::Connected { .. } | Event::Missed(_)) => return News::Missed,
-                    Some(_) => {}
-                    None => std::future::pending().await,
-                },
             }
         }
     }

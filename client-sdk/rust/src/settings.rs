@@ -8,7 +8,7 @@ use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Attachment, Callers, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules,
+    self, Attachment, Callers, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules,
     SetGroupData, SettingsChange,
 };
 use folkmoot_wire::{Code, Fault, limits};
@@ -16,6 +16,7 @@ use folkmoot_wire::{Code, Fault, limits};
 use crate::app_data::{self, AppData};
 use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
+use crate::open_groups::RowChange;
 
 const MINUTE: Duration = Duration::from_secs(60);
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -267,19 +268,38 @@ impl Group {
     pub async fn settings(&self) -> Result<GroupSettings> {
         let group = self.id.to_bytes();
         let request = Request::GetSettings(GetSettings { group });
-        let (value, mut profile) = match self.client.call(request).await? {
-            Body::Settings(found) => (
-                found.value.unwrap_or_default(),
-                found.profile.unwrap_or_default(),
-            ),
-            other => return Err(unexpected_answer(&other)),
-        };
+        match self.client.call(request).await? {
+            Body::Settings(found) => Ok(self.settings_in(found)),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// The settings for a screen, which can call this after each change in its [view](Group::view):
+    /// they come from pushes, and cost a request only if these do not tell. Unlike
+    /// [`Group::settings`], they can lack a change that has just been made.
+    ///
+    /// # Errors
+    /// As [`Group::settings`].
+    pub async fn shown_settings(&self) -> Result<GroupSettings> {
+        let pushed = self
+            .client
+            .viewed_groups()
+            .with(self.id, |open| open.settings());
+        match pushed.flatten() {
+            Some(found) => Ok(self.settings_in(found)),
+            None => self.settings().await,
+        }
+    }
+
+    fn settings_in(&self, found: proto::Settings) -> GroupSettings {
+        let value = found.value.unwrap_or_default();
+        let mut profile = found.profile.unwrap_or_default();
         if self.id.is_encrypted() {
             // Only a node can have written these.
             (profile.topic, profile.announcement) = Default::default();
         }
         let direct = value.kind() == GroupKind::Direct;
-        Ok(GroupSettings {
+        GroupSettings {
             off: value.off().collect(),
             callers: value.callers(),
             threads_apart: value.threads_apart,
@@ -304,7 +324,7 @@ impl Group {
             dissolved: value.dissolved,
             frozen: value.frozen,
             version: profile.version,
-        })
+        }
     }
 
     /// Changes settings of the group. While the home of the group is unreachable, the edge also
@@ -349,7 +369,7 @@ impl Group {
         match self.client.call(request).await? {
             Body::Sent(_) => {
                 // An error means that nobody has a list of conversations.
-                let _ = self.client.changed_groups().send(self.id);
+                let _ = self.client.changed_groups().send(RowChange::Other(self.id));
                 Ok(())
             }
             other => Err(unexpected_answer(&other)),

@@ -1,9 +1,10 @@
 //! The cases that all SDKs share, in `client-sdk/web/test/view_vectors.json`.
-//! That file explains its format. `late_answers` has cases for this SDK alone.
+//! That file explains its format. `late_answers` and `room` have cases for this SDK alone.
 
 mod fields;
 mod late_answers;
 pub(crate) mod log;
+mod room;
 mod rules;
 mod session;
 mod view;

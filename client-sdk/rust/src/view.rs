@@ -3,15 +3,17 @@
 mod reopening;
 
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::paging::{Pager, is_in_timeline};
-use folkmoot_wire::proto::{Kind, LogSlice};
+use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
 use crate::core::messages::{Change, Message, Messages};
+use crate::core::responses::Asked;
 use crate::core::timeline::Point;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
@@ -101,7 +103,6 @@ impl Group {
             view.leave_out_hidden();
             view.fill(pager, Source::Store).await?;
             view.drop_expired();
-            view.ask_for_responses();
             return Ok(view);
         }
         // A new device must not show what the user has deleted.
@@ -131,7 +132,6 @@ impl Group {
         };
         view.fill(pager, source).await?;
         view.drop_expired();
-        view.ask_for_responses();
         Ok(view)
     }
 
@@ -253,6 +253,7 @@ impl View {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
                         News::Answer(asked, answer) => self.messages.answer(&asked, &answer),
+                        News::Opened(seqs, answer) => self.take_opening(seqs, &answer),
                         News::Missed => {
                             self.ask_for_responses();
                             Vec::new()
@@ -301,6 +302,7 @@ impl View {
             }
             if changes.contains(&Change::Restarted) {
                 self.complete = false;
+                self.entries.set_view_from(self.messages.first());
                 // The view has one entry now, and the others are still to come.
                 self.ask_up_to(self.messages.first() + limits::RESPONSES - 1);
             }
@@ -322,6 +324,18 @@ impl View {
         self.next_expiry_ms =
             (self.messages).drop_expired(kept.floor, kept.keep_ms, expiry.now_ms());
         self.messages.all().len() < before
+    }
+
+    /// Takes the responses of an opening, and asks for those to earlier messages. Returns the messages
+    /// that look different now.
+    fn take_opening(&mut self, seqs: RangeInclusive<u64>, answer: &Responses) -> Vec<u64> {
+        let since = self.messages.moment;
+        let oldest = seqs.end().saturating_sub(limits::RESPONSES - 1);
+        let first = self.messages.first().max(oldest);
+        if first < *seqs.start() {
+            self.responses.ask(first, *seqs.start() - 1, since);
+        }
+        self.messages.answer(&Asked { seqs, since }, answer)
     }
 
     fn ask_for_responses(&self) {
@@ -381,6 +395,7 @@ impl View {
                 self.prepend(&page, &mut pager)?;
             }
         }
+        self.entries.set_view_from(self.messages.first());
         if self.reopening.is_some() {
             self.note_shown(self.messages.all());
             let entries = self.messages.unreadable().cloned().collect();

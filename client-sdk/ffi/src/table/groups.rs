@@ -43,7 +43,7 @@ lines! { shared;
         /// The settings of the group, with its pins.
         settings() -> Kept<GroupSettings> = settings(group).await?;
         /// The settings, and then each later state.
-        watch_settings() -> Stream<Kept<GroupSettings>> = shared.feeds.refetched(group, settings).await?;
+        watch_settings() -> Stream<Kept<GroupSettings>> = shared.feeds.refetched(group, shown_settings).await?;
         /// Sets the name of the group.
         rename(name: String) = group.set(Settings::new().name(name)).await?;
         /// Changes the settings that you pass.
@@ -122,6 +122,10 @@ lines! { shared;
 
 async fn settings(group: Group) -> folkmoot_client::Result<Kept<GroupSettings>> {
     group.settings().await.map(Kept::new)
+}
+
+async fn shown_settings(group: Group) -> folkmoot_client::Result<Kept<GroupSettings>> {
+    group.shown_settings().await.map(Kept::new)
 }
 
 async fn own_row(group: &Group) -> Result<MemberSelf> {

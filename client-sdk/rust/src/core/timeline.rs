@@ -198,6 +198,7 @@ impl Timeline {
             group: self.group.to_bytes(),
             seq,
             chain: chain.into(),
+            opening: None,
         }
     }
 

@@ -48,6 +48,10 @@ impl Engine {
         let away = self.is_away();
         let is_due = self.away.retry_at.is_none_or(|at| at <= now);
         if is_due && self.away.sent != Some(away) {
+            if away {
+                // Otherwise the user would be notified of what they have seen.
+                self.send_marks(now);
+            }
             self.away = AwayReport::sent(away);
             self.request(Request::SetAway(SetAway { away }), Open::Away, now);
         }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::{ClientMsgId, Code, Fault};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
 use tokio::sync::oneshot;
 
 use super::{Engine, Open};
@@ -78,6 +78,7 @@ impl Engine {
         reply: oneshot::Sender<Result<Body>>,
         now: Duration,
     ) {
+        self.prepared.called(&request);
         let calls = &mut self.calls;
         if calls.open.len() >= CALLS_MAX {
             let _ = reply.send(Err(ClientError::TooManyCalls { limit: CALLS_MAX }));
@@ -110,6 +111,15 @@ impl Engine {
                 self.calls.take(id);
                 continue;
             }
+            if let Some(body) = self.prepared.answer(&call.request) {
+                self.call_answered(id, body);
+                continue;
+            }
+            if let Request::GetSettings(get) = &call.request
+                && let Ok(group) = GroupId::from_slice(&get.group)
+            {
+                self.open_groups.with(group, |open| open.ask_settings(id));
+            }
             if let Some(field) = msg_id(&mut call.request)
                 && field.is_empty()
             {
@@ -131,7 +141,26 @@ impl Engine {
 
     pub(super) fn call_answered(&mut self, id: u64, body: Body) {
         if let Some(call) = self.calls.take(id) {
+            self.note_answer(id, &call.request, &body);
             let _ = call.reply.send(Ok(body));
+        }
+    }
+
+    /// Keeps what saves later requests.
+    fn note_answer(&mut self, id: u64, request: &Request, body: &Body) {
+        match (request, body) {
+            (Request::MarkRead(mark), _) => {
+                if let Ok(group) = GroupId::from_slice(&mark.group) {
+                    self.report_read(group, mark.seq);
+                }
+            }
+            (Request::GetSettings(get), Body::Settings(settings)) => {
+                if let Ok(group) = GroupId::from_slice(&get.group) {
+                    self.open_groups
+                        .with(group, |open| open.take_settings(id, settings));
+                }
+            }
+            _ => self.prepared.answered(request, body),
         }
     }
 

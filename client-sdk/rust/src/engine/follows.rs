@@ -7,14 +7,15 @@ use bytes::Bytes;
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    Activate, Activated, Contacts, Deactivate, Deliver, Head, History, LogSlice, Resume,
-    SealedEntry,
+    Activate, Activated, Contacts, Deactivate, Deliver, GetOpening, Head, History, LogSlice,
+    Resume, SealedEntry,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::sync::oneshot;
 
 use super::due::Due;
 use super::{Engine, Open};
+use crate::core::open_group::OpenGroup;
 use crate::core::session::Session;
 use crate::core::timeline::{Note, Output, Point, Start, Timeline};
 use crate::entry::Entry;
@@ -22,10 +23,14 @@ use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
 use crate::expiry::Kept;
 use crate::feed::Feed;
+use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::store::Record;
 
 /// A member who waits to be let in asks this often, in case that the push is lost.
 const ASK_WHILE_WAITING: Duration = Duration::from_secs(5);
+/// An opening has the responses to the entries of a view, and to this many that the view lacks: its
+/// first page, or those that it has missed.
+const FURTHER_RESPONSES: u64 = 100;
 
 type Waiter = oneshot::Sender<Result<Activated>>;
 
@@ -42,6 +47,29 @@ struct Follow {
     awaits_hello: bool,
     failures: u32,
     not_before: Option<Duration>,
+}
+
+impl Follow {
+    /// The first entry of the view, if the reader is one.
+    fn view_from(&self) -> Option<u64> {
+        self.feed.as_ref()?.view_from()
+    }
+
+    /// The request to activate the group. Only a view has use for an opening.
+    fn resume(&mut self, group: GroupId, open_groups: &OpenGroups) -> Resume {
+        let mut resume = self.timeline.resume();
+        if let Some(first) = self.view_from() {
+            let shown = resume.seq.saturating_add(1).saturating_sub(first);
+            let responses = shown.saturating_add(FURTHER_RESPONSES);
+            let version = open_groups.with(group, |open| open.profile().version.clone());
+            resume.opening = Some(GetOpening {
+                profile_version: version.unwrap_or_default(),
+                responses: responses.min(limits::RESPONSES) as u32,
+                inbox: false,
+            });
+        }
+        resume
+    }
 }
 
 /// The active groups.
@@ -62,13 +90,13 @@ impl Follows {
     }
 
     /// The resume points for a Hello.
-    pub(super) fn resume(&mut self, max: usize) -> Vec<Resume> {
-        let resume = |follow: &mut Follow| {
+    pub(super) fn resume(&mut self, max: usize, open_groups: &OpenGroups) -> Vec<Resume> {
+        let resume = |(group, follow): (&GroupId, &mut Follow)| {
             follow.asked = true;
             follow.awaits_hello = true;
-            follow.timeline.resume()
+            follow.resume(*group, open_groups)
         };
-        self.groups.values_mut().take(max).map(resume).collect()
+        self.groups.iter_mut().take(max).map(resume).collect()
     }
 
     /// Handles the end of the Welcome: groups that it did not mention are
@@ -157,12 +185,17 @@ impl Engine {
             follow.timeline.show_after(point);
             follow.timeline.grant(feed.take_credit());
             follow.feed = Some(feed);
+            // Otherwise the activation tells the view. An error means that the view has gone.
+            if follow.timeline.is_active() {
+                let _ = self.responses.send(ResponseNews::Begun(group, None));
+            }
         }
     }
 
     pub(super) fn deactivate(&mut self, group: GroupId, now: Duration) {
         self.save_point(group);
         if self.drop_follow(group, &ClientError::Inactive) && self.greeting.is_some() {
+            self.send_mark(group, now);
             self.tell_inactive(vec![group.to_bytes()], now);
         }
     }
@@ -196,6 +229,7 @@ impl Engine {
         self.abandon_requests(group);
         self.watches.forget(&group);
         self.expiry.set(group, Kept::default());
+        self.open_groups.replace(group, |_| None);
         self.follows.due.forget(&group);
         let follow = self.follows.groups.remove(&group);
         let was_there = follow.is_some();
@@ -239,6 +273,12 @@ impl Engine {
         follow.asked = false;
         follow.not_before = None;
         follow.activation = Some(answer.clone());
+        let open = |before| OpenGroup::new(group, identity.user, answer, before);
+        self.open_groups.replace(group, open);
+        if follow.view_from().is_some() {
+            // An error means that the view has just gone.
+            let _ = self.responses.send(ResponseNews::begun(group, answer));
+        }
         let output = follow.timeline.activated(answer, &identity.cluster);
         for waiter in follow.waiters.drain(..) {
             let _ = waiter.send(Ok(answer.clone()));
@@ -247,6 +287,9 @@ impl Engine {
             self.follows.wait_until(group, now + ASK_WHILE_WAITING);
         }
         self.pass_on(group, output);
+        if let Some(seq) = self.marks.seq(group) {
+            self.read_to(group, seq);
+        }
         // The bump for its last entries no longer comes.
         self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
@@ -288,9 +331,9 @@ impl Engine {
     }
 
     /// An active group gets no bumps, so lists and streams learn of its entries here.
-    fn report_change(&self, group: GroupId) {
+    pub(super) fn report_change(&self, group: GroupId) {
         // An error means that there is neither.
-        let _ = self.changed.send(group);
+        let _ = self.changed.send(RowChange::Progress(group));
     }
 
     /// The same for [`Rings`](crate::Rings). They ask a node, so the entries need no proof.
@@ -310,6 +353,8 @@ impl Engine {
     }
 
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
+        self.open_groups
+            .with(group, |open| open.take_entries(&deliver.entries));
         // Also if no reader takes the entries.
         self.report_change(group);
         self.report_calls(group, &deliver.entries);
@@ -320,7 +365,9 @@ impl Engine {
     }
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
-        self.report_change(group);
+        self.open_groups.with(group, |open| open.gap(head));
+        // Changed rows may be lost too. An error means that there is neither a list nor a stream.
+        let _ = self.changed.send(RowChange::Other(group));
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
             self.follows.due.now(group);
@@ -427,6 +474,7 @@ impl Engine {
                         archive.keep_contacts(Contacts::default());
                     }
                     self.own.read_again();
+                    self.marks.forget(group);
                     self.emit(Event::HistoryReset { group });
                 }
                 Note::Gone { after, to } => self.emit(Event::HistoryGone { group, after, to }),
@@ -465,7 +513,7 @@ impl Engine {
             if !follow.timeline.is_active() || follow.timeline.waits() {
                 follow.asked = true;
                 follow.awaits_hello = false;
-                let groups = vec![follow.timeline.resume()];
+                let groups = vec![follow.resume(group, &self.open_groups)];
                 self.request(
                     Request::Activate(Activate { groups }),
                     Open::Activate(group),

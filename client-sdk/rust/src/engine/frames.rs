@@ -12,6 +12,7 @@ use super::{AwayReport, End, Engine, Open};
 use crate::error::{ClientError, fault_of};
 use crate::event::Event;
 use crate::keys::KeyNews;
+use crate::open_groups::{ResponseNews, RowChange};
 
 impl Engine {
     /// Handles one frame. Returns the stream that a barrier names. An error
@@ -97,6 +98,14 @@ impl Engine {
             (Open::Watch(group), Body::Error(error)) => {
                 self.watch_failed(group, &fault_of(&error), now);
             }
+            (Open::Mark(group, seq), Body::Marked(marked)) => {
+                let pause = Duration::from_millis(marked.pause_ms.into());
+                self.marked(group, seq, now + pause);
+            }
+            (Open::Mark(group, seq), Body::Ok(_)) => self.marked(group, seq, now),
+            (Open::Mark(group, seq), Body::Error(error)) => {
+                self.mark_failed(group, seq, &fault_of(&error), now);
+            }
             (open, _) => {
                 return Err(End::protocol(format!(
                     "the answer does not match the request {open:?}"
@@ -118,6 +127,8 @@ impl Engine {
             Body::Gap(gap) => {
                 let id = group(&gap.group)?;
                 if Some(id) == self.own_group() {
+                    self.prepared.own.answer = None;
+                    self.prepared.contacts.answer = None;
                     let _ = self.contacts.send(Contacts::default());
                     self.own.missed();
                     self.tell_keys(KeyNews::Changed(id));
@@ -140,32 +151,41 @@ impl Engine {
                     self.push(Body::Bump(bump), now)?;
                 }
             }
-            Body::RowsChanged(changed) => self.emit(Event::RowsChanged {
-                group: group(&changed.group)?,
-                rows: changed.rows,
-            }),
+            Body::RowsChanged(changed) => {
+                let (group, rows) = (group(&changed.group)?, changed.rows);
+                if self.open_groups.with(group, |open| open.take_rows(&rows)) == Some(true) {
+                    // An error means that nobody has a list of conversations.
+                    let _ = self.changed.send(RowChange::Other(group));
+                }
+                self.emit(Event::RowsChanged { group, rows });
+            }
+            Body::Faces(push) => self.faces.take(push.people),
             Body::ResponsesChanged(push) => {
                 // An error means that nobody has a view.
-                let _ = self.responses.send(push);
+                let _ = self.responses.send(ResponseNews::Pushed(push));
             }
             Body::NotesChanged(push) => {
                 // An error means that nobody has a note open.
                 let _ = self.notes.send(push);
             }
             Body::ContactsChanged(push) => {
+                self.prepared.contacts.answer = None;
                 // An error means that nobody has a list.
                 let _ = self.contacts.send(push);
             }
             Body::ThreadsChanged(push) => {
                 // An error means that nobody has a list of conversations.
-                let _ = self.changed.send(group(&push.group)?);
+                let _ = self.changed.send(RowChange::Other(group(&push.group)?));
             }
             Body::KeysChanged(push) => {
                 let group = group(&push.group)?;
                 self.follows.ask_if_waiting(group);
                 self.tell_keys(KeyNews::Changed(group));
             }
-            Body::OwnChanged(push) => self.own.take(push),
+            Body::OwnChanged(push) => {
+                self.prepared.own.answer = None;
+                self.own.take(push);
+            }
             Body::Tentative(push) => {
                 let group = group(&push.group)?;
                 self.tentative(group, push);

@@ -2,7 +2,8 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_transport::ClusterId;
-use folkmoot_wire::proto::{Hello, Welcome};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetContacts, GetOwn, Hello, Welcome};
 use folkmoot_wire::{GroupId, NodeId, UserId, limits, version};
 use std::time::Duration;
 
@@ -29,7 +30,11 @@ impl Engine {
         let features = features.filter(|feature| asks || **feature != version::EDGES);
         let has_keys = self.keys.is_some();
         let features = features.filter(|feature| has_keys || **feature != version::ENCRYPTED);
+        let wants_faces = self.options.wants_faces;
+        let features = features.filter(|feature| wants_faces || **feature != version::FACES);
         self.away = AwayReport::sent(self.is_away());
+        let has_contacts = self.contacts.receiver_count() > 0;
+        let contacts = self.prepared.contacts.ask().filter(|_| has_contacts);
         Hello {
             version_min: version::CLIENT.min,
             version_max: version::CLIENT.max,
@@ -38,9 +43,20 @@ impl Engine {
             device: self.device.0,
             client: self.options.client.clone(),
             changed_since: self.changed_since.clone(),
-            active: self.follows.resume(limits::ACTIVE_GROUPS_MAX),
+            active: self
+                .follows
+                .resume(limits::ACTIVE_GROUPS_MAX, &self.open_groups),
             away: self.is_away(),
             visit: self.options.is_visit,
+            own: self.prepared.own.ask().map(|since| GetOwn {
+                since,
+                ..GetOwn::default()
+            }),
+            contacts: contacts.map(|since| GetContacts {
+                since,
+                ..GetContacts::default()
+            }),
+            me: false,
         }
     }
 
@@ -92,6 +108,8 @@ impl Engine {
             address: own.map(|own| own.address.clone()),
         });
         self.output.edges = welcome.edges;
+        self.prepared.own.answer = welcome.own.map(|own| Body::Own(*own));
+        self.prepared.contacts.answer = welcome.contacts.map(|list| Body::Contacts(*list));
         if let Some(changed) = welcome.changed {
             self.changed_since = changed.changed_since;
             if changed.whole {

@@ -17,6 +17,7 @@ use super::vault::{CHECKED, name};
 use super::{Keyring, SPREAD, may_pass};
 use crate::error::Result;
 use crate::event::{Event, Events};
+use crate::open_groups::RowChange;
 use crate::own_state::Own;
 
 /// Conversations on which a device works at once.
@@ -240,7 +241,7 @@ impl Upkeep {
                     self.heads.insert(group, head);
                     self.keyring.schedule(group, Duration::from_millis(turn));
                     // Its last line may open now. An error means that nobody has a list.
-                    let _ = self.keyring.parts.changed.send(group);
+                    let _ = self.keyring.parts.changed.send(RowChange::Other(group));
                 }
             }
             Err(error) if may_pass(&error) => {

@@ -79,6 +79,7 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         asks_for_edges: false,
         is_in_front: true,
         is_visit: false,
+        wants_faces: false,
         keep_alive: Duration::from_secs(5),
     };
     let shared = Shared {
@@ -90,6 +91,8 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         notes: broadcast::Sender::new(1),
         called: broadcast::Sender::new(1),
         expiry: Arc::default(),
+        open_groups: Arc::default(),
+        faces: Arc::default(),
         contacts: broadcast::Sender::new(1),
         own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),
         keys: None,

@@ -1,0 +1,322 @@
+//! What the pushes of a group with a view say about its settings, and about its row in the list of
+//! conversations. All viewers get the same pushes, so a request after each would multiply the work
+//! of the edge.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::VecDeque;
+
+use folkmoot_wire::proto::{
+    Activated, Cipher, Content, CursorValue, EntryHeader, GroupProfile, GroupSummary, GroupValue,
+    Head, Kind, LastMessage, MemberValue, Role, Row, SealedEntry, Settings, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{GroupId, UserId, limits};
+use prost::Message;
+
+/// The longest text of a row, in bytes, as at the edge.
+const TEXT_MAX: usize = 200;
+/// The newest entries whose running count is kept. After a mark of an earlier one, the list asks.
+const COUNTS_MAX: usize = 256;
+
+/// Whether the settings are those of the edge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Freshness {
+    Current,
+    Outdated,
+    /// The answer to the call with this number will be current.
+    Asked(u64),
+}
+
+#[derive(Debug)]
+pub(crate) struct OpenGroup {
+    group: GroupId,
+    user: UserId,
+    value: GroupValue,
+    profile: GroupProfile,
+    freshness: Freshness,
+    me: MemberValue,
+    /// The age at which messages expire, in milliseconds; 0: at none.
+    keep_ms: u64,
+    head: Head,
+    /// The client knows what each entry after this one does to the row.
+    known_after: u64,
+    /// The running counts of the newest entries, that of the head first.
+    counts: VecDeque<u64>,
+    /// The newest message. `None`: the client does not know it.
+    last: Option<LastMessage>,
+    read: CursorValue,
+}
+
+impl OpenGroup {
+    /// `before` has the profile whose version the request named. `None` without an opening.
+    pub(crate) fn new(
+        group: GroupId,
+        user: UserId,
+        activated: &Activated,
+        before: Option<Self>,
+    ) -> Option<Self> {
+        let opening = activated.opening.as_deref()?;
+        let info = opening.info.as_ref()?;
+        let head = info.head.clone()?;
+        let known = before.map(|before| before.profile);
+        Some(Self {
+            group,
+            user,
+            value: info.value.clone()?,
+            profile: opening.profile.clone().or(known)?,
+            freshness: Freshness::Current,
+            me: info.me.clone().unwrap_or_default(),
+            keep_ms: activated.keep_ms,
+            known_after: head.seq.max(activated.live_from),
+            counts: VecDeque::from([head.count]),
+            head,
+            last: None,
+            read: info.cursor.unwrap_or_default(),
+        })
+    }
+
+    pub(crate) fn is_large(&self) -> bool {
+        self.value.member_count > limits::SMALL_GROUP
+    }
+
+    pub(crate) fn profile(&self) -> &GroupProfile {
+        &self.profile
+    }
+
+    /// `None`: only the edge knows them.
+    pub(crate) fn settings(&self) -> Option<Settings> {
+        (self.freshness == Freshness::Current).then(|| Settings {
+            value: Some(self.value.clone()),
+            profile: Some(self.profile.clone()),
+        })
+    }
+
+    /// Notes that the call with this number asks for the settings now.
+    pub(crate) fn ask_settings(&mut self, call: u64) {
+        if self.freshness != Freshness::Current {
+            self.freshness = Freshness::Asked(call);
+        }
+    }
+
+    /// Takes the answer to a call, unless the settings have changed since it was sent.
+    pub(crate) fn take_settings(&mut self, call: u64, settings: &Settings) {
+        if self.freshness == Freshness::Asked(call)
+            && let Some(value) = &settings.value
+        {
+            self.take_value(value);
+            self.profile = settings.profile.clone().unwrap_or_default();
+            self.freshness = Freshness::Current;
+        }
+    }
+
+    fn take_value(&mut self, value: &GroupValue) {
+        if (value.seq, value.quiet) >= (self.value.seq, self.value.quiet) {
+            self.value.clone_from(value);
+        }
+    }
+
+    /// Takes changed rows. Returns whether the list has to ask for its row.
+    pub(crate) fn take_rows(&mut self, rows: &[Row]) -> bool {
+        let before = self.listed();
+        for row in rows {
+            match (RowKey::from_slice(&row.key), &row.value) {
+                (Ok(RowKey::Group), Some(row::Value::Group(value))) => self.take_value(value),
+                (Ok(RowKey::Member(user)), Some(row::Value::Member(me))) if user == self.user => {
+                    self.me.clone_from(me);
+                }
+                (Ok(RowKey::Cursor(user)), Some(row::Value::Cursor(cursor)))
+                    if user == self.user =>
+                {
+                    self.raise_cursor(cursor.seq, cursor.count);
+                }
+                _ => {}
+            }
+        }
+        self.listed() != before
+    }
+
+    /// What can change in the row without an entry: the user's settings, which have a time, and the
+    /// applicants of an admin.
+    fn listed(&self) -> (u64, u32) {
+        let is_admin = self.me.authority.unwrap_or_default().role >= Role::Admin as i32;
+        let changed = self.me.self_.as_ref().map_or(0, |own| own.hlc);
+        (changed, if is_admin { self.value.applicants } else { 0 })
+    }
+
+    /// Notes that the pushes up to `head` were lost.
+    pub(crate) fn gap(&mut self, head: &Head) {
+        self.missed(head.seq);
+        if head.seq >= self.head.seq {
+            self.head.clone_from(head);
+            self.counts.push_front(head.count);
+        }
+    }
+
+    fn missed(&mut self, to: u64) {
+        self.known_after = self.known_after.max(to);
+        self.freshness = Freshness::Outdated;
+        self.counts.clear();
+        self.last = None;
+    }
+
+    /// Takes pushed entries.
+    pub(crate) fn take_entries(&mut self, entries: &[SealedEntry]) {
+        for entry in entries {
+            let header = entry.decode_header().ok();
+            let Some(header) = header.filter(|header| header.seq > self.head.seq) else {
+                continue;
+            };
+            if header.seq - 1 > self.head.seq {
+                self.missed(header.seq - 1);
+            }
+            (self.head.seq, self.head.hlc) = (header.seq, header.hlc);
+            (self.head.count, self.head.at_all) = (header.count, header.at_all);
+            self.head.chain.clone_from(&entry.chain);
+            self.counts.push_front(header.count);
+            self.counts.truncate(COUNTS_MAX);
+            if !self.take_entry(&header, entry) || self.is_addressed(&header) {
+                self.known_after = self.known_after.max(header.seq);
+            }
+        }
+    }
+
+    /// Returns false if only the edge knows what the entry does to the row.
+    fn take_entry(&mut self, header: &EntryHeader, entry: &SealedEntry) -> bool {
+        if header.countable && !header.scheduled && header.sender == self.user.to_bytes() {
+            self.raise_cursor(header.seq, header.count);
+        }
+        match header.kind() {
+            Kind::Message | Kind::Action | Kind::Notice => {
+                if !header.in_thread {
+                    self.last = (!entry.is_erased()).then(|| self.last_message(header, entry));
+                }
+                header.in_thread || self.last.is_some()
+            }
+            Kind::Edit => match &mut self.last {
+                Some(last) if last.seq == header.target => {
+                    last.text = text(header, entry);
+                    true
+                }
+                last => last.is_some(),
+            },
+            Kind::Recall => {
+                let is_known = match &mut self.last {
+                    // After a timer or an erasure, the row shows an earlier message or no nick.
+                    Some(last) if last.seq == header.target => {
+                        (last.text, last.recalled) = (String::new(), true);
+                        !header.sender.is_empty() && !header.forgets
+                    }
+                    last => last.is_some(),
+                };
+                // The header does not say whether an unread message counted, or mentioned the user.
+                is_known && header.target <= self.read.seq
+            }
+            Kind::Join
+            | Kind::Leave
+            | Kind::Rename
+            | Kind::Role
+            | Kind::Mute
+            | Kind::Ban
+            | Kind::Unban
+            | Kind::Slow => true,
+            // The push of a changed profile is left out if the session has no room for it.
+            _ => {
+                self.freshness = Freshness::Outdated;
+                false
+            }
+        }
+    }
+
+    /// Whether an entry can change the number of the user's mentions.
+    fn is_addressed(&self, header: &EntryHeader) -> bool {
+        let user = self.user.to_bytes();
+        header.answers == user
+            || header.mentions.contains(&user)
+            || header.removed_mentions.contains(&user)
+    }
+
+    fn last_message(&self, header: &EntryHeader, entry: &SealedEntry) -> LastMessage {
+        let by_age = (self.keep_ms > 0).then(|| header.time_ms().saturating_add(self.keep_ms));
+        let ends = entry.erase_at_ms().into_iter().chain(by_age);
+        LastMessage {
+            seq: header.seq,
+            hlc: header.hlc,
+            kind: header.kind,
+            sender: header.sender.clone(),
+            nick: header.nick.clone(),
+            text: text(header, entry),
+            erase_at_ms: ends.min().unwrap_or(0),
+            ..LastMessage::default()
+        }
+    }
+
+    pub(crate) fn has_read(&self, seq: u64) -> bool {
+        self.read.seq >= seq
+    }
+
+    /// Moves the cursor to an entry, if its running count is known.
+    pub(crate) fn read_to(&mut self, seq: u64) {
+        let back = self.head.seq.checked_sub(seq);
+        let count = back.and_then(|back| self.counts.get(usize::try_from(back).ok()?));
+        if let Some(&count) = count {
+            self.raise_cursor(seq, count);
+        }
+    }
+
+    fn raise_cursor(&mut self, seq: u64, count: u64) {
+        if seq > self.read.seq {
+            (self.read.seq, self.read.count) = (seq, count);
+        }
+    }
+
+    /// Brings a row of the edge up to date. Returns false, and leaves the row as it is, if only the
+    /// edge can.
+    pub(crate) fn update(&self, row: &mut GroupSummary) -> bool {
+        // In a smaller group, the request tells the others that a message has arrived. In an encrypted
+        // one, the list opens the entries of the answer.
+        if self.value.member_count <= limits::DELIVERY_GROUP || self.group.is_encrypted() {
+            return false;
+        }
+        let head = row.head.as_ref().map(|head| (head.seq, head.count));
+        let Some((seq, count)) = head.filter(|(seq, _)| *seq >= self.known_after) else {
+            return false;
+        };
+        let (cursor, newest) = (row.cursor.unwrap_or_default(), count.max(self.head.count));
+        if self.read.seq > cursor.seq {
+            // The row does not say which unread messages are recalled, deleted or mention the user.
+            let is_plain = row.mentions == 0 && row.unread == count.saturating_sub(cursor.count);
+            if self.read.seq < seq && !is_plain {
+                return false;
+            }
+            row.unread = newest.saturating_sub(self.read.count.max(cursor.count));
+            (row.mentions, row.edit_mentions) = (0, 0);
+            row.cursor = Some(self.read);
+        } else {
+            let added = newest.saturating_sub(count.max(cursor.count));
+            row.unread = row.unread.saturating_add(added);
+        }
+        if self.head.seq > seq {
+            // If the user has deleted the newest message, the row has an earlier one.
+            let shown = row.last.as_ref().map(|last| last.seq);
+            let last = self.last.as_ref();
+            if let Some(last) = last.filter(|last| last.seq > seq || Some(last.seq) == shown) {
+                row.last = Some(last.clone());
+            }
+            row.head = Some(self.head.clone());
+        }
+        true
+    }
+}
+
+/// The beginning of the text.
+fn text(header: &EntryHeader, entry: &SealedEntry) -> String {
+    if header.cipher() != Cipher::None {
+        return String::new();
+    }
+    let content = Content::decode(entry.body.clone());
+    let mut text = content.unwrap_or_default().text;
+    text.truncate(text.floor_char_boundary(TEXT_MAX));
+    text
+}

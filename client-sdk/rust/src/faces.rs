@@ -1,0 +1,175 @@
+//! The names and pictures that the edge pushes for the senders in large groups.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::UserId;
+use folkmoot_wire::proto::Person;
+use tokio::sync::watch;
+use tokio::time::{Instant, timeout};
+
+use crate::event::Events;
+
+/// Faces that a client keeps. Beyond it, it forgets the half that was pushed earlier.
+const FACES_MAX: usize = 4_096;
+/// How long a face answers lookups. An edge pushes only the changes of recent senders.
+const FACE_AGE: Duration = Duration::from_secs(300);
+/// How long a lookup waits for a face. One that the edge has to read first can follow its message.
+const LATE_FACE: Duration = Duration::from_millis(500);
+
+/// What a screen shows beside the messages of a user.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Face {
+    /// The name. May be empty.
+    pub name: String,
+    /// The picture, for [`People::download_picture`](crate::People::download_picture). Empty: none.
+    pub picture: Bytes,
+    /// The account was deleted, and has no name.
+    pub erased: bool,
+}
+
+#[derive(Debug)]
+struct Kept {
+    face: Face,
+    at: Instant,
+    /// The numbers of its last push, and of the last one that changed it.
+    pushed: u64,
+    changed: u64,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// The number of the last push.
+    pushes: u64,
+    faces: BTreeMap<UserId, Kept>,
+}
+
+impl State {
+    /// Returns whether the face is new or another one.
+    fn keep(&mut self, user: UserId, face: Face) -> bool {
+        self.pushes += 1;
+        let pushed = self.pushes;
+        let same = self.faces.get(&user).filter(|kept| kept.face == face);
+        let changed = same.map_or(pushed, |kept| kept.changed);
+        let kept = Kept {
+            face,
+            at: Instant::now(),
+            pushed,
+            changed,
+        };
+        self.faces.insert(user, kept);
+        if self.faces.len() > FACES_MAX {
+            let half = FACES_MAX as u64 / 2;
+            self.faces.retain(|_, kept| pushed - kept.pushed < half);
+        }
+        changed == pushed
+    }
+}
+
+/// The engine writes them, and the handles of the application read them.
+#[derive(Debug, Default)]
+pub(crate) struct Faces(watch::Sender<State>);
+
+impl Faces {
+    pub(crate) fn take(&self, people: Vec<Person>) {
+        self.0.send_if_modified(|state| {
+            let mut has_changed = false;
+            for person in people {
+                let face = Face {
+                    name: person.name,
+                    // A part of the frame would keep all of it in memory.
+                    picture: Bytes::copy_from_slice(&person.picture),
+                    erased: person.erased,
+                };
+                if let Ok(user) = UserId::from_slice(&person.user) {
+                    has_changed |= state.keep(user, face);
+                }
+            }
+            has_changed
+        });
+    }
+
+    /// The faces that are known of these users, and the other users.
+    pub(crate) fn find(&self, users: &[UserId]) -> (BTreeMap<UserId, Face>, Vec<UserId>) {
+        let state = self.0.borrow();
+        let (mut known, mut others) = (BTreeMap::new(), Vec::new());
+        for user in users {
+            let kept = state.faces.get(user);
+            match kept.filter(|kept| kept.at.elapsed() < FACE_AGE) {
+                Some(kept) => drop(known.insert(*user, kept.face.clone())),
+                None => others.push(*user),
+            }
+        }
+        (known, others)
+    }
+
+    /// Waits a short time for the faces of these users, if this client gets any.
+    pub(crate) async fn wait_for(&self, users: &[UserId]) {
+        let mut state = self.0.subscribe();
+        let is_over = |state: &State| {
+            state.pushes == 0 || users.iter().all(|user| state.faces.contains_key(user))
+        };
+        let _ = timeout(LATE_FACE, state.wait_for(is_over)).await;
+    }
+
+    pub(crate) fn forget(&self, user: UserId) {
+        self.0.send_if_modified(|state| {
+            state.faces.remove(&user);
+            false
+        });
+    }
+
+    pub(crate) fn changes(&self, events: Events) -> FaceChanges {
+        let state = self.0.subscribe();
+        let seen = state.borrow().pushes;
+        FaceChanges {
+            state,
+            seen,
+            events,
+        }
+    }
+}
+
+/// The faces that the edge pushes, from [`People::face_changes`](crate::People::face_changes).
+#[derive(Debug)]
+pub struct FaceChanges {
+    state: watch::Receiver<State>,
+    /// The number of the last push that this reader has.
+    seen: u64,
+    /// They end with the client.
+    events: Events,
+}
+
+impl FaceChanges {
+    /// Waits for faces that are new or have changed. `None` if the client was closed. If you drop
+    /// the future, no change is lost.
+    pub async fn next(&mut self) -> Option<BTreeMap<UserId, Face>> {
+        loop {
+            tokio::select! {
+                biased;
+                changed = self.state.changed() => {
+                    changed.ok()?;
+                    let faces = self.unseen();
+                    if !faces.is_empty() {
+                        return Some(faces);
+                    }
+                }
+                event = self.events.next() => drop(event?),
+            }
+        }
+    }
+
+    fn unseen(&mut self) -> BTreeMap<UserId, Face> {
+        let state = self.state.borrow_and_update();
+        let seen = std::mem::replace(&mut self.seen, state.pushes);
+        let unseen = state.faces.iter().filter(|(_, kept)| kept.changed > seen);
+        unseen
+            .map(|(user, kept)| (*user, kept.face.clone()))
+            .collect()
+    }
+}

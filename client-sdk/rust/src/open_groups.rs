@@ -1,0 +1,84 @@
+//! What the engine tells the handles of the application about active groups.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use folkmoot_wire::GroupId;
+use folkmoot_wire::proto::{Activated, Responses};
+
+use crate::core::open_group::OpenGroup;
+
+/// The active groups for which the edge has sent an opening.
+#[derive(Debug, Default)]
+pub(crate) struct OpenGroups(Mutex<BTreeMap<GroupId, OpenGroup>>);
+
+impl OpenGroups {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<GroupId, OpenGroup>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The result of `work`, if the group is one of these.
+    pub(crate) fn with<T>(
+        &self,
+        group: GroupId,
+        work: impl FnOnce(&mut OpenGroup) -> T,
+    ) -> Option<T> {
+        self.lock().get_mut(&group).map(work)
+    }
+
+    /// Whether the faces of senders come with the entries of one of them.
+    pub(crate) fn has_large(&self) -> bool {
+        self.lock().values().any(OpenGroup::is_large)
+    }
+
+    /// Replaces what is known of a group.
+    pub(crate) fn replace(
+        &self,
+        group: GroupId,
+        next: impl FnOnce(Option<OpenGroup>) -> Option<OpenGroup>,
+    ) {
+        let mut groups = self.lock();
+        if let Some(open) = next(groups.remove(&group)) {
+            groups.insert(group, open);
+        }
+    }
+}
+
+/// Why the row of a group in the list of conversations may be outdated.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum RowChange {
+    /// New entries, or another read position. An [`OpenGroup`] may know the row.
+    Progress(GroupId),
+    /// Only the edge knows the row.
+    Other(GroupId),
+}
+
+impl RowChange {
+    pub(crate) fn group(self) -> GroupId {
+        match self {
+            Self::Progress(group) | Self::Other(group) => group,
+        }
+    }
+}
+
+/// News about reactions, votes and replies, in the order of their arrival.
+#[derive(Debug, Clone)]
+pub(crate) enum ResponseNews {
+    Pushed(Responses),
+    /// The pushes for a view begin. With an opening: the responses to these entries so far.
+    Begun(GroupId, Option<(RangeInclusive<u64>, Responses)>),
+}
+
+impl ResponseNews {
+    pub(crate) fn begun(group: GroupId, activated: &Activated) -> Self {
+        let opening = activated.opening.as_deref();
+        let opening = opening.filter(|opening| opening.responses_from > 0);
+        let so_far = opening.and_then(|opening| {
+            let head = opening.info.as_ref()?.head.as_ref()?;
+            let responses = opening.responses.clone().unwrap_or_default();
+            Some((opening.responses_from..=head.seq, responses))
+        });
+        Self::Begun(group, so_far)
+    }
+}
