@@ -67,6 +67,7 @@ mod retention;
 mod rings;
 mod roaming;
 mod roles;
+mod room_view;
 mod rows;
 mod s3;
 mod scripts;
