@@ -76,6 +76,7 @@ async fn run(arrivals: &Arrivals, open: &[bool]) -> anyhow::Result<Vec<Got>> {
         group: group().to_bytes(),
         seq: head.seq,
         chain: head.chain.clone(),
+        ..Resume::default()
     };
     let auth = Auth::new("app", "folkmoot").with_hs256("k", &SECRET);
     let cluster_port = Arc::new(OneGroup::new(group(), head));
