@@ -9,7 +9,7 @@ use crate::crowd::{FloorOptions, serve_floor};
 use crate::fanout::growth::{self, Many};
 use crate::{
     all, calls, costs, counts, cursors, download, expiry, failover, fanout, groups, idle,
-    local_store, members, path, process, push, scale, search_index, split, storm,
+    local_store, members, path, process, push, room, scale, search_index, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -40,6 +40,9 @@ enum What {
     Listeners(growth::Options),
     /// Measure the cost of a message while 100,000 groups are busy; beside 1,000
     BusyGroups(growth::Options),
+    /// Measure a large group whose viewers do what the app does: their arrival, the chat, and a
+    /// restart of the node; beside viewers that only listen
+    Room(room::Options),
     /// Measure how long the unread counts of a thousand groups take
     Counts(counts::Options),
     /// Measure read marks: how many an edge accepts, and what it sends to the group's
@@ -103,6 +106,7 @@ pub(crate) fn main() -> ExitCode {
         What::Fanout(options) => fanout::run(&options),
         What::Listeners(options) => growth::run(Many::Listeners, &options),
         What::BusyGroups(options) => growth::run(Many::Groups, &options),
+        What::Room(options) => room::run(&options),
         What::Counts(options) => counts::run(&options),
         What::Cursors(options) => cursors::run(&options),
         What::Members(options) => members::run(&options),

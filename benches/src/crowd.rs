@@ -21,6 +21,7 @@ use tokio::time::timeout;
 pub(crate) use floor::{Floor, ServeOptions as FloorOptions, serve as serve_floor};
 pub(crate) use folkmoot::{
     Adder, Answers, Dialer, Folkmoot, Joins, Known, Marker, Marks, Over, Said, Session,
+    check_open_files, make_group,
 };
 pub(crate) use hosts::{Hosts, Which};
 

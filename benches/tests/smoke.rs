@@ -114,6 +114,23 @@ fn many_listeners_and_busy_groups_are_compared_with_a_thousand() {
     }
 }
 
+/// A run fails unless every viewer has every message once and in order.
+#[test]
+fn viewers_like_the_app_go_through_all_phases_of_a_room() {
+    let size = ["--viewers=250", "--seconds=1", "--rewrites=2", "--slow=10"];
+    let app = report(&[&["room"], &size[..]].concat());
+    let rows = app["rows"].as_array().expect("rows");
+    assert_eq!(rows.len(), 10, "{app}");
+    assert!(rows[1]["requests"]["MarkRead"].is_null(), "{app}");
+    assert!(
+        rows[2]["requests"]["MarkRead"].as_f64() > Some(0.0),
+        "{app}"
+    );
+    let released = report(&[&["room", "--mix=351b374", "--last=chat"], &size[..]].concat());
+    let lists = released["rows"][2]["requests"]["ListGroups"].as_f64();
+    assert!(lists > Some(0.0), "{released}");
+}
+
 #[test]
 fn idle_connections_stay_and_are_measured() {
     let args = [

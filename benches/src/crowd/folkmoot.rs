@@ -133,7 +133,7 @@ impl Folkmoot {
         let servers = peer::Setup::of_one(setup.folder.clone(), setup.core);
         let cluster = Cluster::start(&product, &servers, self.flags(setup.listeners)).await?;
         let founder = peer::publisher(&[&cluster.nodes[0]], 0).await?;
-        let group = make(&founder).await?;
+        let group = make_group(&founder).await?;
         let fingerprint: Fingerprint = cluster.nodes[0].fingerprint.parse()?;
         Ok(Running {
             cluster,
@@ -148,7 +148,8 @@ impl Folkmoot {
     }
 }
 
-fn check_open_files(connections: usize) -> anyhow::Result<()> {
+/// Fails if a process cannot have this many WebSocket connections.
+pub(crate) fn check_open_files(connections: usize) -> anyhow::Result<()> {
     let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
     let needed = (connections + SPARE + FILES_RESERVED) as u64;
     ensure!(
@@ -158,7 +159,8 @@ fn check_open_files(connections: usize) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn make(founder: &Client) -> anyhow::Result<GroupId> {
+/// Creates an open group that may have any number of members.
+pub(crate) async fn make_group(founder: &Client) -> anyhow::Result<GroupId> {
     let group = NewGroup {
         name: "bench".to_owned(),
         nick: "founder".to_owned(),
@@ -322,7 +324,7 @@ impl Room for Running {
         }
         let mut groups = Vec::new();
         for _ in 0..rooms {
-            groups.push(make(&self.founder).await?);
+            groups.push(make_group(&self.founder).await?);
         }
         let sockets = self.dial.sockets(self.listeners)?;
         let (this, groups, sockets) = (&*self, &groups, &sockets);

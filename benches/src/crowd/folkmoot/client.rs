@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use async_trait::async_trait;
@@ -21,7 +22,7 @@ use futures_util::future::try_join_all;
 use prost::Message;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::known::Known;
 use crate::crowd::{Listener, Speaker};
@@ -30,6 +31,9 @@ use crate::peer::Tag;
 
 /// Maximum number of open requests. An edge refuses more.
 pub(super) const OPEN: usize = 400;
+/// Repetitions of a request after temporary errors, and the pause before each.
+const RETRIES: usize = 10;
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// The key of the text in a `Content`, and its length: 256.
 const TEXT: &[u8] = &[0x0a, 0x80, 0x02];
 
@@ -142,19 +146,42 @@ impl Session {
             .context("the edge has closed the connection")
     }
 
-    /// Sends a request and waits for the answer.
-    async fn ask(&mut self, frame: Bytes) -> anyhow::Result<Body> {
+    /// Sends a request and waits for the answer, which may be an error.
+    async fn answer(&mut self, frame: Bytes) -> anyhow::Result<Body> {
         let id = self.numbers.next - 1;
         self.tx.send(frame).await?;
         loop {
             let frame = ServerFrame::decode(self.frame().await?)?;
-            match frame.body {
-                Some(Body::Error(error)) if frame.id == id => {
-                    bail!("refused: {} ({})", error.name, error.message)
-                }
-                Some(body) if frame.id == id => return Ok(body),
-                _ => {}
+            if frame.id == id {
+                return frame.body.context("an answer is empty");
             }
+        }
+    }
+
+    /// The same, and fails after an error.
+    async fn ask(&mut self, frame: Bytes) -> anyhow::Result<Body> {
+        match self.answer(frame).await? {
+            Body::Error(error) => bail!("refused: {} ({})", error.name, error.message),
+            body => Ok(body),
+        }
+    }
+
+    /// Sends the request that `make` builds from a new message id, and repeats it after temporary
+    /// errors. Returns the seq of its entry.
+    pub(crate) async fn write(
+        &mut self,
+        make: impl FnOnce(Bytes) -> Request,
+    ) -> anyhow::Result<u64> {
+        let request = make(self.numbers.message_id());
+        let mut retries = 0;
+        loop {
+            let frame = self.numbers.frame(request.clone());
+            match self.answer(frame).await? {
+                Body::Sent(sent) => return Ok(sent.seq),
+                Body::Error(error) if error.temporary && retries < RETRIES => retries += 1,
+                other => bail!("unexpected answer to a new entry: {other:?}"),
+            }
+            sleep(RETRY_PAUSE).await;
         }
     }
 

@@ -129,7 +129,7 @@ impl Cluster {
     }
 
     /// Waits until every node sees all others, and every shard has a leader.
-    async fn wait_whole(&mut self) -> anyhow::Result<()> {
+    pub(crate) async fn wait_whole(&mut self) -> anyhow::Result<()> {
         let (nodes, shards, voters) = (&self.nodes, self.shards, self.voters);
         process::until(&mut self.servers, || async move {
             for node in nodes {
@@ -157,6 +157,13 @@ impl Cluster {
     /// Stops a node cleanly, and waits until the process has ended.
     pub(super) async fn terminate(&mut self, at: usize) -> anyhow::Result<()> {
         self.servers[at].terminate().await
+    }
+
+    /// Stops a node cleanly, and starts it again. It is not ready yet when this returns.
+    pub(crate) async fn restart(&mut self, at: usize) -> anyhow::Result<()> {
+        self.terminate(at).await?;
+        self.servers[at] = self.run(&self.nodes[at], &[])?;
+        Ok(())
     }
 
     /// Restarts a node. Waits until its copy of the group has everything that
