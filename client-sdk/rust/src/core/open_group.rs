@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 
 use folkmoot_wire::proto::{
     Activated, Cipher, Content, CursorValue, EntryHeader, GroupProfile, GroupSummary, GroupValue,
-    Head, Kind, LastMessage, MemberValue, Role, Row, SealedEntry, Settings, row,
+    Head, Inbox, Kind, LastMessage, MemberValue, Role, Row, SealedEntry, Settings, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
@@ -47,6 +47,8 @@ pub(crate) struct OpenGroup {
     /// The newest message. `None`: the client does not know it.
     last: Option<LastMessage>,
     read: CursorValue,
+    /// Whether the user may follow a thread here. Only the edge counts its unread replies.
+    follows_threads: bool,
 }
 
 impl OpenGroup {
@@ -74,6 +76,7 @@ impl OpenGroup {
             head,
             last: None,
             read: info.cursor.unwrap_or_default(),
+            follows_threads: opening.inbox.as_ref().is_none_or(may_have_threads),
         })
     }
 
@@ -109,6 +112,17 @@ impl OpenGroup {
             self.profile = settings.profile.clone().unwrap_or_default();
             self.freshness = Freshness::Current;
         }
+    }
+
+    /// Notes the push of a profile. It can be older than the one here, so it replaces nothing.
+    pub(crate) fn profile_changed(&mut self, profile: &GroupProfile) {
+        if profile.version != self.profile.version {
+            self.freshness = Freshness::Outdated;
+        }
+    }
+
+    pub(crate) fn threads_changed(&mut self) {
+        self.follows_threads = true;
     }
 
     fn take_value(&mut self, value: &GroupValue) {
@@ -148,6 +162,7 @@ impl OpenGroup {
     /// Notes that the pushes up to `head` were lost.
     pub(crate) fn gap(&mut self, head: &Head) {
         self.missed(head.seq);
+        self.threads_changed();
         if head.seq >= self.head.seq {
             self.head.clone_from(head);
             self.counts.push_front(head.count);
@@ -202,6 +217,10 @@ impl OpenGroup {
                 last => last.is_some(),
             },
             Kind::Recall => {
+                // It removes the pin too.
+                if self.profile.pins.contains(&header.target) {
+                    self.freshness = Freshness::Outdated;
+                }
                 let is_known = match &mut self.last {
                     // After a timer or an erasure, the row shows an earlier message or no nick.
                     Some(last) if last.seq == header.target => {
@@ -229,10 +248,12 @@ impl OpenGroup {
         }
     }
 
-    /// Whether an entry can change the number of the user's mentions.
+    /// Whether an entry can change the number of the user's mentions or unread threads.
     fn is_addressed(&self, header: &EntryHeader) -> bool {
         let user = self.user.to_bytes();
-        header.answers == user
+        let may_be_in_thread = header.thread > 0 || header.kind() == Kind::Recall;
+        (self.follows_threads && may_be_in_thread)
+            || header.answers == user
             || header.mentions.contains(&user)
             || header.removed_mentions.contains(&user)
     }
@@ -308,6 +329,10 @@ impl OpenGroup {
         }
         true
     }
+}
+
+fn may_have_threads(inbox: &Inbox) -> bool {
+    !inbox.unknown.is_empty() || inbox.groups.iter().any(|group| !group.threads.is_empty())
 }
 
 /// The beginning of the text.

@@ -65,7 +65,7 @@ impl Follow {
             resume.opening = Some(GetOpening {
                 profile_version: version.unwrap_or_default(),
                 responses: responses.min(limits::RESPONSES) as u32,
-                inbox: false,
+                inbox: true,
             });
         }
         resume

@@ -9,6 +9,7 @@ use folkmoot_wire::{Code, Fault, GroupId, deflate, proto};
 use prost::Message;
 
 use super::{AwayReport, End, Engine, Open};
+use crate::core::open_group::OpenGroup;
 use crate::error::{ClientError, fault_of};
 use crate::event::Event;
 use crate::keys::KeyNews;
@@ -174,8 +175,15 @@ impl Engine {
                 let _ = self.contacts.send(push);
             }
             Body::ThreadsChanged(push) => {
+                let group = group(&push.group)?;
+                self.open_groups.with(group, OpenGroup::threads_changed);
                 // An error means that nobody has a list of conversations.
-                let _ = self.changed.send(RowChange::Other(group(&push.group)?));
+                let _ = self.changed.send(RowChange::Other(group));
+            }
+            Body::ProfileChanged(profile) => {
+                let group = group(&profile.group)?;
+                self.open_groups
+                    .with(group, |open| open.profile_changed(&profile));
             }
             Body::KeysChanged(push) => {
                 let group = group(&push.group)?;

@@ -1,6 +1,6 @@
 use folkmoot_wire::proto::{
     Activated, CursorValue, EntryHeader, GroupInfo, GroupProfile, GroupSummary, GroupValue, Head,
-    Kind, MemberSelf, MemberValue, Opening, Row, Settings, row,
+    Inbox, Kind, MemberSelf, MemberValue, Opening, Row, Settings, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{RegionId, Slot, UserId};
@@ -26,6 +26,7 @@ fn open(members: u32) -> (OpenGroup, GroupSummary) {
         opening: Some(Box::new(Opening {
             info: Some(info),
             profile: Some(GroupProfile::default()),
+            inbox: Some(Inbox::default()),
             ..Opening::default()
         })),
         ..Activated::default()
@@ -125,6 +126,40 @@ fn the_list_asks_for_what_the_entries_do_not_tell() {
         open.take_entries(&log.0[lost..]);
         assert_eq!(shown(&open, &mut row), None, "case {case}");
     }
+}
+
+#[test]
+fn a_reply_makes_the_list_ask_only_if_its_user_follows_a_thread() {
+    let (mut open, mut row) = open(21);
+    let reply = EntryHeader {
+        thread: 1,
+        in_thread: true,
+        countable: false,
+        ..entry(Kind::Message, 1, 0)
+    };
+    let log = log(vec![entry(Kind::Message, 1, 0), reply.clone(), reply]);
+    open.take_entries(&log.0[..2]);
+    assert_eq!(shown(&open, &mut row), Some(("1".into(), 1)));
+    open.threads_changed();
+    open.take_entries(&log.0[2..]);
+    assert_eq!(shown(&open, &mut row), None);
+}
+
+#[test]
+fn a_recall_or_a_cut_that_removes_a_pin_outdates_the_settings() {
+    let (mut recalled, _) = open(21);
+    recalled.profile.pins = vec![1];
+    let log = log(vec![entry(Kind::Message, 1, 0), entry(Kind::Recall, 1, 1)]);
+    recalled.take_entries(&log.0);
+    assert_eq!(recalled.settings(), None);
+
+    let (mut cut, _) = open(21);
+    let mut profile = cut.profile().clone();
+    cut.profile_changed(&profile);
+    assert!(cut.settings().is_some());
+    profile.version = vec![1_u8].into();
+    cut.profile_changed(&profile);
+    assert_eq!(cut.settings(), None);
 }
 
 #[test]
