@@ -109,14 +109,14 @@ async fn greet(core: Arc<Core>, calls: Option<Arc<Calls>>, connection: Arc<dyn C
         Err(_) => Err(Code::HelloTimeout.into()),
     };
     let greeting = match first {
-        Ok(frame) => Box::pin(hello::check(&core, frame)).await,
+        // Boxed at once, because this variable keeps its room in the task for the whole session.
+        Ok(frame) => Box::pin(hello::check(&core, frame))
+            .await
+            .map(|greeting| Box::new(greeting.over(connection.kind()))),
         Err(fault) => Err((0, fault)),
     };
     match greeting {
-        Ok(greeting) => {
-            let greeting = Box::new(greeting.over(connection.kind()));
-            run(core, calls, connection, greeting, tx, rx).await;
-        }
+        Ok(greeting) => run(core, calls, connection, greeting, tx, rx).await,
         Err((id, fault)) => Box::pin(refuse(&core, &connection, tx, id, fault)).await,
     }
 }
