@@ -52,6 +52,8 @@ export interface Timeline<Opened = Group> {
   readonly post: Group["post"];
   readonly retry: Group["retry"];
   readonly discard: Group["discard"];
+  /** Call it when the screen shows new messages. */
+  readonly markSeen: Group["markSeen"];
   readonly markRead: Group["markRead"];
 }
 
@@ -75,6 +77,7 @@ export function useTimeline(id: string | undefined): Timeline<Group | undefined>
       post: group?.post.bind(group) ?? refuse,
       retry: group?.retry.bind(group) ?? refuse,
       discard: group?.discard.bind(group) ?? refuse,
+      markSeen: group?.markSeen.bind(group) ?? (() => {}),
       markRead: group?.markRead.bind(group) ?? (async () => {}),
     };
   }, [group, error]);
@@ -130,7 +133,7 @@ function memberCopy(group: Group): ReadonlyMap<string, Member> {
 
 const watchMembers: Watch<Group> = (group, changed) => [group.on("members", changed)];
 
-/** The members by user id. In groups with more than 2,000 members, these are only some of them. */
+/** The members by user id. Unless the group `hasAllMembers`, these are only some of them. */
 export function useMembers(id: string | undefined): ReadonlyMap<string, Member> {
   const { group } = useOpened(id);
   return useLive(group, watchMembers, memberCopy, EMPTY_MAP);

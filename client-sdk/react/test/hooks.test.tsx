@@ -71,6 +71,8 @@ test("a timeline shows unsent, new and edited messages, keeps unchanged ones, an
   await theirs.moderation.edit(await theirs.send("secnd").done, "second");
   await eventually(() => texts(screen.current) === "first,second" && screen.current.members.has(idOf(di)), "the edit and the member");
   assert.ok(screen.current.messages.includes(first!) && screen.current.send === send && !members.has(idOf(di)));
+  screen.current.markSeen();
+  assert.equal(screen.current.group.unread, 0);
 
   const banned = await mount(t, di, () => useTimeline(id));
   await screen.current.group.moderation.ban(idOf(di));

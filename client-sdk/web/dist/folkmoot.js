@@ -4306,7 +4306,7 @@ var init_ids = __esm({
 });
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -4346,6 +4346,11 @@ var init_limits = __esm({
     CHAIN_TRIES = 3;
     MEMBERS_MAX = 2e3;
     SMALL_GROUP = 200;
+    DELIVERY_GROUP = 20;
+    LAST_LINE_BYTES = 200;
+    MENTIONS_MAX = 100;
+    HELLO_OPENINGS = 4;
+    OPENING_FRESH_MS = 1e4;
     ADMINS_MAX = 50;
     FACES_MAX = 1e4;
     MARK_PAUSE_MAX_MS = 6e4;
@@ -5590,15 +5595,18 @@ var init_group_settings = __esm({
       #profile;
       /** The latest profile that arrived during a request, whose answer can be older. */
       #pushed;
+      #isUsed = false;
+      /** Those of the two that have arrived since the client can have missed a push. */
+      current = {};
       /** `Group` makes it. */
-      constructor(group, changed2) {
+      constructor(group, changed3) {
         this.#group = group;
-        this.#changed = changed2;
+        this.#changed = changed3;
       }
       /** The settings, as far as this client has read them. */
       get known() {
         const [value, profile] = [this.#value, this.#profile];
-        if (value === void 0 || profile === void 0) return void 0;
+        if (!this.#isUsed || value === void 0 || profile === void 0) return void 0;
         return {
           name: profile.name || value.name,
           topic: profile.topic,
@@ -5625,15 +5633,32 @@ var init_group_settings = __esm({
           ...value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }
         };
       }
+      /** Returns the version of the known profile, for the request of an `Opening`. */
+      asking() {
+        this.#pushed = void 0;
+        return this.#profile?.version ?? new Uint8Array();
+      }
+      /** Takes an `Opening`. Returns whether it has made all settings current. */
+      opened(opening) {
+        const [value, profile] = [opening?.info?.value, this.#pushed ?? opening?.profile ?? this.#profile];
+        if (value === void 0 || profile === void 0) return false;
+        this.#take(value, profile);
+        return true;
+      }
       async read(session) {
         this.#pushed = void 0;
         const value = create(GetSettingsSchema, { group: this.#group });
         const answer = await session.request({ case: "getSettings", value }, "settings");
-        if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
-        this.#profile = this.#pushed ?? answer.profile;
+        this.#take(answer.value, this.#pushed ?? answer.profile);
+        return this.use();
+      }
+      /** Returns the settings that the client has, and reports them from now on. */
+      use() {
+        const wasUsed = this.#isUsed;
+        this.#isUsed = true;
         const { known } = this;
         if (known === void 0) throw FolkmootError.of(Code.NotFound);
-        this.#changed(known);
+        if (!wasUsed) this.#changed(known);
         return known;
       }
       /** Lets the next row of the group replace the known one, even if its version is earlier. */
@@ -5642,20 +5667,15 @@ var init_group_settings = __esm({
       }
       /** Takes a changed profile from the server. */
       profile(profile) {
-        this.#pushed = profile;
-        if (this.#profile === void 0) return;
-        this.#profile = profile;
-        this.#tell();
+        this.#take(void 0, this.#pushed = profile);
       }
       /** Takes changed rows of the group. */
       rows(rows) {
-        for (const { value } of rows) {
-          if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
-          this.#value = value.value;
-          this.#tell();
-        }
+        for (const { value } of rows) if (value.case === "group") this.#take(value.value, void 0);
       }
-      #tell() {
+      #take(value, profile) {
+        if (value !== void 0) this.current.value = this.#value = this.#value && isOlder(value, this.#value) ? this.#value : value;
+        if (profile !== void 0) this.current.profile = this.#profile = profile;
         const { known } = this;
         if (known !== void 0) this.#changed(known);
       }
@@ -5893,8 +5913,8 @@ function sameReactions(some2, others) {
 function withExpected(reactions, { emoji, on }) {
   const known = reactions.find((one) => one.emoji === emoji);
   if ((known?.own ?? false) === on) return reactions;
-  const changed2 = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
-  return known === void 0 ? [...reactions, changed2] : reactions.map((one) => one === known ? changed2 : one).filter(({ count }) => count > 0);
+  const changed3 = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
+  return known === void 0 ? [...reactions, changed3] : reactions.map((one) => one === known ? changed3 : one).filter(({ count }) => count > 0);
 }
 var NOT_COUNTED, NO_REPLIES, NO_REACTIONS, Latest, Responses;
 var init_responses = __esm({
@@ -5917,9 +5937,9 @@ var init_responses = __esm({
         if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
         this.#values.set(seq, { value, moment });
       }
-      /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
+      /** Removes what an answer leaves out, unless a server has sent it after the request: values of the store have no `change`. Returns the messages. */
       leaveOut({ from, to, since }, told) {
-        const gone = [...this.#values].filter(([seq, { moment }]) => seq >= from && seq <= to && moment <= since && !told.has(seq));
+        const gone = [...this.#values].filter(([seq, { value, moment }]) => seq >= from && seq <= to && (moment <= since || value.change === 0n) && !told.has(seq));
         for (const [seq] of gone) this.#values.delete(seq);
         return gone.map(([seq]) => seq);
       }
@@ -6392,9 +6412,9 @@ function keptOf({ group, value }) {
     until: Number(untilMs),
     ...bot === "" ? {} : { bot }
   }));
-  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
+  const { changed: changed3 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
   return [groupIdText(group), {
-    changed: hlcText(changed2),
+    changed: hlcText(changed3),
     drafted: hlcText(drafted),
     draft,
     hidden,
@@ -6464,7 +6484,7 @@ var init_own_values = __esm({
       }
       /** Empty states for the groups of which the server has sent none since `doubt`. */
       get unconfirmed() {
-        return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
+        return [...this.groups].filter(([, { changed: changed3 }]) => changed3 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
       }
       /** Takes a state of the server. Returns false if this client knows it, or a later one. */
       take(group, now) {
@@ -7293,9 +7313,9 @@ var init_device = __esm({
       #loading;
       #refreshed;
       #isTiedToSession = false;
-      constructor(context, changed2) {
+      constructor(context, changed3) {
         this.#context = context;
-        this.#changed = changed2;
+        this.#changed = changed3;
         const { keys, store } = context.host.options;
         if (keys === void 0) store?.holdSecret(OWN, () => this.#own);
       }
@@ -7650,13 +7670,13 @@ async function readUnread(server) {
 }
 async function readUnreadCounts(server) {
   const { groups, unknown } = await readUnread(server);
-  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+  return { groups: groups.map(countsOf2), unknown: unknown.map(groupIdText) };
 }
 async function readGroups(server) {
   const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
-  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf2(summary), name: summary.name }));
 }
-var countsOf;
+var countsOf2;
 var init_group_lists = __esm({
   "src/group_lists.ts"() {
     "use strict";
@@ -7665,7 +7685,7 @@ var init_group_lists = __esm({
     init_client_pb();
     init_ids();
     init_limits();
-    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
+    countsOf2 = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
   }
 });
 
@@ -9797,7 +9817,7 @@ var init_search_pages = __esm({
 });
 
 // src/encryption/search.ts
-function parse(search2, me) {
+function parse2(search2, me) {
   const words = [];
   const tests = [];
   let { holds, mentionsMe } = search2;
@@ -9824,7 +9844,7 @@ function parse(search2, me) {
 }
 async function searchLog(context, opener, search2) {
   const group = groupIdText(search2.group);
-  const { words, matches } = parse(search2, userIdText(needSession(context).welcome.user));
+  const { words, matches } = parse2(search2, userIdText(needSession(context).welcome.user));
   const limit = Math.min(search2.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
   let before = Number(new TextDecoder().decode(search2.page));
   if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
@@ -9910,11 +9930,11 @@ var init_sweep = __esm({
       #trees;
       #changed;
       #marks = {};
-      constructor(context, device, trees, changed2) {
+      constructor(context, device, trees, changed3) {
         this.#context = context;
         this.#device = device;
         this.#trees = trees;
-        this.#changed = changed2;
+        this.#changed = changed3;
       }
       runInBackground(afterMs = 0) {
         const { host, timers: timers2 } = this.#context;
@@ -10809,7 +10829,10 @@ async function itemsOf({ session, marks, own }, inbox) {
 async function readInbox(sources, conversations) {
   const items = [];
   const unknown = [];
-  for (const groups of inParts(groupsToAsk(conversations), INBOX_GROUPS)) {
+  const wanted = groupsToAsk(conversations);
+  const areEmpty = await Promise.all(wanted.map(sources.isEmpty));
+  const asked = wanted.filter((_, at) => !areEmpty[at]);
+  for (const groups of inParts(asked, INBOX_GROUPS)) {
     const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));
@@ -12081,6 +12104,29 @@ async function timeToOpen(Socket, url) {
 init_esm();
 init_emitter();
 init_errors();
+
+// src/first_page.ts
+var FirstPage = class {
+  #asked;
+  #answer;
+  /** Returns the request for Hello. */
+  ask(since) {
+    this.#asked = since;
+    return { since };
+  }
+  /** Keeps the page of Welcome. Undefined: there is none, or changes after it may have been missed. */
+  keep(page) {
+    this.#answer = { since: this.#asked, page };
+  }
+  /** Returns the page once, if it has the changes since this time. */
+  take(since) {
+    const answer = this.#answer;
+    this.#answer = void 0;
+    return answer?.since === since ? answer.page : void 0;
+  }
+};
+
+// src/contacts.ts
 init_contacts_pb();
 init_ids();
 init_limits();
@@ -12100,10 +12146,10 @@ var PresenceWatch = class {
   #people = /* @__PURE__ */ new Map();
   #session;
   /** Use `Group.presence` instead. */
-  constructor(group, random, changed2) {
+  constructor(group, random, changed3) {
     this.#group = group;
     this.#random = random;
-    this.#changed = changed2;
+    this.#changed = changed3;
   }
   /** The watched users who are online, by user id. Empty while disconnected. */
   get people() {
@@ -12187,11 +12233,11 @@ var RELATIONS = {
   [2 /* ASKED */]: "asked",
   [3 /* ASKS */]: "asks"
 };
-function knownOf({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs, changed: changed2, invitations: all }) {
+function knownOf({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs, changed: changed3, invitations: all }) {
   const relation = RELATIONS[state] ?? "none";
   const invitations = all.map((one) => ({ group: groupIdText(one.group), name: one.name, until: Number(one.untilMs) }));
   const shown2 = { user: userIdText(user), relation, name, remark, text, askedAt: hlcMillis(hlc2), blocked, invitations };
-  return { shown: shown2, until: Number(untilMs), changed: hlcText(changed2) };
+  return { shown: shown2, until: Number(untilMs), changed: hlcText(changed3) };
 }
 function current({ shown: shown2, until }, now) {
   const invitations = (shown2.invitations ?? []).filter((one) => one.until > now);
@@ -12205,6 +12251,7 @@ var Contacts = class extends Emitter {
   #known = /* @__PURE__ */ new Map();
   #list = [];
   #since = 0n;
+  #first = new FirstPage();
   /** The clock by which requests and invitations end: that of the last session. */
   #now = () => Date.now();
   #card;
@@ -12251,8 +12298,9 @@ var Contacts = class extends Emitter {
     this.#watched = [...users];
     this.#presence?.watch(this.#watched);
   }
-  /** @internal Asks for what has changed, because changes may have been missed. */
-  refresh() {
+  /** @internal Asks for what has changed, because changes may have been missed. `first`: the first page, from Welcome. */
+  refresh(first) {
+    this.#first.keep(this.#isDoubted ? void 0 : first);
     this.#stale = true;
     if (this.#restored !== void 0) void this.#ask();
   }
@@ -12261,6 +12309,14 @@ var Contacts = class extends Emitter {
     this.#isDoubted = true;
     if (this.#store !== void 0) this.#use();
     this.refresh();
+  }
+  /** @internal Resolves when the client has the contacts of the store, if they are in use. */
+  get restored() {
+    return this.#restored;
+  }
+  /** @internal Returns what Hello asks for. */
+  asking() {
+    return this.#restored === void 0 || this.#isDoubted ? void 0 : this.#first.ask(this.#since);
   }
   /** @internal A session began. */
   attach(session) {
@@ -12274,7 +12330,7 @@ var Contacts = class extends Emitter {
       this.#presence.watch(this.#watched);
     }
     this.#presence?.attach(session);
-    this.refresh();
+    this.refresh(session.welcome.contacts);
   }
   /** @internal The session ended. */
   detach() {
@@ -12341,7 +12397,8 @@ var Contacts = class extends Emitter {
     let [page, latest] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
       const value = create(GetContactsSchema, { since: this.#since, page });
-      const answer = await session.request({ case: "getContacts", value }, "contacts");
+      const first = pages === 0 ? this.#first.take(this.#since) : void 0;
+      const answer = first ?? await session.request({ case: "getContacts", value }, "contacts");
       if (answer.card !== void 0) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };
@@ -12351,7 +12408,7 @@ var Contacts = class extends Emitter {
       page = answer.next;
       if (page.length === 0) break;
     }
-    const lost = [...this.#known].filter(([, { changed: changed2 }]) => changed2 === DOUBTED);
+    const lost = [...this.#known].filter(([, { changed: changed3 }]) => changed3 === DOUBTED);
     for (const [user] of lost) this.#known.delete(user);
     if (lost.length > 0) this.#update([]);
     this.#since = latest;
@@ -12392,9 +12449,9 @@ var MarkedCounts = class {
   #changed;
   #marks = /* @__PURE__ */ new Map();
   #asking = 0;
-  constructor(session, changed2) {
+  constructor(session, changed3) {
     this.#session = session;
-    this.#changed = changed2;
+    this.#changed = changed3;
   }
   /** What does not count for the marked `seq`. If it is not known yet, this asks a server. */
   uncounted(group, seq) {
@@ -12428,6 +12485,294 @@ var MarkedCounts = class {
     this.#changed();
   }
 };
+
+// src/open_row.ts
+init_app_data();
+init_ids();
+init_limits();
+init_own_values();
+
+// src/thread_marks.ts
+init_esm();
+init_backoff();
+init_errors();
+init_threads_pb();
+init_ids();
+init_limits();
+function threadCounts(followed) {
+  const unread = [...followed].filter((thread) => thread.unread > 0);
+  return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
+}
+var ALL_THREADS = 0;
+var keyOf = (group, root) => `${group} ${root}`;
+function merge(earlier, later) {
+  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
+}
+var parse = (text) => JSON.parse(text);
+var mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
+var ThreadMarks = class {
+  #store;
+  #random;
+  #accepted;
+  #waiting = /* @__PURE__ */ new Map();
+  #callers = /* @__PURE__ */ new Map();
+  /** Positions that this client has marked. Answers of a server can be older. */
+  #read = /* @__PURE__ */ new Map();
+  #session;
+  #sending;
+  #closed;
+  /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
+  constructor(store, random, accepted) {
+    this.#store = store;
+    this.#random = random;
+    this.#accepted = accepted;
+  }
+  /** Takes over the marks of earlier visits. */
+  async restore() {
+    for (const text of await this.#store?.waiting("threadMark") ?? []) {
+      const mark = parse(text);
+      this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
+    }
+  }
+  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
+  add(mark) {
+    if (this.#closed !== void 0) return Promise.reject(this.#closed);
+    const key = keyOf(mark.group, mark.root);
+    const merged = merge(this.#waiting.get(key), mark);
+    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
+    this.#setWaiting(merged);
+    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
+    return new Promise((resolve, reject) => {
+      this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
+      this.#kick();
+    });
+  }
+  /** A thread of the server's answer, after the marks of this client. */
+  apply(group, state) {
+    const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
+    const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf(group, one)) ?? 0);
+    const read2 = Math.max(Number(state.read), ...marked);
+    const isFollowed = this.#waiting.get(keyOf(group, root))?.follow ?? !state.off;
+    const unread = isFollowed && read2 < last ? state.unread : 0;
+    const mention = unread > 0 && named > read2 ? named : void 0;
+    return { root, isFollowed, read: read2, unread, mention, lastReply: last || void 0 };
+  }
+  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+  asking(group) {
+    const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
+    return () => {
+      for (const [key, read2] of accepted) {
+        if (this.#read.get(key) === read2 && !this.#waiting.has(key)) this.#read.delete(key);
+      }
+    };
+  }
+  /** The threads of a group for which a decision to follow still waits. */
+  newlyFollowed(group) {
+    return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
+  }
+  /** Gives up the marks of a group: in another history, their seqs name other entries. */
+  discard(group) {
+    for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
+    for (const [key, mark] of this.#waiting) {
+      if (mark.group !== group) continue;
+      this.#settle(key);
+      void this.#store?.deleteWaiting("threadMark", key);
+    }
+  }
+  attach(session) {
+    this.#session = session;
+    this.#kick();
+  }
+  /** Resolves when the current session has sent what it can. */
+  async flush() {
+    await this.#sending;
+  }
+  /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
+  close(why) {
+    this.#closed = why;
+    for (const settle of [...this.#callers.values()].flat()) settle(why);
+    this.#callers.clear();
+  }
+  #setWaiting(mark) {
+    const key = keyOf(mark.group, mark.root);
+    const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
+    this.#waiting.set(key, mark);
+    this.#read.delete(key);
+    this.#read.set(key, read2);
+    for (const oldest of this.#read.keys()) {
+      if (this.#read.size <= THREAD_MARKS_MAX) break;
+      this.#read.delete(oldest);
+      this.#settle(oldest);
+    }
+  }
+  #settle(key, error) {
+    const mark = this.#waiting.get(key);
+    if (mark === void 0) return;
+    this.#waiting.delete(key);
+    if (error !== void 0) this.#read.delete(key);
+    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
+    for (const settle of this.#callers.get(key) ?? []) settle(error);
+    this.#callers.delete(key);
+  }
+  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
+  async #followOtherTabs(store, key) {
+    const own = this.#waiting.get(key);
+    if (own === void 0) return;
+    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
+    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
+    if (latest !== void 0) return this.#setWaiting(parse(latest));
+    this.#settle(key);
+    this.#accepted(own.group);
+  }
+  #kick() {
+    if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
+    this.#sending = this.#send(this.#session).finally(() => {
+      this.#sending = void 0;
+      this.#kick();
+    });
+  }
+  async #send(session) {
+    let attempt2 = 0;
+    for (const key of this.#waiting.keys()) {
+      if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
+      const mark = this.#waiting.get(key);
+      if (mark === void 0) continue;
+      const { group, root, read: read2, follow } = mark;
+      try {
+        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
+        const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
+        await session.request({ case: "markThread", value }, "ok");
+        if (this.#waiting.get(key) === mark) this.#settle(key);
+        this.#accepted(group);
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!session.alive) return;
+        if (!error.temporary) {
+          if (this.#waiting.get(key) === mark) this.#settle(key, error);
+          continue;
+        }
+        const latest = this.#waiting.get(key);
+        if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
+        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
+        await new Promise((resolve) => setTimeout(resolve, wait));
+      }
+    }
+  }
+};
+
+// src/open_row.ts
+var HIDDEN_CHANGED = -1;
+var addsMention = ({ header, mentions }, me) => header.addsMentions && mentions.includes(me);
+var removesMention = ({ header }, me) => header.removedMentions.map(userIdText).includes(me);
+function countLoaded({ me, entries }, readTo, end2, kept) {
+  const unread = /* @__PURE__ */ new Map();
+  for (const entry of entries) {
+    const { seq, header } = entry;
+    if (seq <= readTo || seq > end2) continue;
+    const ofMe = entry.mentions.includes(me) || entry.answers === me;
+    if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
+    const target = unread.get(Number(header.target));
+    if (target === void 0) continue;
+    if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
+    target.ofMe = addsMention(entry, me) || target.ofMe && !removesMention(entry, me);
+    target.ofAll &&= !header.removesMentionOfAll;
+  }
+  const all = [...unread];
+  return {
+    unread: all.filter(([seq]) => !isHidden2(kept, seq)).length,
+    mentions: all.filter(([, { ofMe }]) => ofMe).length,
+    mentionsAll: all.filter(([, { ofAll }]) => ofAll).length
+  };
+}
+function countsOf(known, log, readTo, news, kept) {
+  const { me, entries } = log;
+  const now = countLoaded(log, readTo, Infinity, kept);
+  const isMentionEdit = (entry) => entry.seq > readTo && addsMention(entry, me);
+  if (log.after <= readTo && !entries.some(isMentionEdit)) return { ...now, editMentions: 0 };
+  const { shown: shown2, editMentions = 0 } = known;
+  const changesUnknown = (entry) => {
+    const target = Number(entry.header.target);
+    if (entry.kind !== "recall" && !entry.header.removesMentionOfAll && !removesMention(entry, me)) return false;
+    return target > readTo ? !entries.some(({ seq }) => seq === target) : editMentions > 0;
+  };
+  if (readTo !== known.readTo || news.some((entry) => isMentionEdit(entry) || changesUnknown(entry))) return void 0;
+  const before = countLoaded(log, readTo, shown2.headSeq ?? 0, kept);
+  return {
+    unread: shown2.unread + now.unread - before.unread,
+    mentions: shown2.mentions - editMentions + now.mentions - before.mentions,
+    mentionsAll: (shown2.mentionsAll ?? 0) + now.mentionsAll - before.mentionsAll,
+    editMentions
+  };
+}
+function beginningOf(text) {
+  const bytes2 = new TextEncoder().encode(text);
+  let end2 = LAST_LINE_BYTES;
+  if (bytes2.length <= end2) return text;
+  while (bytes2[end2] >> 6 === 2) end2--;
+  return new TextDecoder().decode(bytes2.subarray(0, end2));
+}
+function changed2(line, entries) {
+  let { text, nick, recalled } = line;
+  for (const entry of entries) {
+    if (Number(entry.header.target) !== line.seq) continue;
+    if (entry.kind === "edit") text = entry.text;
+    if (entry.header.forgets) nick = "";
+    recalled ||= entry.kind === "recall";
+  }
+  return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
+}
+function lineOf(known, log, news, kept, now) {
+  const endOf = ({ header, time: time2 }) => Math.min(Number(header.eraseAtMs) || Infinity, time2 + (log.keepFor || Infinity));
+  const isShown = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.header.inThread;
+  const found = log.entries.findLast((entry) => isShown(entry) && !isHidden2(kept, entry.seq) && endOf(entry) > now);
+  const { last } = known.shown;
+  const { time, expires = 0 } = known;
+  if (last && last.seq > (found?.seq ?? 0) && !isHidden2(kept, last.seq) && (expires || Infinity) > now) {
+    return { last: changed2(last, news), time, expires };
+  }
+  if (found !== void 0) {
+    const { seq, sender, nick, hlc: hlc2, text, erased: erased2 } = found;
+    const line = changed2({ seq, sender, nick, time: hlcMillis(hlc2), text, recalled: erased2 }, log.entries);
+    return { last: line, time: hlcText(hlc2), expires: endOf(found) < Infinity ? endOf(found) : 0 };
+  }
+  const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
+  if (mayBeGone) return void 0;
+  const newest = news.at(-1);
+  return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
+}
+var pushedOf = ({ value, profile, threads, isAdmin }) => ({
+  ...profile?.name && { name: profile.name },
+  ...threads && threadCounts(threads),
+  ...value && {
+    picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+    data: dataFromWire(value.data),
+    applicants: isAdmin ? value.applicants : 0
+  }
+});
+function advanced(known, log, kept, now) {
+  const { headSeq } = known.shown;
+  if (known.readTo === void 0 || headSeq === void 0) return void 0;
+  const shown2 = { ...known.shown, ...pushedOf(log) };
+  const newest = log.entries.at(-1);
+  if (newest === void 0 || newest.seq < headSeq) return { ...known, shown: shown2 };
+  const news = log.entries.filter(({ seq }) => seq > headSeq);
+  const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
+  if (log.after > headSeq || news.some(needsServer)) return void 0;
+  const readTo = Math.max(log.readTo, known.readTo);
+  const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
+  if (counts === void 0 || line === void 0) return void 0;
+  const { unread, editMentions } = counts;
+  const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
+  const mentionsAll = Math.min(counts.mentionsAll, unread);
+  return {
+    shown: { ...shown2, unread, mentions, mentionsAll, last: line.last, headSeq: newest.seq },
+    time: line.time,
+    expires: line.expires,
+    count: newest.count,
+    editMentions,
+    readTo
+  };
+}
 
 // src/conversations.ts
 init_opened();
@@ -12527,7 +12872,8 @@ function knownOf2(summary) {
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
     count: Number(head?.count ?? 0),
     expires: Number(last?.eraseAtMs ?? 0),
-    editMentions: summary.editMentions
+    editMentions: summary.editMentions,
+    readTo: head && Number(summary.cursor?.seq ?? 0)
   };
 }
 function conversationOf({ shown: shown2, count, time, editMentions = 0 }, own, cursor, unsent) {
@@ -12570,6 +12916,8 @@ var Conversations = class extends Emitter {
   #session;
   #store;
   #own;
+  /** Returns what an open group knows, if the client can compute its row. */
+  #logOf;
   #groups = /* @__PURE__ */ new Map();
   /** How far the user has read in open groups. Answers of the server can be older. */
   #read = /* @__PURE__ */ new Map();
@@ -12580,6 +12928,8 @@ var Conversations = class extends Emitter {
   #list = [];
   /** The groups to ask for. */
   #stale = /* @__PURE__ */ new Set();
+  /** The open groups whose rows to compute, and whether the user has deleted other messages there. */
+  #news = /* @__PURE__ */ new Map();
   #restored;
   #allStale = true;
   #running = false;
@@ -12588,8 +12938,9 @@ var Conversations = class extends Emitter {
   #answered;
   #expiry;
   /** `Folkmoot` makes it. */
-  constructor(session, store, own) {
+  constructor(session, store, own, logOf = () => void 0) {
     super();
+    this.#logOf = logOf;
     this.#session = session;
     this.#store = store;
     this.#own = own;
@@ -12629,6 +12980,30 @@ var Conversations = class extends Emitter {
     this.#stale.add(group);
     this.#kick();
   }
+  /** @internal An open group has news. The client asks only if it cannot compute the row. */
+  advance(group, hidden = false) {
+    this.#news.set(group, hidden || this.#news.get(group) === true);
+    this.#kick();
+  }
+  /** Returns false if only a server knows the row. */
+  #compute(group) {
+    const known = this.#groups.get(group);
+    const log = known && this.#logOf(group);
+    const now = log && advanced(known, log, this.#own.get(group), this.#own.now());
+    if (now !== void 0) this.#groups.set(group, now);
+    return now !== void 0;
+  }
+  #takeNews() {
+    let isChanged = false;
+    for (const [group, hidden] of this.#news) {
+      const known = this.#groups.get(group);
+      if (hidden && known?.readTo !== void 0) this.#groups.set(group, { ...known, readTo: HIDDEN_CHANGED });
+      if (this.#compute(group)) isChanged = true;
+      else this.#stale.add(group);
+    }
+    this.#news.clear();
+    if (isChanged) this.#show();
+  }
   /** @internal The user is in an encrypted conversation. `readsAgain`: its last line may open now. */
   gotKeys(group, readsAgain) {
     if (readsAgain || this.#groups.get(group)?.shown.waits) this.touch(group);
@@ -12637,10 +13012,12 @@ var Conversations = class extends Emitter {
   read(group, cursor) {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
-    if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
+    const hadUnread = this.#groups.get(group)?.shown.unread;
+    const isCounted = this.#compute(group) && this.#groups.get(group)?.readTo === cursor.seq;
+    if (this.#loaded && hadUnread) this.#keep();
     if (this.#groups.has(group)) this.#show();
     const left = this.#list.find((one) => one.group === group);
-    if (left?.mentions || left?.mentionsAll) this.#recount(group);
+    if (!isCounted && (left?.mentions || left?.mentionsAll)) this.#recount(group);
   }
   /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
   #recount(group) {
@@ -12655,8 +13032,7 @@ var Conversations = class extends Emitter {
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
   threads(group, followed) {
     const known = this.#groups.get(group);
-    const unread = [...followed].filter((thread) => thread.unread > 0);
-    const counts = { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
+    const counts = threadCounts(followed);
     if (known === void 0 || known.shown.threads === counts.threads && known.shown.threadMentions === counts.threadMentions) return;
     this.#groups.set(group, { ...known, shown: { ...known.shown, ...counts } });
     if (this.#loaded) this.#keep();
@@ -12688,7 +13064,7 @@ var Conversations = class extends Emitter {
   }
   /** @internal The user keeps something else about a group. `hidden`: other messages are deleted. */
   kept(group, hidden) {
-    if (hidden) this.touch(group);
+    if (hidden) this.advance(group, true);
     if (this.#groups.has(group)) this.#show();
   }
   async #restore() {
@@ -12703,7 +13079,7 @@ var Conversations = class extends Emitter {
     void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown: shown2, count } = known;
       const unread = Math.min(shown2.unread, Math.max(0, count - (this.#read.get(shown2.group)?.count ?? 0)));
-      return { ...known, shown: { ...shown2, unread } };
+      return { ...known, readTo: void 0, shown: { ...shown2, unread } };
     })));
   }
   #kick() {
@@ -12714,10 +13090,11 @@ var Conversations = class extends Emitter {
     try {
       for (; ; ) {
         const session = this.#session();
-        if (session === void 0 || !this.#allStale && this.#stale.size === 0) return;
+        if (session === void 0 || !this.#allStale && this.#stale.size + this.#news.size === 0) return;
         let pause4 = LIST_PAUSE_MS;
         try {
-          await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
+          if (!this.#allStale) this.#takeNews();
+          if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return;
@@ -12732,6 +13109,7 @@ var Conversations = class extends Emitter {
   async #askAll(session) {
     this.#allStale = false;
     this.#stale.clear();
+    this.#news.clear();
     const gone = new Set(this.#groups.keys());
     let withheld = 0;
     try {
@@ -12792,6 +13170,7 @@ var Conversations = class extends Emitter {
       const kept = summary.head === void 0 ? { last, picture, data, muted, notify, pinned, hidden } : { last };
       this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time, expires: known.expires ?? 0 });
     }
+    for (const { group } of groups) this.#compute(groupIdText(group));
     this.#show();
   }
   /** Drops the last messages that have expired, also from the store, and waits for the next one. */
@@ -12806,6 +13185,7 @@ var Conversations = class extends Emitter {
       }
       this.#groups.set(group, { ...known, expires: 0, shown: { ...known.shown, last: void 0 } });
       hasDropped = true;
+      if (this.#logOf(group) !== void 0) queueMicrotask(() => this.advance(group));
     }
     if (hasDropped && this.#loaded) this.#keep();
     clearTimeout(this.#expiry);
@@ -12834,7 +13214,7 @@ init_responses_pb();
 init_ids();
 init_limits();
 var recallKey = (group, clientMsgId) => `${group} recall ${clientMsgId}`;
-var keyOf = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.emoji}`;
+var keyOf2 = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.emoji}`;
 var Deferred = class {
   #store;
   #hooks;
@@ -12852,7 +13232,7 @@ var Deferred = class {
   async restore() {
     for (const text of await this.#store?.waiting("deferred") ?? []) {
       const change = JSON.parse(text);
-      if (!this.#items.has(keyOf(change))) void this.#add(change, true);
+      if (!this.#items.has(keyOf2(change))) void this.#add(change, true);
     }
   }
   /** Resolves when a server has accepted the reaction, or a later call has replaced it. */
@@ -12925,7 +13305,7 @@ var Deferred = class {
     if (session.alive && this.#items.get(key)?.change.seq === 0) this.#end(key);
   }
   #add(change, isRestored = false) {
-    const key = keyOf(change);
+    const key = keyOf2(change);
     const replaced = this.#items.get(key);
     let settle;
     const done2 = new Promise((resolve, reject) => {
@@ -13008,16 +13388,16 @@ var Faces = class {
   /** By user id. The one that has arrived last is at the end. */
   known = /* @__PURE__ */ new Map();
   #changed;
-  constructor(changed2) {
-    this.#changed = changed2;
+  constructor(changed3) {
+    this.#changed = changed3;
   }
   take(people) {
-    const changed2 = /* @__PURE__ */ new Map();
+    const changed3 = /* @__PURE__ */ new Map();
     for (const person of people) {
       const [user, face] = [userIdText(person.user), faceOf(person)];
       const before = this.known.get(user);
       const isSame = before?.name === face.name && before.picture === face.picture && before.erased === face.erased;
-      if (!isSame) changed2.set(user, face);
+      if (!isSame) changed3.set(user, face);
       this.known.delete(user);
       this.known.set(user, isSame ? before : face);
     }
@@ -13025,7 +13405,7 @@ var Faces = class {
       if (this.known.size <= FACES_MAX) break;
       this.known.delete(oldest);
     }
-    if (changed2.size > 0) this.#changed(changed2);
+    if (changed3.size > 0) this.#changed(changed3);
   }
 };
 
@@ -13069,6 +13449,10 @@ var Gate = class {
     if (request.case === "markRead") return session.forward(request);
     if (!LISTS.has(request.case) && !isForEncrypted(request)) return void 0;
     return this.engine().then((engine) => engine.request(session, request));
+  }
+  /** Opens an answer in place that has come without a request of its own. */
+  async open(body) {
+    await (await this.engine()).openBody(body);
   }
   /** Calls `deliver` when the push is open. Those of one group keep their order. */
   push(body, deliver) {
@@ -13834,23 +14218,23 @@ var Roster = class {
   }
   /** Takes changed rows. Rows of unknown kinds are ignored. */
   rows(rows) {
-    const changed2 = { cursors: false, members: false };
+    const changed3 = { cursors: false, members: false };
     for (const row of rows) {
       const kind = row.key[0];
       if (kind === ROW_GROUP && row.value.case === "group") {
         this.group(row.value.value);
-        changed2.members = true;
+        changed3.members = true;
       } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
-        changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
+        changed3.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed3.cursors;
       } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
         const user = userIdText(row.key.subarray(1));
         this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
-        changed2.cursors = true;
+        changed3.cursors = true;
       } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
-        changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
+        changed3.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed3.members;
       }
     }
-    return changed2;
+    return changed3;
   }
   #set(user, place, member) {
     const had = this.members.has(user);
@@ -13930,249 +14314,9 @@ async function findReactors(session, group, seq, { emoji = "", page = new Uint8A
 // src/group.ts
 init_messages();
 
-// src/group_rows.ts
-init_esm();
-init_client_pb();
+// src/group_outbox.ts
+init_errors();
 init_ids();
-init_limits();
-var GroupRows = class {
-  #group;
-  #roster;
-  #wantsAllMembers;
-  #hooks;
-  /** `Group` makes it. */
-  constructor(group, roster, wantsAllMembers, hooks) {
-    this.#group = group;
-    this.#roster = roster;
-    this.#wantsAllMembers = wantsAllMembers;
-    this.#hooks = hooks;
-  }
-  /**
-   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
-   * left. The timeline works without members and cursors, so errors are ignored.
-   */
-  async activated(info, admins, hasAllEntries) {
-    const roster = this.#roster;
-    const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= 3 /* ADMIN */));
-    if (info === void 0) await this.info().catch(() => {
-    });
-    else this.#take(info);
-    if (roster.count === void 0) return;
-    const isSmall = roster.count <= SMALL_GROUP;
-    const readAdmins = async () => {
-      const byRole = (role) => readRole(this.#hooks.session(), this.#group, role);
-      const rows = info ? admins : (await Promise.all([4 /* OWNER */, 3 /* ADMIN */].map(byRole))).flat();
-      for (const { user, value } of rows) roster.member(userIdText(user), value);
-      roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
-      this.#hooks.membersChanged();
-    };
-    await Promise.allSettled([isSmall || this.#wantsAllMembers ? this.members() : readAdmins(), isSmall && this.cursors([])]);
-  }
-  async info() {
-    const value = create(GetGroupSchema, { group: this.#group });
-    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
-    this.#take(info);
-    return info;
-  }
-  async members() {
-    await readMembers(this.#hooks.session(), this.#group, this.#roster);
-    this.#hooks.membersChanged();
-  }
-  async cursors(users) {
-    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
-    const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
-    let moved2 = this.#roster.rows(answer.delivered).cursors;
-    for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
-    if (moved2) this.#hooks.cursorsChanged();
-  }
-  #take(info) {
-    this.#roster.group(info.value);
-    this.#hooks.info(info);
-    this.#hooks.membersChanged();
-  }
-};
-
-// src/group.ts
-init_group_settings();
-
-// src/invites.ts
-init_esm();
-init_invites_pb();
-init_ids();
-init_limits();
-var SECRET_LEN2 = 16;
-function partsOf(text) {
-  const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
-  const bytes2 = secret === void 0 ? new Uint8Array() : base32Decode(secret, SECRET_LEN2);
-  if (bytes2 === void 0) throw new TypeError("this is no link into a group");
-  return { group: groupIdBytes(group), secret: bytes2 };
-}
-async function previewGroup(session, link2, media) {
-  const { group, secret } = partsOf(link2);
-  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
-  const { name, members, approval, member, asked } = answer;
-  const id = groupIdText(group);
-  const url = answer.picture.length === 0 ? void 0 : await media(id).url(objectIdText(answer.picture)).catch(() => void 0);
-  return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
-}
-async function joinBy(session, link2, nick, reason) {
-  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
-  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
-  return { group: groupIdText(group), asked };
-}
-var Invites = class {
-  #group;
-  #session;
-  #changed;
-  /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group, session, changed2) {
-    this.#group = group;
-    this.#session = session;
-    this.#changed = changed2;
-  }
-  /** Makes a link with which users can join. It is safe at the end of a web address. */
-  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
-    const secret = randomBytes(SECRET_LEN2);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
-    return this.#text(secret);
-  }
-  /**
-   * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
-   * has blocked this one, no invitation appears there.
-   */
-  async user(user) {
-    await this.#change({ user: userIdBytes(user) });
-  }
-  /** Withdraws an invitation, so that nobody joins with it any more. Members withdraw their own, and admins all of them. */
-  async withdraw({ link: link2, user }) {
-    const who = link2 === void 0 ? { user: userIdBytes(user ?? "") } : { secret: partsOf(link2).secret };
-    await this.#change({ ...who, withdraw: true });
-  }
-  /** Reads the valid invitations: those of this user, or of all members if this user is an admin. */
-  async list() {
-    const { invites } = await this.#read(new Uint8Array());
-    return invites.map((invite) => this.#invitation(invite));
-  }
-  /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
-  async applicants() {
-    const all = [];
-    let page = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const { applicants, next } = await this.#read(page);
-      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
-      if (next.length === 0) break;
-      page = next;
-    }
-    return all;
-  }
-  /**
-   * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
-   */
-  async answer(user, add) {
-    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
-    await this.#session().request({ case: "answerApplicant", value }, "ok");
-    this.#changed();
-  }
-  async #change(change) {
-    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
-    await this.#session().request({ case: "changeInvite", value }, "invites");
-  }
-  #read(page) {
-    const value = create(GetInvitesSchema, { group: this.#group, page });
-    return this.#session().request({ case: "getInvites", value }, "invites");
-  }
-  #text(secret) {
-    return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
-  }
-  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }) {
-    return {
-      link: secret.length === 0 ? void 0 : this.#text(secret),
-      user: user.length === 0 ? void 0 : userIdText(user),
-      by: userIdText(by),
-      until: Number(untilMs),
-      uses,
-      used,
-      approval,
-      accounts,
-      ...accountKind !== "" && { accountKind },
-      ...accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }
-    };
-  }
-};
-
-// src/moderation.ts
-init_esm();
-init_app_data();
-init_attachments();
-init_client_pb();
-init_entry_pb();
-init_ids();
-var Moderation = class {
-  #group;
-  #session;
-  /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group, session) {
-    this.#group = group;
-    this.#session = session;
-  }
-  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
-  edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
-    const fallback = text === "" && keptFiles.length > 0;
-    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
-    return this.#act(13 /* EDIT */, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
-  }
-  /** Recalls a message of this user. Admins can recall the messages of all members. */
-  recall(seq) {
-    return this.#act(14 /* RECALL */, { target: seq });
-  }
-  /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
-  setRole(user, role) {
-    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
-    return this.#act(8 /* ROLE */, { user, body });
-  }
-  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
-  mute(user, until, reason = "") {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
-    return this.#act(9 /* MUTE */, { user, body });
-  }
-  /** Adds a user with this nick, even if the group is closed. */
-  add(user, nick) {
-    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
-    return this.#act(3 /* JOIN */, { user, body });
-  }
-  /** Removes a member, who can join again if the group is open. */
-  remove(user) {
-    return this.#act(4 /* LEAVE */, { user });
-  }
-  /** Removes a member, who cannot join again before `until`, or before `unban`. */
-  ban(user, until, reason = "") {
-    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
-    return this.#act(10 /* BAN */, { user, body });
-  }
-  /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
-  unban(user) {
-    return this.#act(11 /* UNBAN */, { user });
-  }
-  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
-  async bans(page = new Uint8Array()) {
-    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
-    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
-    const bans = members.filter(({ value: value2 }) => value2?.authority?.status === 3 /* BANNED */).map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
-    return { bans, next: next.length === 0 ? void 0 : next };
-  }
-  /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
-  setSlowMode(ms, reason = "") {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
-    return this.#act(17 /* SLOW */, { body });
-  }
-  /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
-  dissolve() {
-    return this.#act(15 /* DISSOLVE */, {});
-  }
-  #act(kind, what) {
-    return act(this.#session(), this.#group, kind, what);
-  }
-};
 
 // src/outbox.ts
 init_app_data();
@@ -14411,6 +14555,380 @@ var Outbox = class {
   }
 };
 
+// src/group_outbox.ts
+init_posts();
+function outboxOf(bytes2, options, hooks) {
+  const { store, deferred, random } = options;
+  const group = groupIdText(bytes2);
+  const transmit2 = async (item) => {
+    try {
+      const sent = await hooks.need().request({ case: "send", value: sendOf(bytes2, item) }, "sent");
+      if (!sent.accepted && item.clientMsgId !== void 0)
+        deferred.committed(group, item.clientMsgId, Number(sent.seq));
+      queueMicrotask(() => outbox.covered(hooks.tip()));
+      return sent;
+    } catch (thrown) {
+      const error = asError(thrown);
+      if (hooks.session()?.alive) throw error;
+      throw new FolkmootError(LocalCode.Disconnected, "disconnected", error.message, true);
+    }
+  };
+  const outbox = new Outbox({
+    newId() {
+      const session = hooks.session();
+      return session && newClientMsgId(session.stamp);
+    },
+    transmit: transmit2,
+    changed: hooks.changed,
+    keep: async (id, item) => store?.keepMessage(keptMessageOf(id, group, item)),
+    recall: (clientMsgId) => deferred.recall(group, clientMsgId),
+    forget: (id) => void store?.deleteMessage(id),
+    random
+  });
+  return outbox;
+}
+
+// src/group_own.ts
+init_limits();
+init_own_values();
+async function hideMessages(own, queue, seqs2) {
+  for (let at = 0; at < seqs2.length; at += HIDE_AT_ONCE) {
+    own.take(await queue.keep({ hide: seqs2.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
+  }
+}
+function leaveOutHidden(own, group, view) {
+  const kept = own.get(group);
+  view.hide((seq) => !own.isKnown || isHidden2(kept, seq));
+  if (!own.isKnown) void own.known.then(() => leaveOutHidden(own, group, view));
+}
+async function changeOwn(own, queue, settings, group, change) {
+  const { mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted } = change;
+  if ((folder ?? markedUnread) !== void 0)
+    own.take(await queue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
+  const isMuted = own.get(group).mutedUntil > own.now();
+  const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
+  if (time !== void 0) own.take(await queue.keep({ muteForMs: BigInt(time) }));
+  if (Object.keys(wanted).length > 0) await settings.set(wanted);
+}
+
+// src/group_rows.ts
+init_esm();
+init_client_pb();
+init_ids();
+init_limits();
+var GroupRows = class {
+  #group;
+  #roster;
+  #wantsAllMembers;
+  #hooks;
+  /** `Group` makes it. */
+  constructor(group, roster, wantsAllMembers, hooks) {
+    this.#group = group;
+    this.#roster = roster;
+    this.#wantsAllMembers = wantsAllMembers;
+    this.#hooks = hooks;
+  }
+  /**
+   * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
+   * left. The timeline works without members and cursors, so errors are ignored.
+   */
+  async activated(info, admins, hasAllEntries) {
+    const roster = this.#roster;
+    const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= 3 /* ADMIN */));
+    if (info === void 0) await this.info().catch(() => {
+    });
+    else this.#take(info);
+    if (roster.count === void 0) return;
+    const isSmall = roster.count <= SMALL_GROUP;
+    const readAdmins = async () => {
+      const byRole = (role) => readRole(this.#hooks.session(), this.#group, role);
+      const rows = info ? admins : (await Promise.all([4 /* OWNER */, 3 /* ADMIN */].map(byRole))).flat();
+      for (const { user, value } of rows) roster.member(userIdText(user), value);
+      roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
+      this.#hooks.membersChanged();
+    };
+    await Promise.allSettled([
+      isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
+      isSmall && this.cursors([])
+    ]);
+  }
+  async info() {
+    const value = create(GetGroupSchema, { group: this.#group });
+    const info = await this.#hooks.session().request({ case: "getGroup", value }, "group");
+    this.#take(info);
+    return info;
+  }
+  async members() {
+    await readMembers(this.#hooks.session(), this.#group, this.#roster);
+    this.#hooks.membersChanged();
+  }
+  async cursors(users) {
+    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
+    let moved2 = this.#roster.rows(answer.delivered).cursors;
+    for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
+    if (moved2) this.#hooks.cursorsChanged();
+  }
+  #take(info) {
+    this.#roster.group(info.value);
+    this.#hooks.info(info);
+    this.#hooks.membersChanged();
+  }
+};
+
+// src/group.ts
+init_group_settings();
+
+// src/invites.ts
+init_esm();
+init_invites_pb();
+init_ids();
+init_limits();
+var SECRET_LEN2 = 16;
+function partsOf(text) {
+  const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
+  const bytes2 = secret === void 0 ? new Uint8Array() : base32Decode(secret, SECRET_LEN2);
+  if (bytes2 === void 0) throw new TypeError("this is no link into a group");
+  return { group: groupIdBytes(group), secret: bytes2 };
+}
+async function previewGroup(session, link2, media) {
+  const { group, secret } = partsOf(link2);
+  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
+  const { name, members, approval, member, asked } = answer;
+  const id = groupIdText(group);
+  const url = answer.picture.length === 0 ? void 0 : await media(id).url(objectIdText(answer.picture)).catch(() => void 0);
+  return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
+}
+async function joinBy(session, link2, nick, reason) {
+  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
+  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
+  return { group: groupIdText(group), asked };
+}
+var Invites = class {
+  #group;
+  #session;
+  #changed;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session, changed3) {
+    this.#group = group;
+    this.#session = session;
+    this.#changed = changed3;
+  }
+  /** Makes a link with which users can join. It is safe at the end of a web address. */
+  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
+    const secret = randomBytes(SECRET_LEN2);
+    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
+    return this.#text(secret);
+  }
+  /**
+   * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
+   * has blocked this one, no invitation appears there.
+   */
+  async user(user) {
+    await this.#change({ user: userIdBytes(user) });
+  }
+  /** Withdraws an invitation, so that nobody joins with it any more. Members withdraw their own, and admins all of them. */
+  async withdraw({ link: link2, user }) {
+    const who = link2 === void 0 ? { user: userIdBytes(user ?? "") } : { secret: partsOf(link2).secret };
+    await this.#change({ ...who, withdraw: true });
+  }
+  /** Reads the valid invitations: those of this user, or of all members if this user is an admin. */
+  async list() {
+    const { invites } = await this.#read(new Uint8Array());
+    return invites.map((invite) => this.#invitation(invite));
+  }
+  /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
+  async applicants() {
+    const all = [];
+    let page = new Uint8Array();
+    for (let pages = 0; pages < LIST_PAGES; pages++) {
+      const { applicants, next } = await this.#read(page);
+      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
+      if (next.length === 0) break;
+      page = next;
+    }
+    return all;
+  }
+  /**
+   * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
+   */
+  async answer(user, add) {
+    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
+    await this.#session().request({ case: "answerApplicant", value }, "ok");
+    this.#changed();
+  }
+  async #change(change) {
+    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
+    await this.#session().request({ case: "changeInvite", value }, "invites");
+  }
+  #read(page) {
+    const value = create(GetInvitesSchema, { group: this.#group, page });
+    return this.#session().request({ case: "getInvites", value }, "invites");
+  }
+  #text(secret) {
+    return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
+  }
+  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }) {
+    return {
+      link: secret.length === 0 ? void 0 : this.#text(secret),
+      user: user.length === 0 ? void 0 : userIdText(user),
+      by: userIdText(by),
+      until: Number(untilMs),
+      uses,
+      used,
+      approval,
+      accounts,
+      ...accountKind !== "" && { accountKind },
+      ...accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }
+    };
+  }
+};
+
+// src/moderation.ts
+init_esm();
+init_app_data();
+init_attachments();
+init_client_pb();
+init_entry_pb();
+init_ids();
+var Moderation = class {
+  #group;
+  #session;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session) {
+    this.#group = group;
+    this.#session = session;
+  }
+  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
+  edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
+    const fallback = text === "" && keptFiles.length > 0;
+    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
+    return this.#act(13 /* EDIT */, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
+  }
+  /** Recalls a message of this user. Admins can recall the messages of all members. */
+  recall(seq) {
+    return this.#act(14 /* RECALL */, { target: seq });
+  }
+  /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
+  setRole(user, role) {
+    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
+    return this.#act(8 /* ROLE */, { user, body });
+  }
+  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
+  mute(user, until, reason = "") {
+    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
+    return this.#act(9 /* MUTE */, { user, body });
+  }
+  /** Adds a user with this nick, even if the group is closed. */
+  add(user, nick) {
+    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    return this.#act(3 /* JOIN */, { user, body });
+  }
+  /** Removes a member, who can join again if the group is open. */
+  remove(user) {
+    return this.#act(4 /* LEAVE */, { user });
+  }
+  /** Removes a member, who cannot join again before `until`, or before `unban`. */
+  ban(user, until, reason = "") {
+    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
+    return this.#act(10 /* BAN */, { user, body });
+  }
+  /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
+  unban(user) {
+    return this.#act(11 /* UNBAN */, { user });
+  }
+  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
+  async bans(page = new Uint8Array()) {
+    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
+    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
+    const bans = members.filter(({ value: value2 }) => value2?.authority?.status === 3 /* BANNED */).map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
+    return { bans, next: next.length === 0 ? void 0 : next };
+  }
+  /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
+  setSlowMode(ms, reason = "") {
+    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
+    return this.#act(17 /* SLOW */, { body });
+  }
+  /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
+  dissolve() {
+    return this.#act(15 /* DISSOLVE */, {});
+  }
+  #act(kind, what) {
+    return act(this.#session(), this.#group, kind, what);
+  }
+};
+
+// src/opening.ts
+init_limits();
+var PARTS = ["settings", "inbox", "nothingScheduled"];
+var GroupOpening = class {
+  #settings;
+  #threads;
+  #responses;
+  /** Set while the first attempt to activate the group is under way. */
+  #activation;
+  /** The parts that nothing has changed since the client asked. */
+  #parts = /* @__PURE__ */ new Set();
+  #arrivedAt = -Infinity;
+  /** `Group` makes it. */
+  constructor(settings, threads, responses) {
+    this.#settings = settings;
+    this.#threads = threads;
+    this.#responses = responses;
+  }
+  /** Returns the request. */
+  asking() {
+    this.#parts = new Set(PARTS);
+    this.#arrivedAt = -Infinity;
+    this.#threads.asking();
+    return { profileVersion: this.#settings.asking(), responses: this.#responses.asking(), inbox: true };
+  }
+  /** Lets questions wait until `ended` resolves. */
+  activating(ended) {
+    const activation = ended.then(() => {
+      if (this.#activation === activation) this.#activation = void 0;
+    });
+    this.#activation = activation;
+  }
+  /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
+  take(session, head, opening) {
+    this.#arrivedAt = opening === void 0 ? -Infinity : Date.now();
+    if (opening?.hasScheduled) this.outdate("nothingScheduled");
+    this.#responses.attach(session, head, opening);
+    this.#threads.attach(session, opening);
+    if (this.#settings.opened(opening)) return;
+    this.outdate("settings");
+    if (this.#settings.known !== void 0) this.#settings.read(session).catch(() => {
+    });
+  }
+  /** Pushes may be missing from now on. */
+  doubt() {
+    this.#arrivedAt = -Infinity;
+    this.#settings.current = {};
+  }
+  outdate(part) {
+    this.#parts.delete(part);
+  }
+  /** Undefined: ask a server. A program that reads them again expects a change of which no push has told yet. */
+  async settings() {
+    const isEarly = this.#settings.known === void 0 || this.#activation !== void 0;
+    return isEarly && await this.#has("settings") ? this.#settings.use() : void 0;
+  }
+  /** Whether the user has neither mentions nor threads in the group. False: ask a server. */
+  async hasEmptyInbox() {
+    return await this.#has("inbox") && this.#threads.hasEmptyInbox;
+  }
+  /** True at most once, because no push reports what other devices schedule. */
+  async hasNothingScheduled() {
+    return await this.#has("nothingScheduled") && this.#parts.delete("nothingScheduled");
+  }
+  async #has(part) {
+    await void 0;
+    await this.#activation;
+    return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
+  }
+};
+
 // src/group.ts
 init_posts();
 
@@ -14524,6 +15042,56 @@ var RequestQueue = class {
         resolve();
       };
     });
+  }
+};
+
+// src/read_position.ts
+init_errors();
+var ReadPosition = class {
+  /** Whether a server has named the cursor. */
+  isKnown = false;
+  #reading;
+  #roster;
+  #timeline;
+  #hooks;
+  /** How often the server has replaced the history. */
+  #histories = 0;
+  /** `Group` makes it. */
+  constructor(reading, roster, timeline, hooks) {
+    this.#reading = reading;
+    this.#roster = roster;
+    this.#timeline = timeline;
+    this.#hooks = hooks;
+  }
+  get cursor() {
+    return this.#roster.cursors.get(this.#hooks.me() ?? "");
+  }
+  /** Moves the cursor when a server has accepted it. */
+  read(seq) {
+    return ignorable(this.#send(seq, false));
+  }
+  /** Moves the cursor at once, as far as the timeline goes. */
+  seen(seq) {
+    void ignorable(this.#send(seq, true));
+    this.#move(Math.min(seq, this.#timeline.tip));
+  }
+  /** In another history, each seq names another entry. */
+  forget() {
+    this.#histories++;
+    this.isKnown = false;
+    this.#reading.discard();
+  }
+  async #send(seq, canWait) {
+    const known = this.cursor?.seq ?? 0;
+    if (seq === 0 || known >= seq && (canWait || this.#reading.unconfirmed < known)) return;
+    const history = this.#histories;
+    await this.#reading.upTo(seq, canWait);
+    if (history === this.#histories) this.#move(seq);
+    this.#hooks.accepted();
+  }
+  #move(seq) {
+    const [me, entry] = [this.#hooks.me(), this.#timeline.entries.findLast((one) => one.seq <= seq)];
+    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.#hooks.moved();
   }
 };
 
@@ -14650,23 +15218,66 @@ var ResponseRequests = class {
   #group;
   #random;
   #view;
+  #timeline;
   #session;
+  /** The `moment` of the view when the client asked for an `Opening`. Undefined: a push has found no view since. */
+  #since;
+  /** The responses of the `Opening`, until a view takes them. */
+  #opened;
+  /** The `Opening` and the pushes after it have all responses from this seq on. */
+  #coveredFrom = Infinity;
   /** What remains to be asked for. */
   #ranges = [];
   #running = false;
   /** `Group` makes it. */
-  constructor(group, random, view) {
+  constructor(group, random, timeline, view) {
     this.#group = group;
     this.#random = random;
+    this.#timeline = timeline;
     this.#view = view;
   }
-  /** Uses a session in which the group is active, so that no change is missed after the answer. */
-  attach(session) {
+  /** Returns the number of entries whose responses an `Opening` should have, with room for those that are still missing. */
+  asking() {
+    const { started, entries } = this.#timeline;
+    this.#since = this.#view()?.moment ?? 0;
+    return Math.min(RESPONSES_MAX, started ? entries.length + PAGE : 2 * FIRST_PAGE);
+  }
+  /** Uses a session in which the group is active, so that no change is missed after the answer. `head`: its newest seq. */
+  attach(session, head, opening) {
+    const [from, since] = [Number(opening?.responsesFrom), this.#since];
+    this.forgetOpening();
+    if (opening?.responses !== void 0 && from > 0 && since !== void 0) {
+      this.#opened = [opening.responses, { from, to: Number(opening.info?.head?.seq ?? head), since }];
+      this.#coveredFrom = from;
+      this.#ranges = this.#ranges.filter((range) => range.from < from).map((range) => ({ ...range, to: Math.min(range.to, from - 1) }));
+    }
+    this.askNewest(head);
     this.#session = session;
     this.#kick();
   }
   detach() {
     this.#session = void 0;
+    this.forgetOpening();
+  }
+  /** From now on, the view lacks what the `Opening` had. */
+  forgetOpening() {
+    this.#opened = void 0;
+    this.#coveredFrom = Infinity;
+  }
+  pushed(responses) {
+    const view = this.#view();
+    if (view !== void 0) return view.respond(responses);
+    this.#since = void 0;
+    this.forgetOpening();
+  }
+  /** Asks for the newest messages up to the seq `head`, including those that are still missing. */
+  askNewest(head) {
+    const [view, opened2, { started, first, tip }] = [this.#view(), this.#opened, this.#timeline];
+    if (view === void 0 || !started) return;
+    this.#opened = void 0;
+    if (opened2 !== void 0) view.respond(...opened2);
+    const last = Math.max(tip, head);
+    this.ask(Math.max(first, last - RESPONSES_MAX + 1), Math.min(last, this.#coveredFrom - 1));
   }
   /** Asks for the messages `from` to `to`, in this session or in the next one. */
   ask(from, to) {
@@ -14750,7 +15361,7 @@ var Sync = class {
   /** The last entry that the server has deleted. */
   deleted;
   /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
-  #keepFor;
+  keepFor;
   #canExpire = false;
   #fetching = false;
   #older;
@@ -14765,12 +15376,14 @@ var Sync = class {
     this.#hooks = hooks;
   }
   /** Returns the point from which the server continues to send entries. */
-  resume() {
+  resume(withOpening) {
     const point = this.timeline.resume;
+    const opening = withOpening ? this.#hooks.opening() : void 0;
     return create(ResumeSchema, {
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
-      chain: point?.chain ?? new Uint8Array()
+      chain: point?.chain ?? new Uint8Array(),
+      ...opening && { opening }
     });
   }
   /** Whether the timeline includes the oldest entry that this user can read. */
@@ -14805,7 +15418,7 @@ var Sync = class {
     for (let attempt2 = 0; this.#session === session; attempt2++) {
       try {
         activated ??= await session.request(
-          { case: "activate", value: create(ActivateSchema, { groups: [this.resume()] }) },
+          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(true)] }) },
           "activated"
         );
         if (activated.error !== void 0) throw FolkmootError.fromWire(activated.error);
@@ -14835,7 +15448,7 @@ var Sync = class {
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
-    this.#keepFor = Number(activated.keepMs);
+    this.keepFor = Number(activated.keepMs);
     this.#see(activated.head);
     this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
@@ -14931,9 +15544,9 @@ var Sync = class {
   }
   /** Drops the entries that have expired, now and later. `added` are new in the timeline. */
   expire(added) {
-    this.#canExpire ||= !!(this.#keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
+    this.#canExpire ||= !!(this.keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
     if (!this.#canExpire) return;
-    Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireGroup: expireGroup2 }) => expireGroup2(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.#keepFor), () => {
+    Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireGroup: expireGroup2 }) => expireGroup2(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.keepFor), () => {
     });
   }
   #see(head) {
@@ -15098,172 +15711,6 @@ init_errors();
 init_threads_pb();
 init_ids();
 init_limits();
-
-// src/thread_marks.ts
-init_esm();
-init_backoff();
-init_errors();
-init_threads_pb();
-init_ids();
-init_limits();
-var ALL_THREADS = 0;
-var keyOf2 = (group, root) => `${group} ${root}`;
-function merge(earlier, later) {
-  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
-}
-var parse2 = (text) => JSON.parse(text);
-var mergeTexts = (earlier, later) => JSON.stringify(merge(parse2(earlier), parse2(later)));
-var ThreadMarks = class {
-  #store;
-  #random;
-  #accepted;
-  #waiting = /* @__PURE__ */ new Map();
-  #callers = /* @__PURE__ */ new Map();
-  /** Positions that this client has marked. Answers of a server can be older. */
-  #read = /* @__PURE__ */ new Map();
-  #session;
-  #sending;
-  #closed;
-  /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
-  constructor(store, random, accepted) {
-    this.#store = store;
-    this.#random = random;
-    this.#accepted = accepted;
-  }
-  /** Takes over the marks of earlier visits. */
-  async restore() {
-    for (const text of await this.#store?.waiting("threadMark") ?? []) {
-      const mark = parse2(text);
-      this.#setWaiting(merge(mark, this.#waiting.get(keyOf2(mark.group, mark.root)) ?? mark));
-    }
-  }
-  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
-  add(mark) {
-    if (this.#closed !== void 0) return Promise.reject(this.#closed);
-    const key = keyOf2(mark.group, mark.root);
-    const merged = merge(this.#waiting.get(key), mark);
-    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
-    this.#setWaiting(merged);
-    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
-    return new Promise((resolve, reject) => {
-      this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
-      this.#kick();
-    });
-  }
-  /** A thread of the server's answer, after the marks of this client. */
-  apply(group, state) {
-    const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
-    const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf2(group, one)) ?? 0);
-    const read2 = Math.max(Number(state.read), ...marked);
-    const isFollowed = this.#waiting.get(keyOf2(group, root))?.follow ?? !state.off;
-    const unread = isFollowed && read2 < last ? state.unread : 0;
-    const mention = unread > 0 && named > read2 ? named : void 0;
-    return { root, isFollowed, read: read2, unread, mention, lastReply: last || void 0 };
-  }
-  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
-  asking(group) {
-    const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
-    return () => {
-      for (const [key, read2] of accepted) {
-        if (this.#read.get(key) === read2 && !this.#waiting.has(key)) this.#read.delete(key);
-      }
-    };
-  }
-  /** The threads of a group for which a decision to follow still waits. */
-  newlyFollowed(group) {
-    return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
-  }
-  /** Gives up the marks of a group: in another history, their seqs name other entries. */
-  discard(group) {
-    for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-    for (const [key, mark] of this.#waiting) {
-      if (mark.group !== group) continue;
-      this.#settle(key);
-      void this.#store?.deleteWaiting("threadMark", key);
-    }
-  }
-  attach(session) {
-    this.#session = session;
-    this.#kick();
-  }
-  /** Resolves when the current session has sent what it can. */
-  async flush() {
-    await this.#sending;
-  }
-  /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
-  close(why) {
-    this.#closed = why;
-    for (const settle of [...this.#callers.values()].flat()) settle(why);
-    this.#callers.clear();
-  }
-  #setWaiting(mark) {
-    const key = keyOf2(mark.group, mark.root);
-    const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
-    this.#waiting.set(key, mark);
-    this.#read.delete(key);
-    this.#read.set(key, read2);
-    for (const oldest of this.#read.keys()) {
-      if (this.#read.size <= THREAD_MARKS_MAX) break;
-      this.#read.delete(oldest);
-      this.#settle(oldest);
-    }
-  }
-  #settle(key, error) {
-    const mark = this.#waiting.get(key);
-    if (mark === void 0) return;
-    this.#waiting.delete(key);
-    if (error !== void 0) this.#read.delete(key);
-    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
-    for (const settle of this.#callers.get(key) ?? []) settle(error);
-    this.#callers.delete(key);
-  }
-  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
-  async #followOtherTabs(store, key) {
-    const own = this.#waiting.get(key);
-    if (own === void 0) return;
-    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
-    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
-    if (latest !== void 0) return this.#setWaiting(parse2(latest));
-    this.#settle(key);
-    this.#accepted(own.group);
-  }
-  #kick() {
-    if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
-    this.#sending = this.#send(this.#session).finally(() => {
-      this.#sending = void 0;
-      this.#kick();
-    });
-  }
-  async #send(session) {
-    let attempt2 = 0;
-    for (const key of this.#waiting.keys()) {
-      if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
-      const mark = this.#waiting.get(key);
-      if (mark === void 0) continue;
-      const { group, root, read: read2, follow } = mark;
-      try {
-        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
-        const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
-        await session.request({ case: "markThread", value }, "ok");
-        if (this.#waiting.get(key) === mark) this.#settle(key);
-        this.#accepted(group);
-      } catch (thrown) {
-        const error = asError(thrown);
-        if (!session.alive) return;
-        if (!error.temporary) {
-          if (this.#waiting.get(key) === mark) this.#settle(key, error);
-          continue;
-        }
-        const latest = this.#waiting.get(key);
-        if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, wait));
-      }
-    }
-  }
-};
-
-// src/threads.ts
 var Threads = class extends Emitter {
   #group;
   #marks;
@@ -15277,6 +15724,12 @@ var Threads = class extends Emitter {
   #isLoaded = false;
   #isStale = false;
   #isAsking = false;
+  /** The last answer, unless a later one is wanted or under way. */
+  #answer;
+  /** The entries up to this seq were counted in an `Opening`. */
+  #countedTo = 0;
+  /** Set from the request for an `Opening` until the threads change. */
+  #forgetMarks;
   /** `Group` makes it. */
   constructor(group, marks, tip) {
     super();
@@ -15288,7 +15741,7 @@ var Threads = class extends Emitter {
   get followed() {
     if (!this.#isUsed) {
       this.#isUsed = true;
-      this.refresh();
+      void this.#ask();
     }
     return this.#followed;
   }
@@ -15325,22 +15778,44 @@ var Threads = class extends Emitter {
       this.#show();
     }
   }
-  /** @internal Uses a session in which the group is active, or none. */
-  attach(session) {
-    this.#session = session;
-    this.refresh();
+  /** @internal Whether the server's latest answer has neither threads nor mentions. */
+  get hasEmptyInbox() {
+    return this.#answer?.groups.length === 0;
   }
-  /** @internal Asks again if these new entries can change a count. */
+  /** @internal The client asks for an `Opening`. */
+  asking() {
+    this.#forgetMarks = this.#marks.asking(this.#group);
+  }
+  /** @internal Uses a session in which the group is active, or none. */
+  attach(session, opening) {
+    const [inbox, forgetMarks] = [opening?.inbox, this.#forgetMarks];
+    this.#session = session;
+    this.#countedTo = 0;
+    if (inbox?.unknown.length !== 0 || forgetMarks === void 0) {
+      this.refresh();
+      return;
+    }
+    this.#countedTo = Number(opening?.info?.head?.seq ?? 0);
+    this.#isStale = false;
+    this.#take(inbox, forgetMarks);
+  }
+  /** @internal Asks again if these new entries can change a count. The server reports it if they make the user follow a thread. */
   appended(entries) {
-    const changesCount = ({ header }) => header.thread > 0n || header.addsMentions || header.target > 0n && this.#states.size > 0;
-    if (this.#isUsed && entries.some(changesCount)) this.refresh();
+    const changesCount = ({ seq, header: { thread, target } }) => {
+      if (seq <= this.#countedTo || thread + target === 0n) return false;
+      return this.#answer === void 0 || (target > 0n ? this.#states.size > 0 : this.#states.has(Number(thread)));
+    };
+    if (entries.some(changesCount)) this.refresh();
   }
   /** @internal The server may have other threads or counts. */
   refresh() {
     this.#isStale = true;
-    if (this.#isUsed && !this.#isAsking) void this.#ask();
+    this.#answer = this.#forgetMarks = void 0;
+    if (this.#isUsed) void this.#ask();
+    else this.#isLoaded = false;
   }
   async #ask() {
+    if (this.#isAsking) return;
     this.#isAsking = true;
     while (this.#isStale && this.#session?.alive) {
       this.#isStale = false;
@@ -15348,14 +15823,9 @@ var Threads = class extends Emitter {
       try {
         const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
         const forgetMarks = this.#marks.asking(this.#group);
-        const { groups, unknown } = await this.#session.request({ case: "getInbox", value }, "inbox");
-        if (unknown.length > 0) [this.#isStale, pause4] = [true, LIST_RETRY_MS];
-        else {
-          this.#states = new Map(groups[0]?.threads.map((state) => [Number(state.root), state]));
-          this.#isLoaded = true;
-          forgetMarks();
-          this.#show();
-        }
+        const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
+        if (inbox.unknown.length > 0) [this.#isStale, pause4] = [true, LIST_RETRY_MS];
+        else this.#take(inbox, forgetMarks);
       } catch (thrown) {
         if (asError(thrown).temporary) this.#isStale = true;
         if (this.#session?.alive) pause4 = LIST_RETRY_MS;
@@ -15363,6 +15833,13 @@ var Threads = class extends Emitter {
       await new Promise((resolve) => setTimeout(resolve, pause4));
     }
     this.#isAsking = false;
+  }
+  #take(inbox, forgetMarks) {
+    if (!this.#isStale) this.#answer = inbox;
+    this.#states = new Map(inbox.groups[0]?.threads.map((state) => [Number(state.root), state]));
+    this.#isLoaded = true;
+    forgetMarks();
+    this.#show();
   }
   #stateOf(root) {
     return this.#states.get(root) ?? create(ThreadStateSchema, { root: BigInt(root) });
@@ -15436,11 +15913,14 @@ var Group = class extends Emitter {
   threads;
   /** As `client.incoming`, for this group. It throws if the user is no member, or no longer one. */
   incoming;
+  /** @internal */
+  opening;
   #bytes;
   #timeline;
   #sync;
   #outbox;
   #reading;
+  #position;
   #requestQueue;
   #responses;
   #settings;
@@ -15457,6 +15937,7 @@ var Group = class extends Emitter {
   #store;
   #user;
   #changed;
+  #advanced;
   /** Resolves when the group has its messages and its draft from the store. */
   restored;
   #view;
@@ -15467,9 +15948,6 @@ var Group = class extends Emitter {
   #lost;
   /** The server does not send the entries of this group in this session. */
   #outside = false;
-  #knowsRead = false;
-  /** How often the server has replaced the history. */
-  #histories = 0;
   /** Use `Folkmoot.group` instead. */
   constructor(bytes2, options, incoming) {
     super();
@@ -15481,20 +15959,25 @@ var Group = class extends Emitter {
     this.#deferred = options.deferred;
     this.#user = options.user;
     this.#changed = options.changed;
+    this.#advanced = options.advanced;
     this.presence = new PresenceWatch(bytes2, options.random, () => this.emit("presence", this.presence.people));
     this.media = new Media(this.id, options.media);
-    this.moderation = new Moderation(bytes2, () => this.#need());
-    this.invites = new Invites(bytes2, () => this.#need(), options.changed);
+    const changing = () => (this.opening.outdate("settings"), this.#need());
+    this.moderation = new Moderation(bytes2, changing);
+    this.invites = new Invites(bytes2, changing, options.changed);
     this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
     this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
     this.#sync = new Sync(bytes2, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
-        this.#prepended(entries);
+        this.#view?.prepend(entries);
+        this.#sync.expire(entries);
+        if (this.#view !== void 0) this.#responses.ask(entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0);
         this.emit("older", entries);
       },
       reset: () => {
+        this.#responses.forgetOpening();
         this.#view?.restart();
         this.emit("reset", void 0);
       },
@@ -15502,6 +15985,7 @@ var Group = class extends Emitter {
         this.#forgetHistory();
         options.replaced();
       },
+      opening: () => isEncrypted(bytes2) ? void 0 : this.opening.asking(),
       activated: options.activated,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
@@ -15528,21 +16012,24 @@ var Group = class extends Emitter {
       cursorsChanged: () => this.emit("cursors", this.cursors)
     });
     this.#reading = new Reading(bytes2, options.random);
+    this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
+      me: () => this.me,
+      moved: () => this.emit("cursors", this.cursors),
+      accepted: options.advanced
+    });
     this.#requestQueue = new RequestQueue(bytes2, options.random);
-    this.#responses = new ResponseRequests(bytes2, options.random, () => this.#view);
+    this.#responses = new ResponseRequests(bytes2, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes2, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes2, (settings) => this.emit("settings", settings));
-    this.#outbox = new Outbox({
-      newId: () => this.#session === void 0 ? void 0 : newClientMsgId(this.#session.stamp),
-      transmit: (item) => this.#transmit(item),
+    this.opening = new GroupOpening(this.#live, this.threads, this.#responses);
+    this.#outbox = outboxOf(bytes2, options, {
+      session: () => this.#session,
+      need: () => this.#need(),
+      tip: () => this.#timeline.tip,
       changed: () => {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
-      },
-      keep: async (id, item) => this.#store?.keepMessage(keptMessageOf(id, this.id, item)),
-      recall: (clientMsgId) => this.#deferred.recall(this.id, clientMsgId),
-      forget: (id) => void this.#store?.deleteMessage(id),
-      random: options.random
+      }
     });
     this.on("cursors", (cursors) => {
       const own = cursors.get(this.me ?? "");
@@ -15555,12 +16042,12 @@ var Group = class extends Emitter {
   get view() {
     if (this.#view === void 0) {
       this.#view = new View();
-      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
+      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.#view.showUnsent(this.#outbox.items);
       for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
       if (this.#store !== void 0) void this.#keepResponses(this.#store, this.#view);
-      this.#askResponses();
+      this.#responses.askNewest(this.#head.seq);
     }
     return this.#view;
   }
@@ -15618,12 +16105,11 @@ var Group = class extends Emitter {
   }
   /** Seq up to which this user has read on any device; undefined until a server has told it. */
   get readTo() {
-    return this.#knowsRead ? this.#roster.cursors.get(this.me ?? "")?.seq ?? 0 : void 0;
+    return this.#position.isKnown ? this.#position.cursor?.seq ?? 0 : void 0;
   }
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread() {
-    const own = this.me === void 0 ? void 0 : this.#roster.cursors.get(this.me);
-    const read2 = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
+    const read2 = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return this.#unread.between(read2, this.#head.count, this.entries, this.#own.get(this.id));
   }
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
@@ -15699,10 +16185,8 @@ var Group = class extends Emitter {
     this.#own.write(this.id, text);
   }
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-  async hide(seqs2) {
-    for (let at = 0; at < seqs2.length; at += HIDE_AT_ONCE) {
-      this.#own.take(await this.#requestQueue.keep({ hide: seqs2.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
-    }
+  hide(seqs2) {
+    return hideMessages(this.#own, this.#requestQueue, seqs2);
   }
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear() {
@@ -15718,18 +16202,12 @@ var Group = class extends Emitter {
   }
   /** @internal The user keeps something else about this group. */
   kept(hidden) {
-    if (hidden && this.#view !== void 0) this.#hide(this.#view);
+    if (hidden && this.#view !== void 0) leaveOutHidden(this.#own, this.id, this.#view);
     if (this.#draft !== this.draft) this.emit("draft", this.#draft = this.draft);
     const { notices } = this.#own.get(this.id);
     if (this.#notices === notices) return;
     this.#notices = notices;
     this.emit("notices", this.notices);
-  }
-  /** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
-  #hide(view) {
-    const [own, kept] = [this.#own, this.#own.get(this.id)];
-    view.hide((seq) => !own.isKnown || isHidden2(kept, seq));
-    if (!own.isKnown) void own.known.then(() => this.#hide(view));
   }
   /**
    * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
@@ -15808,7 +16286,7 @@ var Group = class extends Emitter {
   }
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings() {
-    return this.#live.read(this.#need());
+    return await this.opening.settings() ?? this.#live.read(this.#need());
   }
   /** The settings as this client knows them; undefined before `settings()`. */
   get knownSettings() {
@@ -15833,6 +16311,7 @@ var Group = class extends Emitter {
     await this.#refreshSettings();
   }
   async #refreshSettings() {
+    this.opening.outdate("settings");
     this.#changed();
     if (this.#live.known !== void 0 && this.#session !== void 0) await this.#live.read(this.#session).catch(() => {
     });
@@ -15842,12 +16321,8 @@ var Group = class extends Emitter {
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
-  async setOwn({ mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted }) {
-    if ((folder ?? markedUnread) !== void 0) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
-    const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
-    const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
-    if (time !== void 0) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
-    if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
+  setOwn(change) {
+    return changeOwn(this.#own, this.#requestQueue, this.#settings, this.id, change);
   }
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
   loadOlder(limit) {
@@ -15858,31 +16333,18 @@ var Group = class extends Emitter {
    * even if the client has to reconnect first.
    */
   markRead(seq = this.tip?.seq ?? 0) {
-    return ignorable(this.#mark(seq, false));
+    return this.#position.read(seq);
   }
   /**
    * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
    * group, the server learns it some seconds later, or when the user turns away or the group is closed.
    */
   markSeen(seq = this.tip?.seq ?? 0) {
-    void ignorable(this.#mark(seq, true));
-    this.#moveCursor(Math.min(seq, this.#timeline.tip));
+    this.#position.seen(seq);
   }
   /** @internal */
   sendMark() {
     this.#reading.sendNow();
-  }
-  async #mark(seq, canWait) {
-    const known = this.#roster.cursors.get(this.me ?? "")?.seq ?? 0;
-    if (seq === 0 || known >= seq && (canWait || this.#reading.unconfirmed < known)) return;
-    const history = this.#histories;
-    await this.#reading.upTo(seq, canWait);
-    this.#changed();
-    if (history === this.#histories) this.#moveCursor(seq);
-  }
-  #moveCursor(seq) {
-    const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
-    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
   }
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users = []) {
@@ -15927,12 +16389,10 @@ var Group = class extends Emitter {
   /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
   #forgetHistory() {
     void this.#store?.forget(this.id);
-    this.#histories++;
     this.#unread = new UnreadCount();
     this.#head = { seq: 0, count: 0, atAll: 0 };
-    this.#knowsRead = false;
     this.#roster.clear();
-    this.#reading.discard();
+    this.#position.forget();
     this.#live.forgetVersion();
   }
   /** The kept reactions need their messages first. */
@@ -15944,12 +16404,12 @@ var Group = class extends Emitter {
   takeFreePlace() {
     if (!this.#outside || this.#lost?.code !== Code.Invalid || this.#session === void 0) return false;
     this.#outside = false;
-    void this.attach(this.#session);
+    this.attach(this.#session);
     return true;
   }
   /** @internal The user has been let in, or messages of the timeline can be opened now. */
   gotKeys(readsAgain) {
-    if (this.#sync.waitsForKeys && this.#session !== void 0) void this.attach(this.#session);
+    if (this.#sync.waitsForKeys && this.#session !== void 0) this.attach(this.#session);
     if (readsAgain) this.#sync.readAgain();
   }
   /** @internal */
@@ -15957,11 +16417,33 @@ var Group = class extends Emitter {
     this.emit("error", error);
   }
   /** @internal */
-  resumePoint() {
-    return this.#sync.resume();
+  resumePoint(withOpening) {
+    return this.#sync.resume(withOpening);
+  }
+  /** @internal What the list of conversations needs to compute the row of this group. Undefined: it has to ask. */
+  openLog() {
+    const own = this.members.get(this.me ?? "");
+    if (!this.#computesRow || own === void 0 || this.#session === void 0 || this.#outside || !this.#position.isKnown) return void 0;
+    const { followed, loaded } = this.threads;
+    return {
+      ...this.#live.current,
+      me: own.user,
+      isAdmin: own.role >= 3 /* ADMIN */,
+      entries: this.entries,
+      threads: loaded ? followed.values() : void 0,
+      after: this.#sync.complete ? 0 : this.#timeline.first - 1,
+      readTo: this.readTo ?? 0,
+      keepFor: this.#sync.keepFor ?? 0
+    };
   }
   /** @internal Uses a new session. */
-  async attach(session, activated) {
+  attach(session, activated) {
+    let stop = () => {
+    };
+    const failed = new Promise((resolve) => stop = this.on("error", resolve));
+    this.opening.activating(Promise.race([this.#attach(session, activated), failed]).finally(stop));
+  }
+  async #attach(session, activated) {
     if (this.#store !== void 0) await this.restored;
     if (this.#stopped) return;
     this.#session = session;
@@ -15973,29 +16455,33 @@ var Group = class extends Emitter {
     if (this.#session !== session) return;
     this.#reading.attach(session);
     this.#outside = answer === void 0;
-    if (answer !== void 0) await this.#readState(session, answer);
+    if (answer !== void 0) void this.#readState(session, answer, isEncrypted(this.#bytes) ? void 0 : answer.opening);
   }
-  /** Reads what the log does not contain, after the server has activated the group. */
-  async #readState(session, answer) {
+  /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
+  async #readState(session, answer, opening) {
+    const { started } = this.#timeline;
     this.#setLost(void 0);
     if (this.#sync.waitsForKeys) this.#changed();
     this.presence.attach(session);
-    this.#askResponses();
-    this.#responses.attach(session);
-    this.threads.attach(session);
-    if (this.#live.known !== void 0) void this.#live.read(session).catch(() => {
-    });
+    this.opening.take(session, this.#head.seq, opening);
     const me = this.me;
     if (me !== void 0) this.#roster.cursor(me, answer.cursor);
-    this.#knowsRead = true;
+    this.#position.isKnown = true;
+    const read2 = this.#rows.activated(opening?.info, opening?.admins ?? [], started);
     this.emit("cursors", this.#roster.cursors);
     this.#outbox.kick();
-    await this.#rows.activated(void 0, [], this.#timeline.started);
+    if (started && this.#computesRow) this.#advanced();
+    await read2;
     this.emit("cursors", this.#roster.cursors);
+  }
+  /** A request for the row notes a delivery in a small group. Only the gate knows which line an encrypted one may show. */
+  get #computesRow() {
+    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.#bytes);
   }
   /** @internal Stops using the session, which has ended. */
   detach() {
     this.#session = void 0;
+    this.opening.doubt();
     this.#reading.detach();
     this.#requestQueue.detach();
     this.#responses.detach();
@@ -16015,25 +16501,30 @@ var Group = class extends Emitter {
       case "deliver":
         return this.#sync.deliver(body.value);
       case "gap":
+        this.opening.doubt();
+        this.threads.refresh();
+        this.#changed();
         return this.#sync.behind(body.value.head);
       case "bump":
-        if (this.#outside && this.#session !== void 0) return void this.attach(this.#session);
+        if (this.#outside && this.#session !== void 0) return this.attach(this.#session);
         return this.#sync.behind(body.value.head);
       case "rowsChanged": {
         const { rows } = body.value;
-        const changed2 = this.#roster.rows(rows);
+        const changed3 = this.#roster.rows(rows);
         this.#settings.rows(rows, this.me);
         this.#live.rows(rows);
-        if (changed2.cursors) this.emit("cursors", this.#roster.cursors);
-        if (changed2.members) this.emit("members", this.#roster.members);
+        if (changed3.cursors) this.emit("cursors", this.#roster.cursors);
+        if (changed3.members && this.#computesRow) this.#advanced();
+        if (changed3.members) this.emit("members", this.#roster.members);
         return;
       }
       case "responsesChanged":
-        return this.#view?.respond(body.value);
+        return this.#responses.pushed(body.value);
       case "threadsChanged":
         return this.threads.refresh();
       case "profileChanged":
-        return this.#live.profile(body.value);
+        this.#live.profile(body.value);
+        return this.#computesRow ? this.#advanced() : void 0;
       case "presenceChanged":
         return this.presence.told(body.value);
       case "tentative":
@@ -16060,36 +16551,10 @@ var Group = class extends Emitter {
     if (this.#session === void 0) throw this.#stopped ?? disconnected("not connected now");
     return this.#session;
   }
-  async #transmit(item) {
-    try {
-      const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
-      if (!sent.accepted && item.clientMsgId !== void 0) this.#deferred.committed(this.id, item.clientMsgId, Number(sent.seq));
-      queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
-      return sent;
-    } catch (thrown) {
-      const error = asError(thrown);
-      if (this.#session === void 0 || !this.#session.alive) {
-        throw new FolkmootError(LocalCode.Disconnected, "disconnected", error.message, true);
-      }
-      throw error;
-    }
-  }
   #tell(push) {
     this.#tentative.take(push, this.me, this.#outbox);
     this.#outbox.covered(this.#timeline.tip);
     this.emit("tentative", this.tentative);
-  }
-  #prepended(entries) {
-    this.#view?.prepend(entries);
-    this.#sync.expire(entries);
-    const [first, last] = [entries[0], entries.at(-1)];
-    if (this.#view !== void 0 && first !== void 0 && last !== void 0) this.#responses.ask(first.seq, last.seq);
-  }
-  /** Asks for the reactions and replies of the newest messages, including those that are still missing. */
-  #askResponses() {
-    if (this.#view === void 0 || !this.#timeline.started) return;
-    const last = Math.max(this.#timeline.tip, this.#head.seq);
-    this.#responses.ask(Math.max(this.#timeline.first, last - RESPONSES_MAX + 1), last);
   }
   #appended(entries) {
     let members = false;
@@ -16099,6 +16564,7 @@ var Group = class extends Emitter {
       told = this.#tentative.committed(entry) || told;
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
+      if (entry.mentions.includes(this.me ?? "") || entry.answers === this.me) this.opening.outdate("inbox");
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
         read2 = this.#roster.cursor(entry.sender, entry) || read2;
@@ -16112,9 +16578,9 @@ var Group = class extends Emitter {
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
-    if (begins) this.#askResponses();
+    if (begins) this.#responses.askNewest(this.#head.seq);
     this.threads.appended(entries);
-    this.#changed();
+    this.#advanced();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);
     this.emit("head", this.#head);
@@ -16134,13 +16600,22 @@ init_group_lists();
 // src/hello.ts
 init_esm();
 init_client_pb();
+init_ids();
 init_inflate();
 init_limits();
 var FEATURES2 = ["rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks", "faces", "mark_pauses"];
-function helloOf(options, followsEdges, fields) {
+function resumePoints(open, used) {
+  const latest = [...used].filter(({ id }) => !isEncrypted(id)).slice(-HELLO_OPENINGS);
+  return [...open].slice(0, HELLO_GROUPS).map((group) => group.resumePoint(latest.includes(group)));
+}
+function helloOf(options, followsEdges, active, fields) {
+  const { own, contacts, ...rest } = fields;
   const { encryption, client = "folkmoot-web/0.1.0", visit = false } = options;
   return create(HelloSchema, {
-    ...fields,
+    ...rest,
+    ...own && { own },
+    ...contacts && { contacts },
+    active,
     versionMin: VERSION_MIN,
     versionMax: VERSION_MAX,
     features: [
@@ -16187,6 +16662,9 @@ var Own = class {
   #oldDrafts = /* @__PURE__ */ new Map();
   #since = hlcText(0n);
   #session;
+  #first = new FirstPage();
+  /** Opens the drafts of encrypted conversations. */
+  #open;
   #learn;
   #asking = false;
   /** Changes may have been missed. */
@@ -16196,9 +16674,10 @@ var Own = class {
   #timer;
   #saved = Promise.resolve();
   /** `Folkmoot` makes it. */
-  constructor(store, changed2) {
+  constructor(store, changed3, open) {
+    this.#open = open;
     this.#store = store;
-    this.#changed = changed2;
+    this.#changed = changed3;
     this.known = new Promise((resolve) => {
       this.#learn = () => {
         this.isKnown = true;
@@ -16257,10 +16736,14 @@ var Own = class {
     this.take(body.value);
     return true;
   }
+  /** Returns what Hello asks for. */
+  asking() {
+    return this.#isDoubted ? void 0 : this.#first.ask(hlc(this.#since));
+  }
   attach(session) {
     this.#session = session;
     this.now = () => session.now();
-    void this.#ask();
+    void this.#ask(session.welcome.own);
   }
   detach() {
     this.#session = void 0;
@@ -16281,8 +16764,9 @@ var Own = class {
       this.#changed(group, false);
     }
   }
-  /** Asks for what has changed, and saves the drafts. */
-  async #ask() {
+  /** Asks for what has changed, and saves the drafts. `first`: the first page, from Welcome. */
+  async #ask(first) {
+    this.#first.keep(this.#isDoubted ? void 0 : first);
     this.#stale = true;
     if (this.#asking) return;
     this.#asking = true;
@@ -16314,7 +16798,9 @@ var Own = class {
     const since = hlc(this.#since);
     let [page, latest] = [new Uint8Array(), since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const answer = await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own");
+      const first = pages === 0 ? this.#first.take(since) : void 0;
+      if (first !== void 0) await this.#open?.({ case: "own", value: first });
+      const answer = first ?? await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own");
       this.take(answer);
       if (answer.since > latest) latest = answer.since;
       page = answer.next;
@@ -16686,6 +17172,41 @@ var Reports = class extends Emitter {
 // src/client.ts
 init_session();
 
+// src/store/owner.ts
+init_errors();
+init_ids();
+var StoreOwner = class {
+  /** Whether a server has confirmed that the client's user owns the store. */
+  isConfirmed = false;
+  #store;
+  #known;
+  constructor(store) {
+    this.#store = store;
+  }
+  /** Id of the user, from the store or the first session. */
+  get user() {
+    return this.#known?.user;
+  }
+  async restore() {
+    this.#known = await this.#store?.owner();
+  }
+  /** Ends the session and throws if the store belongs to another user. */
+  check(session) {
+    const { cluster, user } = session.welcome;
+    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
+    const known = this.#known;
+    if (known === void 0) {
+      this.#known = owner;
+      void this.#store?.rememberOwner(owner);
+    } else if (this.#store !== void 0 && (known.user !== owner.user || known.cluster !== owner.cluster)) {
+      session.goodbye();
+      const help = "this store belongs to another user: use another name or file for each user";
+      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+    }
+    this.isConfirmed = true;
+  }
+};
+
 // src/tabs.ts
 init_esm();
 init_errors();
@@ -16702,9 +17223,9 @@ var Lead = class {
   #claim;
   #leads = false;
   /** Calls `changed` when this tab begins or ceases to lead. */
-  constructor(name, changed2) {
+  constructor(name, changed3) {
     this.#name = name;
-    this.#changed = changed2;
+    this.#changed = changed3;
     this.#stopListening = onFreeze(() => this.#giveUp(), () => void this.join());
   }
   get leads() {
@@ -17005,6 +17526,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #edges;
   #finder;
   #groups = /* @__PURE__ */ new Map();
+  /** The open groups, the one that `group` has returned last at the end. */
+  #used = /* @__PURE__ */ new Set();
   #streams = /* @__PURE__ */ new Map();
   #kept;
   #faces = new Faces((faces) => this.emit("faces", faces));
@@ -17015,8 +17538,6 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #storeOpened;
   #device;
   #owner;
-  /** Whether a server has confirmed that this client's user owns the store. */
-  #ownsStore = false;
   #tabs;
   #conversations;
   #session;
@@ -17037,6 +17558,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   constructor(options) {
     super();
     this.#options = options;
+    this.#owner = new StoreOwner(options.store);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
@@ -17060,7 +17582,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
-    });
+    }, (body) => this.#gate?.open(body));
     this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
       this.#conversations?.touch(group);
       this.#groups.get(group)?.threads.refresh();
@@ -17157,7 +17679,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations() {
     if (this.#conversations === void 0) {
-      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept);
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, (id) => this.#groups.get(id)?.openLog());
       for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
     }
     return this.#conversations;
@@ -17169,12 +17691,17 @@ var Folkmoot = class _Folkmoot extends Emitter {
   async inbox() {
     const session = this.#need();
     const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
-    return readInbox2({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
+    const isEmpty = (id) => this.openingOf(id)?.hasEmptyInbox();
+    return readInbox2({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
   }
   /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
   async encryption() {
     if (this.#gate === void 0) throw noEncryption();
     return (await this.#gate.engine()).encryption;
+  }
+  /** @internal */
+  openingOf(group) {
+    return this.#groups.get(group)?.opening;
   }
   /** @internal Whether the user has deleted this message for themselves. */
   hides(group, seq) {
@@ -17221,8 +17748,9 @@ var Folkmoot = class _Folkmoot extends Emitter {
         store,
         own: this.#kept,
         media: this.#media,
-        user: () => this.#owner?.user,
+        user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id),
+        advanced: () => this.#conversations?.advance(id),
         read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own),
         replaced: () => this.#replaced(id),
@@ -17239,11 +17767,13 @@ var Folkmoot = class _Folkmoot extends Emitter {
       group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
       for (const event of ["entries", "older"]) group.on(event, (entries) => this.#deferred.findCancelled(id, opened2.me, entries));
       this.#groups.set(id, group);
-      if (this.#session !== void 0) void group.attach(this.#session);
+      if (this.#session !== void 0) group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== void 0) group.shut(stopped);
       this.emit("opened", id);
     }
+    this.#used.delete(group);
+    this.#used.add(group);
     return group;
   }
   /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
@@ -17259,6 +17789,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const group = this.#groups.get(id);
     if (group === void 0) return;
     this.#groups.delete(id);
+    this.#used.delete(group);
     this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
@@ -17301,7 +17832,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   }
   #joined(session, id) {
     const known = this.#groups.get(id);
-    if (known !== void 0 && session.alive) void known.attach(session);
+    if (known !== void 0 && session.alive) known.attach(session);
     return known ?? this.group(id);
   }
   /**
@@ -17416,6 +17947,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
     this.#groups.clear();
+    this.#used.clear();
     this.#threadMarks.close(closedError());
     this.#deferred.close(closedError());
     this.#session?.goodbye();
@@ -17428,13 +17960,19 @@ var Folkmoot = class _Folkmoot extends Emitter {
     return this.#lastToken = await newToken(this.#options.token);
   }
   #hello(token) {
-    const active = [...this.#groups.values()].slice(0, HELLO_GROUPS).map((group) => group.resumePoint());
-    return helloOf(this.#options, this.#edges.follows, { token, device: this.#device, changedSince: this.#changedSince, active, away: this.#isSessionAway() });
+    return helloOf(this.#options, this.#edges.follows, resumePoints(this.#groups.values(), this.#used), {
+      token,
+      device: this.#device,
+      changedSince: this.#changedSince,
+      away: this.#isSessionAway(),
+      own: this.#kept.asking(),
+      contacts: this.people.contacts.asking()
+    });
   }
   /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
   async #open(url, Sockets) {
     const token = await this.#token();
-    await Promise.all([...this.#groups.values()].map((group) => group.restored));
+    await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
     let failure;
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return void 0;
@@ -17449,7 +17987,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         }
         this.#Socket = Socket;
         this.#url = url;
-        this.#own(session);
+        this.#owner.check(session);
         if (!this.#mayNotConnect()) return session;
         session.goodbye();
         return void 0;
@@ -17528,7 +18066,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          if (error.name === "wrong_store" && !this.#ownsStore) {
+          if (error.name === "wrong_store" && !this.#owner.isConfirmed) {
             this.#kept.undoDrafts();
             await this.#options.store?.deleteNewMessages();
             this.#deferred.discardNew(error);
@@ -17555,7 +18093,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (store === void 0) return;
     store.beginClient();
     await store.open();
-    this.#owner = await store.owner();
+    await this.#owner.restore();
     if (device === void 0) this.#device = await store.claimDevice(this.#device);
     else await store.rememberDevice(this.#device);
     if (store.channel !== void 0 && visit !== true && "BroadcastChannel" in globalThis) {
@@ -17572,21 +18110,6 @@ var Folkmoot = class _Folkmoot extends Emitter {
   async #adopt() {
     for (const message of await this.#options.store?.adopt() ?? []) this.group(message.group).restore(message);
   }
-  /** Checks that the store belongs to the user of this session. */
-  #own(session) {
-    const { cluster, user } = session.welcome;
-    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
-    const known = this.#owner;
-    if (known === void 0) {
-      this.#owner = owner;
-      void this.#options.store?.rememberOwner(owner);
-    } else if (this.#options.store !== void 0 && (known.user !== owner.user || known.cluster !== owner.cluster)) {
-      session.goodbye();
-      const help = "this store belongs to another user: use another name or file for each user";
-      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
-    }
-    this.#ownsStore = true;
-  }
   #begin(session) {
     const { welcome } = session;
     this.#session = session;
@@ -17598,7 +18121,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#set("online");
     this.emit("welcome", welcome);
     const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
-    for (const group of this.#groups.values()) void group.attach(session, active.get(group.id));
+    for (const group of this.#groups.values()) group.attach(session, active.get(group.id));
     this.#dropClosed(session, welcome.active);
     this.#tabs?.online();
     this.#conversations?.refresh();
@@ -21151,12 +21674,15 @@ function messageOf2(id, post, time) {
 var Scheduled = class {
   #client;
   #group;
+  #id;
   constructor(client, group) {
     this.#client = client;
     this.#group = groupIdBytes(group);
+    this.#id = group;
   }
   /** The messages of this user in the group, the earliest first. */
   async list() {
+    if (await this.#client.openingOf(this.#id)?.hasNothingScheduled()) return [];
     const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
     return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
       const content = fromBinary(ContentSchema, body);
@@ -21190,6 +21716,7 @@ var Scheduled = class {
    */
   async add(post, time, id = newDevice()) {
     const message = messageOf2(id, post, time);
+    this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
     await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
     return id;
   }

@@ -23,12 +23,12 @@ import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
-import { helloOf } from "./hello.ts";
-import { groupIdBytes, groupIdText, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
+import { helloOf, resumePoints } from "./hello.ts";
+import { groupIdBytes, groupIdText, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
-import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS } from "./limits.ts";
+import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
@@ -36,6 +36,7 @@ import { mediaBase, mediaRequest } from "./media_http.ts";
 import type { Meeting, Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
+import type { GroupOpening } from "./opening.ts";
 import { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
@@ -45,7 +46,8 @@ import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
 import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
-import type { Owner, Store } from "./store/store.ts";
+import { StoreOwner } from "./store/owner.ts";
+import type { Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
 import { ThreadMarks } from "./thread_marks.ts";
 import { newToken } from "./token.ts";
@@ -75,6 +77,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #edges: EdgeList;
   readonly #finder: EdgeFinder;
   readonly #groups = new Map<string, Group>();
+  /** The open groups, the one that `group` has returned last at the end. */
+  readonly #used = new Set<Group>();
   readonly #streams: IncomingHost["streams"] = new Map();
   readonly #kept: Own;
   readonly #faces = new Faces((faces) => this.emit("faces", faces));
@@ -84,9 +88,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Resolves when the groups have the unsent messages of earlier visits. */
   readonly #storeOpened: Promise<void>;
   #device: bigint;
-  #owner: Owner | undefined;
-  /** Whether a server has confirmed that this client's user owns the store. */
-  #ownsStore = false;
+  readonly #owner: StoreOwner;
   #tabs: Tabs | undefined;
   #conversations: Conversations | undefined;
   #session: Session | undefined;
@@ -108,6 +110,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   private constructor(options: ConnectOptions) {
     super();
     this.#options = options;
+    this.#owner = new StoreOwner(options.store);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
@@ -126,7 +129,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
-    });
+    }, (body) => this.#gate?.open(body));
     this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
       this.#conversations?.touch(group);
       this.#groups.get(group)?.threads.refresh();
@@ -226,7 +229,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations(): Conversations {
     if (this.#conversations === undefined) {
-      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept);
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, (id) => this.#groups.get(id)?.openLog());
       for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
     }
     return this.#conversations;
@@ -239,13 +242,19 @@ export class Folkmoot extends Emitter<ClientEvents> {
   async inbox(): Promise<InboxPage> {
     const session = this.#need();
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
-    return readInbox({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
+    const isEmpty = (id: string) => this.openingOf(id)?.hasEmptyInbox();
+    return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
   }
 
   /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
   async encryption(): Promise<Encryption> {
     if (this.#gate === undefined) throw noEncryption();
     return (await this.#gate.engine()).encryption;
+  }
+
+  /** @internal */
+  openingOf(group: string): GroupOpening | undefined {
+    return this.#groups.get(group)?.opening;
   }
 
   /** @internal Whether the user has deleted this message for themselves. */
@@ -287,8 +296,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (group === undefined) {
       const { maxEntries, allMembers = true, store } = this.#options;
       group = new Group(bytes, {
-        maxEntries, allMembers, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
-        changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
+        maxEntries, allMembers, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner.user,
+        changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
       }, (options = {}) => this.#incoming(options, id));
@@ -302,11 +311,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
       group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
       for (const event of ["entries", "older"] as const) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
-      if (this.#session !== undefined) void group.attach(this.#session);
+      if (this.#session !== undefined) group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== undefined) group.shut(stopped);
       this.emit("opened", id);
     }
+    this.#used.delete(group);
+    this.#used.add(group);
     return group;
   }
 
@@ -324,6 +335,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const group = this.#groups.get(id);
     if (group === undefined) return;
     this.#groups.delete(id);
+    this.#used.delete(group);
     this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
@@ -373,7 +385,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   #joined(session: Session, id: string): Group {
     const known = this.#groups.get(id);
     // If the group was open before, the server answered that there is no such group. Ask again.
-    if (known !== undefined && session.alive) void known.attach(session);
+    if (known !== undefined && session.alive) known.attach(session);
     return known ?? this.group(id);
   }
 
@@ -510,6 +522,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
     this.#groups.clear();
+    this.#used.clear();
     this.#threadMarks.close(closedError());
     this.#deferred.close(closedError());
     this.#session?.goodbye();
@@ -524,8 +537,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   #hello(token: string): Hello {
-    const active = [...this.#groups.values()].slice(0, HELLO_GROUPS).map((group) => group.resumePoint());
-    return helloOf(this.#options, this.#edges.follows, { token, device: this.#device, changedSince: this.#changedSince, active, away: this.#isSessionAway() });
+    return helloOf(this.#options, this.#edges.follows, resumePoints(this.#groups.values(), this.#used), {
+      token, device: this.#device, changedSince: this.#changedSince, away: this.#isSessionAway(), own: this.#kept.asking(), contacts: this.people.contacts.asking(),
+    });
   }
 
   /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
@@ -533,7 +547,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     // Get the token before connecting: the server closes connections that send no Hello in time.
     const token = await this.#token();
     // They continue after what the store has.
-    await Promise.all([...this.#groups.values()].map((group) => group.restored));
+    await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
     let failure: unknown;
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return undefined;
@@ -548,7 +562,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         }
         this.#Socket = Socket;
         this.#url = url;
-        this.#own(session);
+        this.#owner.check(session);
         if (!this.#mayNotConnect()) return session;
         session.goodbye();
         return undefined;
@@ -631,7 +645,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          if (error.name === "wrong_store" && !this.#ownsStore) {
+          if (error.name === "wrong_store" && !this.#owner.isConfirmed) {
             // The owner's next client would send them in the owner's name.
             this.#kept.undoDrafts();
             await this.#options.store?.deleteNewMessages();
@@ -662,7 +676,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (store === undefined) return;
     store.beginClient();
     await store.open();
-    this.#owner = await store.owner();
+    await this.#owner.restore();
     if (device === undefined) this.#device = await store.claimDevice(this.#device);
     else await store.rememberDevice(this.#device);
     if (store.channel !== undefined && visit !== true && "BroadcastChannel" in globalThis) {
@@ -682,22 +696,6 @@ export class Folkmoot extends Emitter<ClientEvents> {
     for (const message of (await this.#options.store?.adopt()) ?? []) this.group(message.group).restore(message);
   }
 
-  /** Checks that the store belongs to the user of this session. */
-  #own(session: Session): void {
-    const { cluster, user } = session.welcome;
-    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
-    const known = this.#owner;
-    if (known === undefined) {
-      this.#owner = owner;
-      void this.#options.store?.rememberOwner(owner);
-    } else if (this.#options.store !== undefined && (known.user !== owner.user || known.cluster !== owner.cluster)) {
-      session.goodbye();
-      const help = "this store belongs to another user: use another name or file for each user";
-      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
-    }
-    this.#ownsStore = true;
-  }
-
   #begin(session: Session): void {
     const { welcome } = session;
     this.#session = session;
@@ -709,7 +707,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#set("online");
     this.emit("welcome", welcome);
     const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
-    for (const group of this.#groups.values()) void group.attach(session, active.get(group.id));
+    for (const group of this.#groups.values()) group.attach(session, active.get(group.id));
     this.#dropClosed(session, welcome.active);
     this.#tabs?.online();
     this.#conversations?.refresh();

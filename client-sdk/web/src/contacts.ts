@@ -2,6 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
+import { FirstPage } from "./first_page.ts";
 import { ContactState, GetContactsSchema, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/contacts_pb.ts";
 import { groupIdText, hlcMillis, hlcText, sameBytes, selfGroupBytes, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_RETRY_MS } from "./limits.ts";
@@ -100,6 +101,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   readonly #known = new Map<string, Known>();
   #list: readonly Contact[] = [];
   #since = 0n;
+  readonly #first = new FirstPage<WireContacts>();
   /** The clock by which requests and invitations end: that of the last session. */
   #now: () => number = () => Date.now();
   #card: Card | undefined;
@@ -153,8 +155,10 @@ export class Contacts extends Emitter<ContactsEvents> {
     this.#presence?.watch(this.#watched);
   }
 
-  /** @internal Asks for what has changed, because changes may have been missed. */
-  refresh(): void {
+  /** @internal Asks for what has changed, because changes may have been missed. `first`: the first page, from Welcome. */
+  refresh(first?: WireContacts): void {
+    // Once the contacts are doubted, a page from before a push would undo it.
+    this.#first.keep(this.#isDoubted ? undefined : first);
     this.#stale = true;
     if (this.#restored !== undefined) void this.#ask();
   }
@@ -165,6 +169,16 @@ export class Contacts extends Emitter<ContactsEvents> {
     // The store must not keep the lost ones for a later visit.
     if (this.#store !== undefined) this.#use();
     this.refresh();
+  }
+
+  /** @internal Resolves when the client has the contacts of the store, if they are in use. */
+  get restored(): Promise<void> | undefined {
+    return this.#restored;
+  }
+
+  /** @internal Returns what Hello asks for. */
+  asking(): { since: bigint } | undefined {
+    return this.#restored === undefined || this.#isDoubted ? undefined : this.#first.ask(this.#since);
   }
 
   /** @internal A session began. */
@@ -179,7 +193,7 @@ export class Contacts extends Emitter<ContactsEvents> {
       this.#presence.watch(this.#watched);
     }
     this.#presence?.attach(session);
-    this.refresh();
+    this.refresh(session.welcome.contacts);
   }
 
   /** @internal The session ended. */
@@ -254,7 +268,8 @@ export class Contacts extends Emitter<ContactsEvents> {
     let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
       const value = create(GetContactsSchema, { since: this.#since, page });
-      const answer = await session.request({ case: "getContacts", value }, "contacts");
+      const first = pages === 0 ? this.#first.take(this.#since) : undefined;
+      const answer = first ?? (await session.request({ case: "getContacts", value }, "contacts"));
       if (answer.card !== undefined) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };

@@ -1,13 +1,15 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
 import { create } from "@bufbuild/protobuf";
-import { dataFromWire, type AppData } from "./app_data.ts";
+import { dataFromWire } from "./app_data.ts";
+import type { Conversation, Known, LastLine, Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
 import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
-import { openings, type Unreadable } from "./opened.ts";
+import { HIDDEN_CHANGED, advanced, type OpenLog } from "./open_row.ts";
+import { openings } from "./opened.ts";
 import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
@@ -15,72 +17,9 @@ import type { Session } from "./session.ts";
 import { notifyAbout, type OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
 import type { Store } from "./store/store.ts";
-import type { FollowedThread } from "./thread_marks.ts";
+import { threadCounts, type FollowedThread } from "./thread_marks.ts";
 
-export interface Conversation extends OwnSettings {
-  /** Text of the group's id. */
-  readonly group: string;
-  /** Name of the group. Direct groups have none. */
-  readonly name: string;
-  /** User id of the other member of a direct group. */
-  readonly peer: string | undefined;
-  /** Id of the picture of the group, for `client.media`. */
-  readonly picture: string | undefined;
-  /** Your own data of the group. */
-  readonly data?: AppData | undefined;
-  /** Number of unread messages. `badge` formats it. */
-  readonly unread: number;
-  /** Number of unread messages that mention this user by name, or answer one of theirs. An edit can add one to a read message. */
-  readonly mentions: number;
-  /** Number of unread messages that mention all members. */
-  readonly mentionsAll?: number | undefined;
-  /** Number of followed threads with unread replies, if the group counts threads apart. `unread` leaves these replies out. */
-  readonly threads?: number | undefined;
-  /** In how many of them an unread reply mentions or answers this user. `mentions` leaves these out. */
-  readonly threadMentions?: number | undefined;
-  /** Whether a message of this client waits to be sent, or has failed. */
-  readonly unsent?: Unsent;
-  /** Number of users who have asked to join, if this user is an admin. */
-  readonly applicants: number;
-  /** It is encrypted, and no member has let this user in yet. */
-  readonly waits?: boolean | undefined;
-  /** The newest message. */
-  readonly last: LastLine | undefined;
-  /** Seq of the newest entry of any kind; undefined if the server has not named it. */
-  readonly headSeq?: number | undefined;
-  /** Some old messages have moved into the archive, where the server's search does not look. */
-  readonly hasArchive?: boolean | undefined;
-  /** Whether the group is known to have no message. `last` is also missing if that one has expired or is deleted. */
-  readonly isEmpty?: boolean | undefined;
-  /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */
-  readonly changedAt?: number | undefined;
-  /** What the user has written and not sent, on any device. */
-  readonly draft: string | undefined;
-  /** If the user wants no notifications for a time: its end, in milliseconds since 1970. `muted` is true until then. */
-  readonly mutedUntil: number | undefined;
-  /** The folder in which the user keeps it. */
-  readonly folder?: string | undefined;
-  /** The user has marked it as unread. `unread` does not count this. */
-  readonly markedUnread?: boolean | undefined;
-  /** With `markedUnread`: the seq of the message to which the user wants to come back. */
-  readonly unreadFrom?: number | undefined;
-  /** With `unreadFrom`: the number of messages from that one on, once a server has been asked. A reply in a thread has none. */
-  readonly markedCount?: number | undefined;
-}
-
-type Unsent = "waiting" | "failed" | undefined;
-
-export interface LastLine {
-  readonly seq: number;
-  readonly sender: string;
-  readonly nick: string;
-  /** In milliseconds since 1970. */
-  readonly time: number;
-  /** The beginning of the current text; empty if the message was recalled. */
-  readonly text: string;
-  readonly recalled: boolean;
-  readonly unreadable?: Unreadable | undefined;
-}
+export type { Conversation, LastLine };
 
 export type ConversationsEvents = {
   /** The list changed, or is loaded now: it is a new array. */
@@ -91,19 +30,6 @@ export type ConversationsEvents = {
 const CURSOR_LAG_MS = 3_000;
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
-
-/** What the client knows of a group. The store keeps it as JSON, which browsers read much faster than Protobuf. */
-interface Known {
-  readonly shown: Omit<Conversation, "draft" | "mutedUntil">;
-  /** When the last message was sent, or the group last changed: an HLC in hex, whose texts sort like the times. */
-  readonly time: string;
-  /** Number of entries that count as unread messages for a user who has read nothing. */
-  readonly count: number;
-  /** When the last message disappears, in milliseconds since 1970; 0: never. */
-  readonly expires?: number;
-  /** How many of the mentions are in read messages, to which unread edits have added them. */
-  readonly editMentions?: number;
-}
 
 function knownOf(summary: GroupSummary): Known {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
@@ -123,6 +49,7 @@ function knownOf(summary: GroupSummary): Known {
     count: Number(head?.count ?? 0),
     expires: Number(last?.eraseAtMs ?? 0),
     editMentions: summary.editMentions,
+    readTo: head && Number(summary.cursor?.seq ?? 0),
   };
 }
 
@@ -153,6 +80,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
   readonly #session: () => Session | undefined;
   readonly #store: Store | undefined;
   readonly #own: Own;
+  /** Returns what an open group knows, if the client can compute its row. */
+  readonly #logOf: (group: string) => OpenLog | undefined;
   readonly #groups = new Map<string, Known>();
   /** How far the user has read in open groups. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
@@ -163,6 +92,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #list: readonly Conversation[] = [];
   /** The groups to ask for. */
   #stale = new Set<string>();
+  /** The open groups whose rows to compute, and whether the user has deleted other messages there. */
+  readonly #news = new Map<string, boolean>();
   readonly #restored: Promise<void>;
   #allStale = true;
   #running = false;
@@ -172,8 +103,9 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
   /** `Folkmoot` makes it. */
-  constructor(session: () => Session | undefined, store: Store | undefined, own: Own) {
+  constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf: (group: string) => OpenLog | undefined = () => undefined) {
     super();
+    this.#logOf = logOf;
     this.#session = session;
     this.#store = store;
     this.#own = own;
@@ -220,6 +152,33 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#kick();
   }
 
+  /** @internal An open group has news. The client asks only if it cannot compute the row. */
+  advance(group: string, hidden = false): void {
+    this.#news.set(group, hidden || this.#news.get(group) === true);
+    this.#kick();
+  }
+
+  /** Returns false if only a server knows the row. */
+  #compute(group: string): boolean {
+    const known = this.#groups.get(group);
+    const log = known && this.#logOf(group);
+    const now = log && advanced(known, log, this.#own.get(group), this.#own.now());
+    if (now !== undefined) this.#groups.set(group, now);
+    return now !== undefined;
+  }
+
+  #takeNews(): void {
+    let isChanged = false;
+    for (const [group, hidden] of this.#news) {
+      const known = this.#groups.get(group);
+      if (hidden && known?.readTo !== undefined) this.#groups.set(group, { ...known, readTo: HIDDEN_CHANGED });
+      if (this.#compute(group)) isChanged = true;
+      else this.#stale.add(group);
+    }
+    this.#news.clear();
+    if (isChanged) this.#show();
+  }
+
   /** @internal The user is in an encrypted conversation. `readsAgain`: its last line may open now. */
   gotKeys(group: string, readsAgain: boolean): void {
     if (readsAgain || this.#groups.get(group)?.shown.waits) this.touch(group);
@@ -229,10 +188,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
   read(group: string, cursor: Cursor): void {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
-    if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
+    const hadUnread = this.#groups.get(group)?.shown.unread;
+    const isCounted = this.#compute(group) && this.#groups.get(group)?.readTo === cursor.seq;
+    if (this.#loaded && hadUnread) this.#keep();
     if (this.#groups.has(group)) this.#show();
     const left = this.#list.find((one) => one.group === group);
-    if (left?.mentions || left?.mentionsAll) this.#recount(group);
+    if (!isCounted && (left?.mentions || left?.mentionsAll)) this.#recount(group);
   }
 
   /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
@@ -249,8 +210,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
   threads(group: string, followed: Iterable<FollowedThread>): void {
     const known = this.#groups.get(group);
-    const unread = [...followed].filter((thread) => thread.unread > 0);
-    const counts = { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== undefined).length };
+    const counts = threadCounts(followed);
     if (known === undefined || (known.shown.threads === counts.threads && known.shown.threadMentions === counts.threadMentions)) return;
     this.#groups.set(group, { ...known, shown: { ...known.shown, ...counts } });
     if (this.#loaded) this.#keep();
@@ -287,7 +247,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   /** @internal The user keeps something else about a group. `hidden`: other messages are deleted. */
   kept(group: string, hidden: boolean): void {
-    if (hidden) this.touch(group); // an earlier message can be the last line now
+    if (hidden) this.advance(group, true); // an earlier message can be the last line now
     if (this.#groups.has(group)) this.#show();
   }
 
@@ -304,7 +264,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown, count } = known;
       const unread = Math.min(shown.unread, Math.max(0, count - (this.#read.get(shown.group)?.count ?? 0)));
-      return { ...known, shown: { ...shown, unread } };
+      return { ...known, readTo: undefined, shown: { ...shown, unread } };
     })));
   }
 
@@ -317,10 +277,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
     try {
       for (;;) {
         const session = this.#session();
-        if (session === undefined || (!this.#allStale && this.#stale.size === 0)) return;
+        if (session === undefined || (!this.#allStale && this.#stale.size + this.#news.size === 0)) return;
         let pause = LIST_PAUSE_MS;
         try {
-          await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
+          // Only now: the answer before may have made the row computable.
+          if (!this.#allStale) this.#takeNews();
+          if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`
@@ -336,6 +298,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   async #askAll(session: Session): Promise<void> {
     this.#allStale = false;
     this.#stale.clear();
+    this.#news.clear();
     const gone = new Set(this.#groups.keys());
     let withheld = 0;
     try {
@@ -399,6 +362,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
       const kept = summary.head === undefined ? { last, picture, data, muted, notify, pinned, hidden } : { last };
       this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time, expires: known.expires ?? 0 });
     }
+    // An open group can be further than the answer.
+    for (const { group } of groups) this.#compute(groupIdText(group));
     this.#show();
   }
 
@@ -414,6 +379,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
       }
       this.#groups.set(group, { ...known, expires: 0, shown: { ...known.shown, last: undefined } });
       hasDropped = true;
+      if (this.#logOf(group) !== undefined) queueMicrotask(() => this.advance(group)); // it may have an earlier one
     }
     if (hasDropped && this.#loaded) this.#keep();
     clearTimeout(this.#expiry);

@@ -57,6 +57,11 @@ export class Gate implements SessionGate {
     return this.engine().then((engine) => engine.request(session, request));
   }
 
+  /** Opens an answer in place that has come without a request of its own. */
+  async open(body: PushBody): Promise<void> {
+    await (await this.engine()).openBody(body);
+  }
+
   /** Calls `deliver` when the push is open. Those of one group keep their order. */
   push(body: PushBody, deliver: () => void): void {
     const { group } = body.value as { group?: Uint8Array };

@@ -5,27 +5,32 @@ import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry } from "./entry.ts";
-import { Code, FolkmootError, LocalCode, asError, disconnected, ignorable } from "./errors.ts";
-import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Presences, Resume, RowsChanged, Sent, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
+import { Code, FolkmootError, disconnected } from "./errors.ts";
+import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Opening, Presences, Resume, RowsChanged, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
-import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
-import { groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
-import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX } from "./limits.ts";
+import { Role, type Head } from "./gen/folkmoot/v1/entry_pb.ts";
+import { groupIdText, isEncrypted, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
+import { DELIVERY_GROUP, FIRST_PAGE, REACTION_ECHO_MS } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
 import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
+import { outboxOf } from "./group_outbox.ts";
+import { changeOwn, hideMessages, leaveOutHidden } from "./group_own.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.ts";
+import type { GroupEvents, GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
-import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
+import type { OpenLog } from "./open_row.ts";
+import { GroupOpening } from "./opening.ts";
+import type { KeptMessage, Outbox, Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
-import { checkPost, extrasOf, forwardedCopies, keptMessageOf, sendOf, toForward, type Forwarded } from "./posts.ts";
+import { checkPost, extrasOf, forwardedCopies, toForward, type Forwarded } from "./posts.ts";
 import { RequestQueue } from "./request_queue.ts";
+import { ReadPosition } from "./read_position.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
@@ -33,7 +38,7 @@ import type { Own } from "./own.ts";
 import { clearedTo, isHidden, type Notice } from "./own_values.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
-import { Settings, type OwnSettings } from "./settings.ts";
+import { Settings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
 import { TentativeMessages } from "./tentative.ts";
@@ -57,11 +62,14 @@ export class Group extends Emitter<GroupEvents> {
   readonly threads: Threads;
   /** As `client.incoming`, for this group. It throws if the user is no member, or no longer one. */
   readonly incoming: (options?: IncomingOptions) => AsyncGenerator<IncomingMessage, void>;
+  /** @internal */
+  readonly opening: GroupOpening;
   readonly #bytes: Uint8Array;
   readonly #timeline: Timeline;
   readonly #sync: Sync;
   readonly #outbox: Outbox;
   readonly #reading: Reading;
+  readonly #position: ReadPosition;
   readonly #requestQueue: RequestQueue;
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
@@ -78,6 +86,7 @@ export class Group extends Emitter<GroupEvents> {
   readonly #store: Store | undefined;
   readonly #user: () => string | undefined;
   readonly #changed: () => void;
+  readonly #advanced: () => void;
   /** Resolves when the group has its messages and its draft from the store. */
   readonly restored: Promise<void>;
   #view: View | undefined;
@@ -88,9 +97,6 @@ export class Group extends Emitter<GroupEvents> {
   #lost: FolkmootError | undefined;
   /** The server does not send the entries of this group in this session. */
   #outside = false;
-  #knowsRead = false;
-  /** How often the server has replaced the history. */
-  #histories = 0;
 
   /** Use `Folkmoot.group` instead. */
   constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]) {
@@ -103,20 +109,26 @@ export class Group extends Emitter<GroupEvents> {
     this.#deferred = options.deferred;
     this.#user = options.user;
     this.#changed = options.changed;
+    this.#advanced = options.advanced;
     this.presence = new PresenceWatch(bytes, options.random, () => this.emit("presence", this.presence.people));
     this.media = new Media(this.id, options.media);
-    this.moderation = new Moderation(bytes, () => this.#need());
-    this.invites = new Invites(bytes, () => this.#need(), options.changed);
+    // A caller expects its own change in the next `settings()`, and the push can be later.
+    const changing = (): Session => (this.opening.outdate("settings"), this.#need());
+    this.moderation = new Moderation(bytes, changing);
+    this.invites = new Invites(bytes, changing, options.changed);
     this.bots = new Bots(bytes, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
     this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
     this.#sync = new Sync(bytes, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
-        this.#prepended(entries);
+        this.#view?.prepend(entries);
+        this.#sync.expire(entries);
+        if (this.#view !== undefined) this.#responses.ask(entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0);
         this.emit("older", entries);
       },
       reset: () => {
+        this.#responses.forgetOpening();
         this.#view?.restart();
         this.emit("reset", undefined);
       },
@@ -124,6 +136,7 @@ export class Group extends Emitter<GroupEvents> {
         this.#forgetHistory();
         options.replaced();
       },
+      opening: () => (isEncrypted(bytes) ? undefined : this.opening.asking()),
       activated: options.activated,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
@@ -147,21 +160,20 @@ export class Group extends Emitter<GroupEvents> {
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
     this.#reading = new Reading(bytes, options.random);
+    this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
+      me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced,
+    });
     this.#requestQueue = new RequestQueue(bytes, options.random);
-    this.#responses = new ResponseRequests(bytes, options.random, () => this.#view);
+    this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
-    this.#outbox = new Outbox({
-      newId: () => (this.#session === undefined ? undefined : newClientMsgId(this.#session.stamp)),
-      transmit: (item) => this.#transmit(item),
+    this.opening = new GroupOpening(this.#live, this.threads, this.#responses);
+    this.#outbox = outboxOf(bytes, options, {
+      session: () => this.#session, need: () => this.#need(), tip: () => this.#timeline.tip,
       changed: () => {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, item) => this.#store?.keepMessage(keptMessageOf(id, this.id, item)),
-      recall: (clientMsgId) => this.#deferred.recall(this.id, clientMsgId),
-      forget: (id) => void this.#store?.deleteMessage(id),
-      random: options.random,
     });
     this.on("cursors", (cursors) => {
       const own = cursors.get(this.me ?? "");
@@ -174,12 +186,12 @@ export class Group extends Emitter<GroupEvents> {
   get view(): View {
     if (this.#view === undefined) {
       this.#view = new View();
-      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
+      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.#view.showUnsent(this.#outbox.items);
       for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
       if (this.#store !== undefined) void this.#keepResponses(this.#store, this.#view);
-      this.#askResponses();
+      this.#responses.askNewest(this.#head.seq);
     }
     return this.#view;
   }
@@ -237,12 +249,11 @@ export class Group extends Emitter<GroupEvents> {
   }
   /** Seq up to which this user has read on any device; undefined until a server has told it. */
   get readTo(): number | undefined {
-    return this.#knowsRead ? this.#roster.cursors.get(this.me ?? "")?.seq ?? 0 : undefined;
+    return this.#position.isKnown ? this.#position.cursor?.seq ?? 0 : undefined;
   }
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread(): number {
-    const own = this.me === undefined ? undefined : this.#roster.cursors.get(this.me);
-    const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
+    const read = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
   }
 
@@ -327,10 +338,8 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-  async hide(seqs: readonly number[]): Promise<void> {
-    for (let at = 0; at < seqs.length; at += HIDE_AT_ONCE) {
-      this.#own.take(await this.#requestQueue.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
-    }
+  hide(seqs: readonly number[]): Promise<void> {
+    return hideMessages(this.#own, this.#requestQueue, seqs);
   }
 
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
@@ -349,19 +358,12 @@ export class Group extends Emitter<GroupEvents> {
 
   /** @internal The user keeps something else about this group. */
   kept(hidden: boolean): void {
-    if (hidden && this.#view !== undefined) this.#hide(this.#view);
+    if (hidden && this.#view !== undefined) leaveOutHidden(this.#own, this.id, this.#view);
     if (this.#draft !== this.draft) this.emit("draft", (this.#draft = this.draft));
     const { notices } = this.#own.get(this.id);
     if (this.#notices === notices) return;
     this.#notices = notices;
     this.emit("notices", this.notices);
-  }
-
-  /** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
-  #hide(view: View): void {
-    const [own, kept] = [this.#own, this.#own.get(this.id)];
-    view.hide((seq) => !own.isKnown || isHidden(kept, seq));
-    if (!own.isKnown) void own.known.then(() => this.#hide(view));
   }
 
   /**
@@ -450,7 +452,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings(): Promise<GroupSettings> {
-    return this.#live.read(this.#need());
+    return (await this.opening.settings()) ?? this.#live.read(this.#need());
   }
 
   /** The settings as this client knows them; undefined before `settings()`. */
@@ -480,6 +482,7 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   async #refreshSettings(): Promise<void> {
+    this.opening.outdate("settings");
     this.#changed();
     // A group that is not open gets no news of the change.
     if (this.#live.known !== undefined && this.#session !== undefined) await this.#live.read(this.#session).catch(() => {});
@@ -490,14 +493,8 @@ export class Group extends Emitter<GroupEvents> {
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
-  async setOwn(
-    { mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted }: Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean; unreadFrom: number }>,
-  ): Promise<void> {
-    if ((folder ?? markedUnread) !== undefined) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
-    const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
-    const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
-    if (time !== undefined) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
-    if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
+  setOwn(change: OwnChange): Promise<void> {
+    return changeOwn(this.#own, this.#requestQueue, this.#settings, this.id, change);
   }
 
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
@@ -510,7 +507,7 @@ export class Group extends Emitter<GroupEvents> {
    * even if the client has to reconnect first.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
-    return ignorable(this.#mark(seq, false));
+    return this.#position.read(seq);
   }
 
   /**
@@ -518,28 +515,12 @@ export class Group extends Emitter<GroupEvents> {
    * group, the server learns it some seconds later, or when the user turns away or the group is closed.
    */
   markSeen(seq: number = this.tip?.seq ?? 0): void {
-    void ignorable(this.#mark(seq, true));
-    this.#moveCursor(Math.min(seq, this.#timeline.tip));
+    this.#position.seen(seq);
   }
 
   /** @internal */
   sendMark(): void {
     this.#reading.sendNow();
-  }
-
-  async #mark(seq: number, canWait: boolean): Promise<void> {
-    const known = this.#roster.cursors.get(this.me ?? "")?.seq ?? 0;
-    if (seq === 0 || (known >= seq && (canWait || this.#reading.unconfirmed < known))) return;
-    const history = this.#histories;
-    await this.#reading.upTo(seq, canWait);
-    this.#changed();
-    // The server may have replaced the history in the meantime.
-    if (history === this.#histories) this.#moveCursor(seq);
-  }
-
-  #moveCursor(seq: number): void {
-    const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
-    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
   }
 
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
@@ -594,12 +575,10 @@ export class Group extends Emitter<GroupEvents> {
   /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
   #forgetHistory(): void {
     void this.#store?.forget(this.id);
-    this.#histories++;
     this.#unread = new UnreadCount();
     this.#head = { seq: 0, count: 0, atAll: 0 };
-    this.#knowsRead = false;
     this.#roster.clear();
-    this.#reading.discard();
+    this.#position.forget();
     this.#live.forgetVersion();
   }
 
@@ -613,13 +592,13 @@ export class Group extends Emitter<GroupEvents> {
   takeFreePlace(): boolean {
     if (!this.#outside || this.#lost?.code !== Code.Invalid || this.#session === undefined) return false;
     this.#outside = false;
-    void this.attach(this.#session);
+    this.attach(this.#session);
     return true;
   }
 
   /** @internal The user has been let in, or messages of the timeline can be opened now. */
   gotKeys(readsAgain: boolean): void {
-    if (this.#sync.waitsForKeys && this.#session !== undefined) void this.attach(this.#session);
+    if (this.#sync.waitsForKeys && this.#session !== undefined) this.attach(this.#session);
     if (readsAgain) this.#sync.readAgain();
   }
 
@@ -629,12 +608,30 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /** @internal */
-  resumePoint(): Resume {
-    return this.#sync.resume();
+  resumePoint(withOpening: boolean): Resume {
+    return this.#sync.resume(withOpening);
+  }
+
+  /** @internal What the list of conversations needs to compute the row of this group. Undefined: it has to ask. */
+  openLog(): OpenLog | undefined {
+    const own = this.members.get(this.me ?? "");
+    if (!this.#computesRow || own === undefined || this.#session === undefined || this.#outside || !this.#position.isKnown) return undefined;
+    const { followed, loaded } = this.threads;
+    return {
+      ...this.#live.current, me: own.user, isAdmin: own.role >= Role.ADMIN, entries: this.entries, threads: loaded ? followed.values() : undefined,
+      after: this.#sync.complete ? 0 : this.#timeline.first - 1, readTo: this.readTo ?? 0, keepFor: this.#sync.keepFor ?? 0,
+    };
   }
 
   /** @internal Uses a new session. */
-  async attach(session: Session, activated?: Activated): Promise<void> {
+  attach(session: Session, activated?: Activated): void {
+    // While the home is unreachable, the attempts go on, and the questions of the application must not wait for them.
+    let stop = (): void => {};
+    const failed = new Promise((resolve) => (stop = this.on("error", resolve)));
+    this.opening.activating(Promise.race([this.#attach(session, activated), failed]).finally(stop));
+  }
+
+  async #attach(session: Session, activated: Activated | undefined): Promise<void> {
     if (this.#store !== undefined) await this.restored;
     if (this.#stopped) return;
     this.#session = session;
@@ -646,30 +643,37 @@ export class Group extends Emitter<GroupEvents> {
     if (this.#session !== session) return;
     this.#reading.attach(session); // only now: the position may belong to another history
     this.#outside = answer === undefined;
-    if (answer !== undefined) await this.#readState(session, answer);
+    // A node could put plain texts into the `Opening` of an encrypted conversation.
+    if (answer !== undefined) void this.#readState(session, answer, isEncrypted(this.#bytes) ? undefined : answer.opening);
   }
 
-  /** Reads what the log does not contain, after the server has activated the group. */
-  async #readState(session: Session, answer: Activated): Promise<void> {
+  /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
+  async #readState(session: Session, answer: Activated, opening?: Opening): Promise<void> {
+    const { started } = this.#timeline;
     this.#setLost(undefined);
     if (this.#sync.waitsForKeys) this.#changed(); // no entry tells the list of this group
     this.presence.attach(session);
-    this.#askResponses();
-    this.#responses.attach(session);
-    this.threads.attach(session);
-    if (this.#live.known !== undefined) void this.#live.read(session).catch(() => {});
+    this.opening.take(session, this.#head.seq, opening);
     const me = this.me;
     if (me !== undefined) this.#roster.cursor(me, answer.cursor);
-    this.#knowsRead = true;
+    this.#position.isKnown = true;
+    const read = this.#rows.activated(opening?.info, opening?.admins ?? [], started);
     this.emit("cursors", this.#roster.cursors);
     this.#outbox.kick();
-    await this.#rows.activated(undefined, [], this.#timeline.started);
+    if (started && this.#computesRow) this.#advanced();
+    await read;
     this.emit("cursors", this.#roster.cursors);
+  }
+
+  /** A request for the row notes a delivery in a small group. Only the gate knows which line an encrypted one may show. */
+  get #computesRow(): boolean {
+    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.#bytes);
   }
 
   /** @internal Stops using the session, which has ended. */
   detach(): void {
     this.#session = undefined;
+    this.opening.doubt();
     this.#reading.detach();
     this.#requestQueue.detach();
     this.#responses.detach();
@@ -690,10 +694,13 @@ export class Group extends Emitter<GroupEvents> {
       case "deliver":
         return this.#sync.deliver(body.value as Deliver);
       case "gap":
+        this.opening.doubt();
+        this.threads.refresh();
+        this.#changed();
         return this.#sync.behind((body.value as Gap).head);
       case "bump":
         // Only members receive bumps, so this user has become a member.
-        if (this.#outside && this.#session !== undefined) return void this.attach(this.#session);
+        if (this.#outside && this.#session !== undefined) return this.attach(this.#session);
         return this.#sync.behind((body.value as Bump).head);
       case "rowsChanged": {
         const { rows } = body.value as RowsChanged;
@@ -701,15 +708,17 @@ export class Group extends Emitter<GroupEvents> {
         this.#settings.rows(rows, this.me);
         this.#live.rows(rows);
         if (changed.cursors) this.emit("cursors", this.#roster.cursors);
+        if (changed.members && this.#computesRow) this.#advanced();
         if (changed.members) this.emit("members", this.#roster.members);
         return;
       }
       case "responsesChanged":
-        return this.#view?.respond(body.value as Responses);
+        return this.#responses.pushed(body.value as Responses);
       case "threadsChanged":
         return this.threads.refresh();
       case "profileChanged":
-        return this.#live.profile(body.value as GroupProfile);
+        this.#live.profile(body.value as GroupProfile);
+        return this.#computesRow ? this.#advanced() : undefined;
       case "presenceChanged":
         return this.presence.told(body.value as Presences);
       case "tentative":
@@ -740,41 +749,10 @@ export class Group extends Emitter<GroupEvents> {
     return this.#session;
   }
 
-  async #transmit(item: Outgoing): Promise<Sent> {
-    try {
-      const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
-      if (!sent.accepted && item.clientMsgId !== undefined) this.#deferred.committed(this.id, item.clientMsgId, Number(sent.seq));
-      // The reply can arrive before or after the entry itself.
-      queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
-      return sent;
-    } catch (thrown) {
-      const error = asError(thrown);
-      // The session ended. The outbox sends the message again in the next session, with the same id.
-      if (this.#session === undefined || !this.#session.alive) {
-        throw new FolkmootError(LocalCode.Disconnected, "disconnected", error.message, true);
-      }
-      throw error;
-    }
-  }
-
   #tell(push: Tentative): void {
     this.#tentative.take(push, this.me, this.#outbox);
     this.#outbox.covered(this.#timeline.tip);
     this.emit("tentative", this.tentative);
-  }
-
-  #prepended(entries: readonly Entry[]): void {
-    this.#view?.prepend(entries);
-    this.#sync.expire(entries);
-    const [first, last] = [entries[0], entries.at(-1)];
-    if (this.#view !== undefined && first !== undefined && last !== undefined) this.#responses.ask(first.seq, last.seq);
-  }
-
-  /** Asks for the reactions and replies of the newest messages, including those that are still missing. */
-  #askResponses(): void {
-    if (this.#view === undefined || !this.#timeline.started) return;
-    const last = Math.max(this.#timeline.tip, this.#head.seq);
-    this.#responses.ask(Math.max(this.#timeline.first, last - RESPONSES_MAX + 1), last);
   }
 
   #appended(entries: readonly Entry[]): void {
@@ -785,6 +763,7 @@ export class Group extends Emitter<GroupEvents> {
       told = this.#tentative.committed(entry) || told;
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
+      if (entry.mentions.includes(this.me ?? "") || entry.answers === this.me) this.opening.outdate("inbox");
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       // A sender has read everything before the message. The server sends no cursor for this.
       if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
@@ -799,9 +778,9 @@ export class Group extends Emitter<GroupEvents> {
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
-    if (begins) this.#askResponses();
+    if (begins) this.#responses.askNewest(this.#head.seq);
     this.threads.appended(entries);
-    this.#changed();
+    this.#advanced();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);
     this.emit("head", this.#head);

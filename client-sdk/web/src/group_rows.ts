@@ -48,7 +48,10 @@ export class GroupRows {
       roster.gone(before, new Set([this.#hooks.session().welcome, ...rows].map(({ user }) => userIdText(user))));
       this.#hooks.membersChanged();
     };
-    await Promise.allSettled([isSmall || this.#wantsAllMembers ? this.members() : readAdmins(), isSmall && this.cursors([])]);
+    await Promise.allSettled([
+      isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
+      isSmall && this.cursors([]),
+    ]);
   }
 
   async info(): Promise<GroupInfo> {

@@ -1,6 +1,6 @@
 /** The settings of a group, which are the same for all members. */
 import { create } from "@bufbuild/protobuf";
-import { GetSettingsSchema, type GroupProfile } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetSettingsSchema, type GroupProfile, type Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import {
   AttachmentSchema, GroupKind, GroupRulesSchema, SettingsChangeSchema, type GroupRules, type GroupValue, type Row, type SettingsChange as WireChange,
 } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -161,7 +161,7 @@ export function changeFromWire({ name, topic, announcement, pin, unpin, open, me
 const isOlder = (one: GroupValue, other: GroupValue): boolean =>
   one.seq < other.seq || (one.seq === other.seq && one.quiet < other.quiet);
 
-/** Keeps the settings of one group up to date, once somebody has asked for them. */
+/** Keeps the settings of one group up to date. It reports them once somebody has asked for them. */
 export class LiveSettings {
   readonly #group: Uint8Array;
   readonly #changed: (settings: GroupSettings) => void;
@@ -169,6 +169,9 @@ export class LiveSettings {
   #profile: GroupProfile | undefined;
   /** The latest profile that arrived during a request, whose answer can be older. */
   #pushed: GroupProfile | undefined;
+  #isUsed = false;
+  /** Those of the two that have arrived since the client can have missed a push. */
+  current: { value?: GroupValue; profile?: GroupProfile } = {};
 
   /** `Group` makes it. */
   constructor(group: Uint8Array, changed: (settings: GroupSettings) => void) {
@@ -179,7 +182,7 @@ export class LiveSettings {
   /** The settings, as far as this client has read them. */
   get known(): GroupSettings | undefined {
     const [value, profile] = [this.#value, this.#profile];
-    if (value === undefined || profile === undefined) return undefined;
+    if (!this.#isUsed || value === undefined || profile === undefined) return undefined;
     return {
       name: profile.name || value.name,
       topic: profile.topic,
@@ -207,15 +210,35 @@ export class LiveSettings {
     };
   }
 
+  /** Returns the version of the known profile, for the request of an `Opening`. */
+  asking(): Uint8Array {
+    this.#pushed = undefined;
+    return this.#profile?.version ?? new Uint8Array();
+  }
+
+  /** Takes an `Opening`. Returns whether it has made all settings current. */
+  opened(opening: Opening | undefined): boolean {
+    const [value, profile] = [opening?.info?.value, this.#pushed ?? opening?.profile ?? this.#profile];
+    if (value === undefined || profile === undefined) return false;
+    this.#take(value, profile);
+    return true;
+  }
+
   async read(session: Session): Promise<GroupSettings> {
     this.#pushed = undefined;
     const value = create(GetSettingsSchema, { group: this.#group });
     const answer = await session.request({ case: "getSettings", value }, "settings");
-    if (answer.value !== undefined && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
-    this.#profile = this.#pushed ?? answer.profile;
+    this.#take(answer.value, this.#pushed ?? answer.profile);
+    return this.use();
+  }
+
+  /** Returns the settings that the client has, and reports them from now on. */
+  use(): GroupSettings {
+    const wasUsed = this.#isUsed;
+    this.#isUsed = true;
     const { known } = this;
     if (known === undefined) throw FolkmootError.of(Code.NotFound);
-    this.#changed(known);
+    if (!wasUsed) this.#changed(known);
     return known;
   }
 
@@ -226,22 +249,17 @@ export class LiveSettings {
 
   /** Takes a changed profile from the server. */
   profile(profile: GroupProfile): void {
-    this.#pushed = profile;
-    if (this.#profile === undefined) return;
-    this.#profile = profile;
-    this.#tell();
+    this.#take(undefined, (this.#pushed = profile));
   }
 
   /** Takes changed rows of the group. */
   rows(rows: readonly Row[]): void {
-    for (const { value } of rows) {
-      if (value.case !== "group" || this.#value === undefined || isOlder(value.value, this.#value)) continue;
-      this.#value = value.value;
-      this.#tell();
-    }
+    for (const { value } of rows) if (value.case === "group") this.#take(value.value, undefined);
   }
 
-  #tell(): void {
+  #take(value: GroupValue | undefined, profile: GroupProfile | undefined): void {
+    if (value !== undefined) this.current.value = this.#value = this.#value && isOlder(value, this.#value) ? this.#value : value;
+    if (profile !== undefined) this.current.profile = this.#profile = profile;
     const { known } = this;
     if (known !== undefined) this.#changed(known);
   }

@@ -98,6 +98,9 @@ export interface TextEdit {
   readonly removesMentionOfAll?: boolean | undefined;
 }
 
+/** See `group.setOwn`. */
+export type OwnChange = Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean; unreadFrom: number }>;
+
 export interface GroupOptions {
   /** Maximum number of entries in the timeline. */
   maxEntries?: number | undefined;
@@ -110,8 +113,10 @@ export interface GroupOptions {
   media: MediaKeys;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;
-  /** Called when the list of conversations shows something else of this group. */
+  /** Called when the list of conversations has to ask for this group. */
   changed: () => void;
+  /** Called when the list shows something else of this group, which it may be able to compute. */
+  advanced: () => void;
   /** Called with the position up to which the user has read. */
   read: (cursor: Cursor) => void;
   /** Called with the user's settings of this group. */

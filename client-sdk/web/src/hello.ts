@@ -1,19 +1,32 @@
 /** The first request of a session. It also asks for what would otherwise take a request each. */
 import { create } from "@bufbuild/protobuf";
 import type { ConnectOptions } from "./client_types.ts";
-import { type Hello, HelloSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { type Hello, HelloSchema, type Resume } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Group } from "./group.ts";
+import { isEncrypted } from "./ids.ts";
 import { canInflate } from "./inflate.ts";
-import { VERSION_MAX, VERSION_MIN } from "./limits.ts";
+import { HELLO_GROUPS, HELLO_OPENINGS, VERSION_MAX, VERSION_MIN } from "./limits.ts";
 
 const FEATURES = ["rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks", "faces", "mark_pauses"];
 
-type Fields = Pick<Hello, "token" | "device" | "changedSince" | "active" | "away">;
+type Since = { since: bigint } | undefined;
+type Fields = Pick<Hello, "token" | "device" | "changedSince" | "away"> & { own: Since; contacts: Since };
+
+/** `used`: the open groups, the one that the application has asked for last at the end. */
+export function resumePoints(open: Iterable<Group>, used: Iterable<Group>): Resume[] {
+  const latest = [...used].filter(({ id }) => !isEncrypted(id)).slice(-HELLO_OPENINGS);
+  return [...open].slice(0, HELLO_GROUPS).map((group) => group.resumePoint(latest.includes(group)));
+}
 
 /** `followsEdges`: the client moves to the nodes that the server recommends. */
-export function helloOf(options: ConnectOptions, followsEdges: boolean, fields: Fields): Hello {
+export function helloOf(options: ConnectOptions, followsEdges: boolean, active: Resume[], fields: Fields): Hello {
+  const { own, contacts, ...rest } = fields;
   const { encryption, client = "folkmoot-web/0.1.0", visit = false } = options;
   return create(HelloSchema, {
-    ...fields,
+    ...rest,
+    ...(own && { own }),
+    ...(contacts && { contacts }),
+    active,
     versionMin: VERSION_MIN,
     versionMax: VERSION_MAX,
     features: [

@@ -40,6 +40,8 @@ interface Sources {
   readonly session: Session;
   readonly marks: ThreadMarks;
   readonly own: Own;
+  /** Whether a server has just said that the group has nothing for the user. */
+  isEmpty(group: string): Promise<boolean> | undefined;
 }
 
 /** Groups whose messages are read at the same time. */
@@ -97,7 +99,10 @@ async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Pro
 export async function readInbox(sources: Sources, conversations: readonly Conversation[]): Promise<InboxPage> {
   const items: InboxItem[] = [];
   const unknown: string[] = [];
-  for (const groups of inParts(groupsToAsk(conversations), INBOX_GROUPS)) {
+  const wanted = groupsToAsk(conversations);
+  const areEmpty = await Promise.all(wanted.map(sources.isEmpty));
+  const asked = wanted.filter((_, at) => !areEmpty[at]);
+  for (const groups of inParts(asked, INBOX_GROUPS)) {
     const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));

@@ -73,6 +73,16 @@ export const CHAIN_TRIES = 3;
 export const MEMBERS_MAX = 2_000;
 /** Up to this number of members, a client reads all of them and their cursors. */
 export const SMALL_GROUP = 200;
+/** Up to this number of members, the server notes a delivery when the client asks for the group's row of the list. */
+export const DELIVERY_GROUP = 20;
+/** Longest text of a last line, in bytes. */
+export const LAST_LINE_BYTES = 200;
+/** Unread mentions of a user that a server counts in one group. */
+export const MENTIONS_MAX = 100;
+/** Groups in Hello for which the server sends an `Opening`. */
+export const HELLO_OPENINGS = 4;
+/** For this time, an `Opening` answers the questions of the application. */
+export const OPENING_FRESH_MS = 10_000;
 /** Admins whose rows a client reads in a larger group. `findMembers` finds the others. */
 export const ADMINS_MAX = 50;
 /** Names and pictures from pushes that a client remembers. It forgets the oldest. */

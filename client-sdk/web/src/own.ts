@@ -4,6 +4,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import { asError, Code, LocalCode } from "./errors.ts";
+import { FirstPage } from "./first_page.ts";
 import { GetOwnSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
@@ -31,6 +32,9 @@ export class Own {
   readonly #oldDrafts = new Map<string, string | undefined>();
   #since = hlcText(0n);
   #session: Session | undefined;
+  readonly #first = new FirstPage<OwnStates>();
+  /** Opens the drafts of encrypted conversations. */
+  readonly #open: ((body: PushBody) => Promise<void> | undefined) | undefined;
   #learn!: () => void;
   #asking = false;
   /** Changes may have been missed. */
@@ -41,7 +45,8 @@ export class Own {
   #saved: Promise<void> = Promise.resolve();
 
   /** `Folkmoot` makes it. */
-  constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void) {
+  constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void, open?: (body: PushBody) => Promise<void> | undefined) {
+    this.#open = open;
     this.#store = store;
     this.#changed = changed;
     this.known = new Promise((resolve) => {
@@ -112,10 +117,15 @@ export class Own {
     return true;
   }
 
+  /** Returns what Hello asks for. */
+  asking(): { since: bigint } | undefined {
+    return this.#isDoubted ? undefined : this.#first.ask(hlc(this.#since));
+  }
+
   attach(session: Session): void {
     this.#session = session;
     this.now = () => session.now();
-    void this.#ask();
+    void this.#ask(session.welcome.own);
   }
 
   detach(): void {
@@ -140,8 +150,10 @@ export class Own {
     }
   }
 
-  /** Asks for what has changed, and saves the drafts. */
-  async #ask(): Promise<void> {
+  /** Asks for what has changed, and saves the drafts. `first`: the first page, from Welcome. */
+  async #ask(first?: OwnStates): Promise<void> {
+    // After `doubt`, a page from before a push would undo it.
+    this.#first.keep(this.#isDoubted ? undefined : first);
     this.#stale = true;
     if (this.#asking) return;
     this.#asking = true;
@@ -175,7 +187,9 @@ export class Own {
     const since = hlc(this.#since);
     let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const answer = await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own");
+      const first = pages === 0 ? this.#first.take(since) : undefined;
+      if (first !== undefined) await this.#open?.({ case: "own", value: first });
+      const answer = first ?? (await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own"));
       this.take(answer);
       if (answer.since > latest) latest = answer.since;
       page = answer.next;

@@ -64,9 +64,9 @@ class Latest<T extends { readonly change: bigint }> {
     this.#values.set(seq, { value, moment });
   }
 
-  /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
+  /** Removes what an answer leaves out, unless a server has sent it after the request: values of the store have no `change`. Returns the messages. */
   leaveOut({ from, to, since }: Asked, told: ReadonlySet<number>): number[] {
-    const gone = [...this.#values].filter(([seq, { moment }]) => seq >= from && seq <= to && moment <= since && !told.has(seq));
+    const gone = [...this.#values].filter(([seq, { value, moment }]) => seq >= from && seq <= to && (moment <= since || value.change === 0n) && !told.has(seq));
     for (const [seq] of gone) this.#values.delete(seq);
     return gone.map(([seq]) => seq);
   }

@@ -42,14 +42,17 @@ function messageOf(id: bigint, post: ScheduledPost, time: number) {
 export class Scheduled {
   readonly #client: Folkmoot;
   readonly #group: Uint8Array;
+  readonly #id: string;
 
   constructor(client: Folkmoot, group: string) {
     this.#client = client;
     this.#group = groupIdBytes(group);
+    this.#id = group;
   }
 
   /** The messages of this user in the group, the earliest first. */
   async list(): Promise<readonly ScheduledMessage[]> {
+    if (await this.#client.openingOf(this.#id)?.hasNothingScheduled()) return [];
     const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
     return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
       const content = fromBinary(ContentSchema, body);
@@ -72,6 +75,7 @@ export class Scheduled {
    */
   async add(post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
     const message = messageOf(id, post, time);
+    this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
     await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
     return id;
   }

@@ -5,7 +5,7 @@ import { readEntry, type Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
 import type { ExpiringGroup } from "./expiry.ts";
 import {
-  ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type LogSlice, type Resume,
+  ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
@@ -18,6 +18,8 @@ import { fillsPage } from "./view.ts";
 const WAITING = 2 ** 52;
 
 export interface SyncHooks {
+  /** Called before each request for an `Opening`. Undefined: the group wants none. */
+  opening(): Omit<GetOpening, "$typeName"> | undefined;
   activated(isResumed: boolean): void;
   /** The timeline has new entries at its end. */
   appended(entries: readonly Entry[]): void;
@@ -53,7 +55,7 @@ export class Sync {
   /** The last entry that the server has deleted. */
   deleted: Floor | undefined;
   /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
-  #keepFor: number | undefined;
+  keepFor: number | undefined;
   #canExpire = false;
   #fetching = false;
   #older: Promise<boolean> | undefined;
@@ -70,12 +72,14 @@ export class Sync {
   }
 
   /** Returns the point from which the server continues to send entries. */
-  resume(): Resume {
+  resume(withOpening: boolean): Resume {
     const point = this.timeline.resume;
+    const opening = withOpening ? this.#hooks.opening() : undefined;
     return create(ResumeSchema, {
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
       chain: point?.chain ?? new Uint8Array(),
+      ...(opening && { opening }),
     });
   }
 
@@ -115,7 +119,7 @@ export class Sync {
     for (let attempt = 0; this.#session === session; attempt++) {
       try {
         activated ??= await session.request(
-          { case: "activate", value: create(ActivateSchema, { groups: [this.resume()] }) }, "activated",
+          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(true)] }) }, "activated",
         );
         if (activated.error !== undefined) throw FolkmootError.fromWire(activated.error);
         break;
@@ -146,7 +150,7 @@ export class Sync {
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
-    this.#keepFor = Number(activated.keepMs);
+    this.keepFor = Number(activated.keepMs);
     this.#see(activated.head);
     this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
@@ -249,10 +253,10 @@ export class Sync {
 
   /** Drops the entries that have expired, now and later. `added` are new in the timeline. */
   expire(added: readonly Entry[]): void {
-    this.#canExpire ||= !!(this.#keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
+    this.#canExpire ||= !!(this.keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
     if (!this.#canExpire) return;
     // If the module cannot be loaded now, the next entry tries again.
-    import("./expiry.ts").then(({ expireGroup }) => expireGroup(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.#keepFor), () => {});
+    import("./expiry.ts").then(({ expireGroup }) => expireGroup(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.keepFor), () => {});
   }
 
   #see(head: Head | undefined): void {

@@ -3,7 +3,8 @@ import { create } from "@bufbuild/protobuf";
 import { Emitter } from "./emitter.ts";
 import type { Entry } from "./entry.ts";
 import { asError } from "./errors.ts";
-import { GetInboxSchema, type ThreadState, ThreadStateSchema } from "./gen/folkmoot/v1/threads_pb.ts";
+import type { Opening } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetInboxSchema, type Inbox, type ThreadState, ThreadStateSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { LIST_PAUSE_MS, LIST_RETRY_MS } from "./limits.ts";
 import type { Session } from "./session.ts";
@@ -27,6 +28,12 @@ export class Threads extends Emitter<ThreadsEvents> {
   #isLoaded = false;
   #isStale = false;
   #isAsking = false;
+  /** The last answer, unless a later one is wanted or under way. */
+  #answer: Inbox | undefined;
+  /** The entries up to this seq were counted in an `Opening`. */
+  #countedTo = 0;
+  /** Set from the request for an `Opening` until the threads change. */
+  #forgetMarks: (() => void) | undefined;
 
   /** `Group` makes it. */
   constructor(group: string, marks: ThreadMarks, tip: () => number) {
@@ -40,7 +47,7 @@ export class Threads extends Emitter<ThreadsEvents> {
   get followed(): ReadonlyMap<number, FollowedThread> {
     if (!this.#isUsed) {
       this.#isUsed = true;
-      this.refresh();
+      void this.#ask();
     }
     return this.#followed;
   }
@@ -83,26 +90,49 @@ export class Threads extends Emitter<ThreadsEvents> {
     }
   }
 
-  /** @internal Uses a session in which the group is active, or none. */
-  attach(session: Session | undefined): void {
-    this.#session = session;
-    this.refresh();
+  /** @internal Whether the server's latest answer has neither threads nor mentions. */
+  get hasEmptyInbox(): boolean {
+    return this.#answer?.groups.length === 0;
   }
 
-  /** @internal Asks again if these new entries can change a count. */
+  /** @internal The client asks for an `Opening`. */
+  asking(): void {
+    this.#forgetMarks = this.#marks.asking(this.#group);
+  }
+
+  /** @internal Uses a session in which the group is active, or none. */
+  attach(session: Session | undefined, opening?: Opening): void {
+    const [inbox, forgetMarks] = [opening?.inbox, this.#forgetMarks];
+    this.#session = session;
+    this.#countedTo = 0;
+    if (inbox?.unknown.length !== 0 || forgetMarks === undefined) {
+      this.refresh();
+      return;
+    }
+    this.#countedTo = Number(opening?.info?.head?.seq ?? 0);
+    this.#isStale = false;
+    this.#take(inbox, forgetMarks);
+  }
+
+  /** @internal Asks again if these new entries can change a count. The server reports it if they make the user follow a thread. */
   appended(entries: readonly Entry[]): void {
-    const changesCount = ({ header }: Entry): boolean =>
-      header.thread > 0n || header.addsMentions || (header.target > 0n && this.#states.size > 0);
-    if (this.#isUsed && entries.some(changesCount)) this.refresh();
+    const changesCount = ({ seq, header: { thread, target } }: Entry): boolean => {
+      if (seq <= this.#countedTo || thread + target === 0n) return false;
+      return this.#answer === undefined || (target > 0n ? this.#states.size > 0 : this.#states.has(Number(thread)));
+    };
+    if (entries.some(changesCount)) this.refresh();
   }
 
   /** @internal The server may have other threads or counts. */
   refresh(): void {
     this.#isStale = true;
-    if (this.#isUsed && !this.#isAsking) void this.#ask();
+    this.#answer = this.#forgetMarks = undefined;
+    if (this.#isUsed) void this.#ask();
+    else this.#isLoaded = false;
   }
 
   async #ask(): Promise<void> {
+    if (this.#isAsking) return;
     this.#isAsking = true;
     while (this.#isStale && this.#session?.alive) {
       this.#isStale = false;
@@ -110,14 +140,9 @@ export class Threads extends Emitter<ThreadsEvents> {
       try {
         const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
         const forgetMarks = this.#marks.asking(this.#group);
-        const { groups, unknown } = await this.#session.request({ case: "getInbox", value }, "inbox");
-        if (unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
-        else {
-          this.#states = new Map(groups[0]?.threads.map((state) => [Number(state.root), state]));
-          this.#isLoaded = true;
-          forgetMarks();
-          this.#show();
-        }
+        const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
+        if (inbox.unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
+        else this.#take(inbox, forgetMarks);
       } catch (thrown) {
         // An older server has no followed threads.
         if (asError(thrown).temporary) this.#isStale = true;
@@ -126,6 +151,14 @@ export class Threads extends Emitter<ThreadsEvents> {
       await new Promise((resolve) => setTimeout(resolve, pause));
     }
     this.#isAsking = false;
+  }
+
+  #take(inbox: Inbox, forgetMarks: () => void): void {
+    if (!this.#isStale) this.#answer = inbox;
+    this.#states = new Map(inbox.groups[0]?.threads.map((state) => [Number(state.root), state]));
+    this.#isLoaded = true;
+    forgetMarks();
+    this.#show();
   }
 
   #stateOf(root: number): ThreadState {

@@ -37,6 +37,7 @@ test("members see the reactions to a message, old and new ones", async () => {
 
 test("a reaction that overtakes the answer of the server stays", async () => {
   const w = world(5);
+  w.edge.isOlder = true;
   const group = w.connect().group(GROUP);
   await until(() => group.tip?.seq === 7, "the head");
   w.edge.pageDelay = 20;

@@ -91,7 +91,7 @@ test("a text that is sent while its draft is being saved does not return", async
     while (got.length < count) await new Promise((resolve) => setTimeout(resolve, 1));
   };
   own.write(GROUP, "hello");
-  own.attach({ request, now: Date.now } as unknown as Session);
+  own.attach({ request, now: Date.now, welcome: {} } as unknown as Session);
   await until(1);
   own.write(GROUP, "");
   await new Promise((resolve) => setTimeout(resolve, 20));

@@ -31,6 +31,18 @@ test("watching the same users again sends no request", async () => {
   w.close();
 });
 
+test("a session in which nobody was watched gets no request to watch nobody", async () => {
+  const w = world();
+  const client = w.connect();
+  const group = client.group(GROUP);
+  for (const users of [[BOB], []]) group.presence.watch(users);
+  await until(() => group.tip !== undefined, "the head");
+  client.people.watch([]);
+  await group.presence.typing();
+  assert.ok(!w.edge.requests.includes("watchPresence"));
+  w.close();
+});
+
 test("the client repeats the request if the server is busy", async () => {
   const w = world();
   w.log.is(BOB, true);

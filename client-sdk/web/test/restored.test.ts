@@ -27,6 +27,7 @@ test("a group begins anew with the shorter log, its members and its read positio
   await until(() => group.tip?.seq === 5 && group.members.has(BOB), "the restored log and members");
   assert.deepEqual(group.view.messages.filter(({ kind }) => kind === "message").map(({ text }) => text), ["old 0", "old 1", "new"]);
   assert.deepEqual([group.head.seq, group.readTo, group.unread, group.memberCount], [5, 0, 3, 2]);
+  assert.equal(w.edge.requests.filter((request) => request === "getOwn").length, 1, "Welcome has only the latest changes");
   await group.markRead();
   assert.deepEqual([w.log.cursors.get(ANN), group.unread], [5, 0]);
   w.close();
@@ -39,7 +40,7 @@ test("deleted seqs that the server has lost hide no new messages", async () => {
     create(OwnStatesSchema, { since: 9n, groups: groups.filter((known) => known.value.changed > value.since) });
   const own = new Own(undefined, () => {});
   const hidden = () => [GROUP, groupOf(2)].map((group) => own.get(group).hidden.map(({ from }) => from).join()).join(";");
-  own.attach({ request } as unknown as Session);
+  own.attach({ request, welcome: {} } as unknown as Session);
   await until(() => hidden() === "7;7", "the deleted messages");
   groups = [state(GROUP, 5n, 3n)];
   own.readAgain();

@@ -9,17 +9,16 @@ import { Media } from "./media.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
-import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.js";
+import type { GroupEvents, GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
-import { type Outgoing } from "./outbox.js";
+import type { Outgoing } from "./outbox.js";
 import type { NewPacket } from "./packets.js";
 import { type Forwarded } from "./posts.js";
 import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
 import { PresenceWatch } from "./presence.js";
-import { type OwnSettings } from "./settings.js";
 import { Threads } from "./threads.js";
 import { View, type Message } from "./view.js";
 export declare class Group extends Emitter<GroupEvents> {
@@ -177,12 +176,7 @@ export declare class Group extends Emitter<GroupEvents> {
      * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
      * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
      */
-    setOwn({ mutedFor, folder, markedUnread, unreadFrom, ...wanted }: Partial<OwnSettings & {
-        mutedFor: number;
-        folder: string;
-        markedUnread: boolean;
-        unreadFrom: number;
-    }>): Promise<void>;
+    setOwn(change: OwnChange): Promise<void>;
     /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**

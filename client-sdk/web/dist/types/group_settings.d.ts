@@ -1,5 +1,5 @@
-import { type GroupProfile } from "./gen/folkmoot/v1/client_pb.js";
-import { type Row, type SettingsChange as WireChange } from "./gen/folkmoot/v1/entry_pb.js";
+import { type GroupProfile, type Opening } from "./gen/folkmoot/v1/client_pb.js";
+import { type GroupValue, type Row, type SettingsChange as WireChange } from "./gen/folkmoot/v1/entry_pb.js";
 import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import type { Session } from "./session.js";
@@ -105,14 +105,25 @@ export interface SettingsChange {
 export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }: SettingsChange): WireChange;
 /** The change in an entry. */
 export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }: WireChange): SettingsChange;
-/** Keeps the settings of one group up to date, once somebody has asked for them. */
+/** Keeps the settings of one group up to date. It reports them once somebody has asked for them. */
 export declare class LiveSettings {
     #private;
+    /** Those of the two that have arrived since the client can have missed a push. */
+    current: {
+        value?: GroupValue;
+        profile?: GroupProfile;
+    };
     /** `Group` makes it. */
     constructor(group: Uint8Array, changed: (settings: GroupSettings) => void);
     /** The settings, as far as this client has read them. */
     get known(): GroupSettings | undefined;
+    /** Returns the version of the known profile, for the request of an `Opening`. */
+    asking(): Uint8Array;
+    /** Takes an `Opening`. Returns whether it has made all settings current. */
+    opened(opening: Opening | undefined): boolean;
     read(session: Session): Promise<GroupSettings>;
+    /** Returns the settings that the client has, and reports them from now on. */
+    use(): GroupSettings;
     /** Lets the next row of the group replace the known one, even if its version is earlier. */
     forgetVersion(): void;
     /** Takes a changed profile from the server. */

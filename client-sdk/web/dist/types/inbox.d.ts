@@ -29,6 +29,8 @@ interface Sources {
     readonly session: Session;
     readonly marks: ThreadMarks;
     readonly own: Own;
+    /** Whether a server has just said that the group has nothing for the user. */
+    isEmpty(group: string): Promise<boolean> | undefined;
 }
 export declare function readInbox(sources: Sources, conversations: readonly Conversation[]): Promise<InboxPage>;
 export {};

@@ -12,7 +12,7 @@ export declare class Own {
     /** The clock by which mutes and notices end: that of the last session. */
     now: () => number;
     /** `Folkmoot` makes it. */
-    constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void);
+    constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void, open?: (body: PushBody) => Promise<void> | undefined);
     get(group: string): Kept;
     draft(group: string): string;
     /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
@@ -25,6 +25,10 @@ export declare class Own {
     readAgain(): void;
     /** Takes what the server sent without a request. Returns whether it was for this. */
     push(body: PushBody): boolean;
+    /** Returns what Hello asks for. */
+    asking(): {
+        since: bigint;
+    } | undefined;
     attach(session: Session): void;
     detach(): void;
     /** Sends the drafts without a pause, if there is a session. */

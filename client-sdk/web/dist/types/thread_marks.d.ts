@@ -15,6 +15,11 @@ export interface FollowedThread {
     readonly mention: number | undefined;
     readonly lastReply: number | undefined;
 }
+/** What the list of conversations shows of these threads. */
+export declare function threadCounts(followed: Iterable<FollowedThread>): {
+    threads: number;
+    threadMentions: number;
+};
 /** As `root`, it stands for all followed threads of a group. */
 export declare const ALL_THREADS = 0;
 export interface Mark {

@@ -8,7 +8,7 @@ import type { SealedEntry } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "../../src/ids.ts";
 import type { FakeCluster, FakeLog } from "./fake_cluster.ts";
 
-interface Context {
+export interface Context {
   cluster: FakeCluster;
   /** The user who asks. */
   user: string;
@@ -35,7 +35,7 @@ function threads(entries: readonly Entry[]): Map<number, number[]> {
   return found;
 }
 
-function responses(log: FakeLog, user: string, from: number, to: number) {
+export function responses(log: FakeLog, user: string, from: number, to: number) {
   const entries = entriesOf(log);
   const replies = threads(entries);
   const messages = entries.slice(from - 1, to).map(({ seq }) => {

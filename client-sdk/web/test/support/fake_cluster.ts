@@ -48,6 +48,11 @@ export class FakeLog {
   readonly counts: number[] = [];
   readonly cursors = new Map<string, number>();
   readonly members = new Map<string, { nick: string; seq: number }>();
+  /** The roles above that of a member. */
+  readonly roles = new Map<string, number>();
+  /** The threads that each user follows. */
+  readonly followed: { root: bigint; unread: number; last: bigint }[] = [];
+  name = "";
   readonly online = new Set<string>();
   readonly typing = new Set<string>();
   readonly reactions = new FakeReactions();
@@ -100,7 +105,7 @@ export class FakeLog {
     new DataView(id.buffer).setBigUint64(0, this.#hlc);
     const header = toBinary(EntryHeaderSchema, create(EntryHeaderSchema, {
       seq: BigInt(seq), hlc: this.#hlc, epoch: { generation: 1, term: 1n }, id, kind,
-      sender: said.sender === "" ? new Uint8Array() : userIdBytes(said.sender), nick: said.nick, countable,
+      sender: said.sender === "" ? new Uint8Array() : userIdBytes(said.sender), nick: said.nick, countable, hlcInEventId: true,
       count: BigInt(count), clientMsgId: said.clientMsgId ?? new Uint8Array(),
       mentions: (said.mentions ?? []).map(userIdBytes),
       subject: said.subject === undefined ? new Uint8Array() : userIdBytes(said.subject),
@@ -128,7 +133,7 @@ export class FakeLog {
     const member = this.members.get(user);
     return {
       authority: {
-        seq: BigInt(member?.seq ?? 0), role: 2,
+        seq: BigInt(member?.seq ?? 0), role: this.roles.get(user) ?? 2,
         status: member === undefined ? MemberStatus.NONE : MemberStatus.MEMBER,
       },
       self: { nick: member?.nick ?? "", ...this.own.get(user) },
@@ -165,6 +170,9 @@ export class FakeLog {
 
 export class FakeCluster {
   readonly logs: FakeLog[] = [];
+  /** These two are the same for each user. Drafts by group. */
+  readonly drafts = new Map<string, string>();
+  readonly friends: string[] = [];
 
   log(id: string): FakeLog {
     const log = new FakeLog(id);

@@ -2,13 +2,14 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../../src/errors.ts";
 import {
-  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, GroupInfoSchema, LogSliceSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type History, type Resume, type Send, type ServerFrame,
+  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, LogSliceSchema, MarkedSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type Hello, type History, type Resume, type Send, type ServerFrame,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { clientMsgIdText, groupIdText, hex, sameBytes, userIdBytes, userIdText } from "../../src/ids.ts";
-import { answerChat } from "./fake_chat.ts";
+import { answerChat, type Context } from "./fake_chat.ts";
 import type { FakeCluster, FakeLog, Pushed } from "./fake_cluster.ts";
+import { answerSingly, infoOf, openingOf, welcomeParts } from "./fake_opening.ts";
 
 type Body = Exclude<ServerFrame["body"], { case: undefined }>;
 
@@ -33,6 +34,11 @@ export class EdgeSettings {
   loseAnswers = 0;
   /** Whether Welcome activates the groups that Hello names. */
   answersHello = true;
+  /** It knows neither `Opening` nor the user's lists in Welcome, faces or pauses of read marks. */
+  isOlder = false;
+  /** Milliseconds in the answers to read marks. */
+  markPause = 0;
+  hellos: Hello[] = [];
   /** Sends a Gap message after lost entries. */
   gapPushes = false;
   /** Seq of the new entry whose body is damaged. */
@@ -96,6 +102,10 @@ export class FakeSession {
     this.#out(toBinary(ServerFrameSchema, create(ServerFrameSchema, { id, body })));
   }
 
+  get #context(): Context {
+    return { cluster: this.#cluster, user: this.#user, nicks: this.#settings.nicks, users: this.#settings.users };
+  }
+
   #log(bytes: Uint8Array): FakeLog {
     const log = this.#cluster.find(bytes);
     if (log === undefined) throw FolkmootError.of(Code.NotFound);
@@ -116,11 +126,13 @@ export class FakeSession {
         if (user === undefined) throw FolkmootError.of(Code.TokenSignature);
         this.#user = user;
         settings.aways.push(request.value.away);
+        settings.hellos.push(request.value);
         const active = settings.answersHello ? request.value.active.map((r) => this.#activate(r)) : [];
         return answer({ case: "welcome", value: create(WelcomeSchema, {
           version: 1, user: userIdBytes(user), node: settings.node, region: settings.region,
           stamp: settings.stamp, heartbeatMs: 30_000, active, maxFrame: 262_144, cluster: settings.cluster,
           ...(settings.edges === undefined ? {} : { edges: settings.edges }),
+          ...(settings.isOlder ? {} : welcomeParts(request.value, this.#context)),
         }) });
       }
       case "findEdges":
@@ -155,7 +167,8 @@ export class FakeSession {
         const log = this.#log(request.value.group);
         if (Number(request.value.seq) > log.entries.length) throw FolkmootError.of(Code.CursorAhead);
         log.read(this.#user, Number(request.value.seq));
-        return answer({ case: "ok", value: create(OkSchema) });
+        if (settings.isOlder) return answer({ case: "ok", value: create(OkSchema) });
+        return answer({ case: "marked", value: create(MarkedSchema, { pauseMs: settings.markPause }) });
       }
       case "getCursors": {
         const log = this.#log(request.value.group);
@@ -188,9 +201,10 @@ export class FakeSession {
       }
       case "getMembers": {
         const log = this.#log(request.value.group);
-        const { order, prefix, page, limit } = request.value;
+        const { order, prefix, page, limit, role } = request.value;
         const nick = (user: string) => log.members.get(user)?.nick.toLowerCase() ?? "";
-        const users = [...log.members.keys()].filter((user) => nick(user).startsWith(prefix.toLowerCase()));
+        const hasRole = (user: string) => order !== MemberOrder.ROLE || (log.roles.get(user) ?? Role.MEMBER) === role;
+        const users = [...log.members.keys()].filter((user) => hasRole(user) && nick(user).startsWith(prefix.toLowerCase()));
         if (order === MemberOrder.NICK) users.sort((a, b) => (nick(a) < nick(b) ? -1 : 1));
         const from = page.length === 0 ? 0 : users.indexOf(userIdText(page)) + 1;
         const some = users.slice(from, from + limit);
@@ -213,13 +227,8 @@ export class FakeSession {
       case "typing":
         this.#log(request.value.group).is(this.#user, true, !request.value.stopped);
         return answer({ case: "ok", value: create(OkSchema) });
-      case "getGroup": {
-        const log = this.#log(request.value.group);
-        return answer({ case: "group", value: create(GroupInfoSchema, {
-          group: log.bytes, head: log.head(), home: "eu", value: { seq: log.head().seq, memberCount: log.members.size },
-          me: log.memberValue(this.#user),
-        }) });
-      }
+      case "getGroup":
+        return answer({ case: "group", value: infoOf(this.#log(request.value.group), this.#user) });
       case "createGroup": {
         if (request.value.clientMsgId.length !== 16) throw FolkmootError.of(Code.Invalid);
         const log = this.#cluster.log(groupIdText(Uint8Array.of(0, 1, 0, 9, 1, ...new Uint8Array(10), this.#cluster.logs.length)));
@@ -243,7 +252,7 @@ export class FakeSession {
       case "goodbye":
         return this.#hangUp();
       default: {
-        const body = answerChat(request, { cluster: this.#cluster, user: this.#user, nicks: settings.nicks, users: settings.users });
+        const body = answerSingly(request, this.#context, (group) => this.#log(group)) ?? answerChat(request, this.#context);
         if (request.case === "getResponses" && settings.pageDelay > 0) setTimeout(() => answer(body), settings.pageDelay);
         else answer(body);
       }
@@ -262,6 +271,7 @@ export class FakeSession {
     return create(ActivatedSchema, {
       group: log.bytes, head: log.head(), resumed, liveFrom: BigInt(log.entries.length),
       cursor: log.cursorValue(this.#user), visibleFrom: 1n,
+      ...(resume.opening && !this.#settings.isOlder && { opening: openingOf(log, this.#user, resume.opening) }),
     });
   }
 

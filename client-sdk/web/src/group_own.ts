@@ -1,0 +1,38 @@
+/** Changes and shows what the user keeps for themselves about one open group. */
+import type { OwnChange } from "./group_types.ts";
+import { HIDE_AT_ONCE } from "./limits.ts";
+import type { Own } from "./own.ts";
+import { isHidden } from "./own_values.ts";
+import type { RequestQueue } from "./request_queue.ts";
+import type { Settings } from "./settings.ts";
+import type { View } from "./view.ts";
+
+export async function hideMessages(own: Own, queue: RequestQueue, seqs: readonly number[]): Promise<void> {
+  for (let at = 0; at < seqs.length; at += HIDE_AT_ONCE) {
+    own.take(await queue.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
+  }
+}
+
+/** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
+export function leaveOutHidden(own: Own, group: string, view: View): void {
+  const kept = own.get(group);
+  view.hide((seq) => !own.isKnown || isHidden(kept, seq));
+  if (!own.isKnown) void own.known.then(() => leaveOutHidden(own, group, view));
+}
+
+/** Some settings are in the user's own state, and the others in their member row. */
+export async function changeOwn(
+  own: Own,
+  queue: RequestQueue,
+  settings: Settings,
+  group: string,
+  change: OwnChange,
+): Promise<void> {
+  const { mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted } = change;
+  if ((folder ?? markedUnread) !== undefined)
+    own.take(await queue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
+  const isMuted = own.get(group).mutedUntil > own.now();
+  const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
+  if (time !== undefined) own.take(await queue.keep({ muteForMs: BigInt(time) }));
+  if (Object.keys(wanted).length > 0) await settings.set(wanted);
+}

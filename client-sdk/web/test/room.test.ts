@@ -1,0 +1,318 @@
+/** The requests of a viewer of a large group, with a simulated server and simulated timers. */
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { create } from "@bufbuild/protobuf";
+import type { ConnectOptions } from "../src/client_types.ts";
+import { MarkReadSchema, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { Kind, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { userIdBytes, userIdText } from "../src/ids.ts";
+import { FACES_MAX, LIST_PAUSE_MS, OPENING_FRESH_MS } from "../src/limits.ts";
+import { Scheduled } from "../src/scheduled.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
+import { profileOf } from "./support/fake_opening.ts";
+import { ANN, BOB, GROUP, groupOf, range, until, world } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
+
+const PAUSE_MS = 5_000;
+
+function userOf(number: number): string {
+  const bytes = userIdBytes(BOB).slice();
+  new DataView(bytes.buffer).setUint32(8, number);
+  return userIdText(bytes);
+}
+
+/** A group of 252 members, whose owner Bob has written the last 60 entries. */
+function room(t: TestContext) {
+  t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
+  const server = world();
+  const { log, edge } = server;
+  for (const number of range(1, 250)) log.append({ kind: Kind.JOIN, sender: userOf(number), nick: `${number}` });
+  const say = (text = "hello", more = {}) => log.append({ sender: BOB, nick: "bob", text, ...more });
+  for (const _ of range(1, 60)) say();
+  log.roles.set(BOB, Role.OWNER);
+  log.name = "Room";
+  edge.markPause = PAUSE_MS;
+  t.after(() => server.close());
+  const pass = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed <= ms; passed += LIST_PAUSE_MS) {
+      t.mock.timers.tick(passed === 0 ? 0 : LIST_PAUSE_MS);
+      for (const _ of range(1, 10)) await new Promise((resolve) => setImmediate(resolve));
+    }
+  };
+  return {
+    ...server,
+    say,
+    pass,
+    /** The requests since the last call. */
+    asked: () => edge.requests.splice(0).sort().join(" "),
+    /** Does what the app does. */
+    async arrive(options: Partial<ConnectOptions> = {}) {
+      const client = server.connect({ allMembers: false, ...options });
+      client.people.contacts.get(BOB);
+      const { conversations } = client;
+      await client.ready;
+      const group = client.group(GROUP);
+      const { view } = group;
+      const questions = () => Promise.all([group.settings(), new Scheduled(client, GROUP).list(), client.inbox()]);
+      assert.equal(group.threads.followed.size, 0);
+      const [settings] = await questions();
+      await pass(LIST_PAUSE_MS);
+      return { client, group, view, settings, questions, row: () => conversations.list[0] };
+    },
+  };
+}
+
+test("a viewer arrives with four requests, answers messages with none, and returns with three", async (t) => {
+  const { log, cluster, network, edge, say, pass, asked, arrive } = room(t);
+  log.react(BOB, 300, "👍");
+  cluster.drafts.set(GROUP, "unsent");
+  cluster.friends.push(BOB);
+  const { client, group, view, settings, questions, row } = await arrive();
+  assert.equal(asked(), "activate hello history listGroups");
+  assert.deepEqual([settings.name, group.draft, view.get(300)?.reactions.length], ["Room", "unsent", 1]);
+  assert.deepEqual([client.people.own?.name, client.people.contacts.get(BOB).relation], ["ann", "friend"]);
+  assert.deepEqual([[...group.members.keys()], group.memberCount, group.hasAllMembers], [[ANN, BOB], 252, false]);
+
+  for (const number of range(1, 5)) {
+    log.append({ kind: Kind.JOIN, sender: userOf(300 + number), nick: "new" });
+    say("a reply", { thread: 300 });
+    say(`news ${number}`, { mentions: [ANN] });
+    await pass(LIST_PAUSE_MS);
+  }
+  assert.equal(asked(), "");
+  assert.deepEqual([row()?.last?.text, row()?.unread, row()?.mentions], ["news 5", 70, 5]);
+
+  network.cut();
+  say("missed");
+  log.react(BOB, 300, "👍", true);
+  client.on("welcome", () => void new Scheduled(client, GROUP).list());
+  await pass(2 * LIST_PAUSE_MS);
+  assert.equal(asked(), "hello history listGroups");
+  assert.deepEqual(edge.hellos.at(-1)?.active[0]?.opening?.profileVersion, profileOf(log).version);
+  assert.deepEqual([row()?.last?.text, group.knownSettings?.name, view.get(300)?.reactions], ["missed", "Room", []]);
+
+  await pass(OPENING_FRESH_MS);
+  await Promise.all([questions(), group.refreshMembers()]);
+  assert.equal(asked(), "getGroup getInbox getMembers getScheduled getSettings");
+  assert.equal(group.hasAllMembers, true);
+});
+
+test("an older node gets the single requests, but none for all members or their cursors", async (t) => {
+  const { log, cluster, edge, say, pass, asked, arrive } = room(t);
+  edge.isOlder = true;
+  log.react(BOB, 300, "👍");
+  cluster.drafts.set(GROUP, "unsent");
+  const { client, group, view, settings, row } = await arrive();
+  const single =
+    "getContacts getGroup getInbox getInbox getMembers getMembers getOwn getResponses getScheduled getSettings";
+  assert.equal(asked(), `activate ${single} hello history listGroups`);
+  assert.deepEqual([settings.name, group.draft, view.get(300)?.reactions.length], ["Room", "unsent", 1]);
+  assert.deepEqual(
+    [client.people.own, client.people.hasFaces, [...group.members.keys()]],
+    [undefined, false, [ANN, BOB]],
+  );
+  for (const _ of range(1, 3)) {
+    say();
+    await pass(0);
+    group.markSeen();
+    await pass(LIST_PAUSE_MS);
+  }
+  assert.deepEqual([asked(), row()?.unread], ["markRead markRead markRead", 0]);
+});
+
+test("by default, a client downloads the members of a large group", async (t) => {
+  const { asked, arrive } = room(t);
+  const { group } = await arrive({ allMembers: true });
+  assert.deepEqual([asked(), group.hasAllMembers], ["activate getMembers hello history listGroups", true]);
+});
+
+test("an admin who has lost the role during an absence is none after it", async (t) => {
+  const { log, network, pass, arrive } = room(t);
+  log.roles.set(userOf(1), Role.ADMIN);
+  const { group } = await arrive();
+  assert.equal(group.members.get(userOf(1))?.role, Role.ADMIN);
+  network.cut();
+  log.roles.delete(userOf(1));
+  await pass(LIST_PAUSE_MS);
+  assert.deepEqual([...group.members.keys()], [ANN, BOB]);
+});
+
+test("Hello asks for the openings of the four groups that were used last", async (t) => {
+  const { cluster, edge, connect } = room(t);
+  const client = connect();
+  const ids = range(2, 7).map((number) => cluster.log(groupOf(number)).id);
+  for (const id of [...ids, groupOf(2)]) client.group(id);
+  await client.ready;
+  const [hello] = edge.hellos;
+  assert.equal(hello?.active.map(({ opening }) => Number(opening !== undefined)).join(""), "100111");
+  assert.equal(hello?.contacts, undefined);
+});
+
+test("the client asks for the responses that the opening does not have", async (t) => {
+  const { log, network, connect, say, pass, asked } = room(t);
+  const group = connect({ allMembers: false }).group(GROUP);
+  await pass(0);
+  log.react(BOB, 300, "👍"); // there is no view yet
+  await pass(0);
+  const { view } = group;
+  await pass(0);
+  assert.deepEqual([asked(), view.get(300)?.reactions.length], ["getResponses hello history", 1]);
+
+  network.cut();
+  log.react(BOB, 270, "👍");
+  for (const _ of range(1, 210)) say();
+  await pass(LIST_PAUSE_MS);
+  assert.deepEqual([asked(), view.get(270)?.reactions.length], ["getResponses hello history history", 1]);
+});
+
+test("only a reply in a followed thread makes the client ask for its count", async (t) => {
+  const { log, say, pass, asked, arrive } = room(t);
+  const thread = { root: 300n, unread: 0, last: 0n };
+  log.followed.push(thread);
+  const { row } = await arrive();
+  asked();
+  say("elsewhere", { thread: 301 });
+  await pass(LIST_PAUSE_MS);
+  assert.equal(asked(), "");
+  Object.assign(thread, { unread: 1, last: BigInt(say("here", { thread: 300 })) });
+  await pass(LIST_PAUSE_MS);
+  assert.deepEqual([asked(), row()?.threads], ["getInbox", 1]);
+});
+
+test("the list asks after the recall of an unread message that is not loaded", async (t) => {
+  const { say, pass, asked, arrive } = room(t);
+  const { row } = await arrive();
+  asked();
+  say("", { kind: Kind.RECALL, target: 312 });
+  await pass(LIST_PAUSE_MS);
+  assert.deepEqual([asked(), row()?.unread, row()?.last?.recalled], ["", 59, true]);
+  say("", { kind: Kind.RECALL, target: 253 });
+  await pass(LIST_PAUSE_MS);
+  assert.equal(asked(), "listGroups");
+});
+
+test("seen messages are read at once, and their mark waits for the pause", async (t) => {
+  const { log, say, pass, asked, arrive } = room(t);
+  const { client, group, row } = await arrive();
+  asked();
+  for (const _ of range(1, 10)) {
+    const seq = say();
+    await pass(0);
+    group.markSeen();
+    assert.deepEqual([group.readTo, group.unread, row()?.unread, row()?.last?.seq], [seq, 0, 0, seq]);
+    await pass(LIST_PAUSE_MS);
+  }
+  assert.deepEqual([asked(), log.cursors.get(ANN)], ["markRead markRead markRead", 322]);
+
+  const seq = say();
+  await pass(0);
+  group.markSeen();
+  await group.markRead();
+  assert.deepEqual([asked(), log.cursors.get(ANN)], ["markRead", seq]);
+  await client.request({ case: "markRead", value: create(MarkReadSchema, { group: log.bytes, seq: 1n }) }, "ok");
+});
+
+for (const [end, requests] of Object.entries({
+  flush: "markRead",
+  closeGroup: "markRead deactivate",
+  close: "markRead goodbye",
+  background: "markRead setAway goodbye",
+  pagehide: "markRead setAway",
+  cut: "hello listGroups markRead",
+})) {
+  test(`a waiting mark leaves at once: ${end}`, async (t) => {
+    const { network, edge, log, say, pass, asked, arrive } = room(t);
+    const [phone, window] = [new Phone(), new EventTarget()];
+    Object.assign(globalThis, { document: Object.assign(new EventTarget(), { defaultView: window }) });
+    t.after(() => phone.remove());
+    t.after(() => Reflect.deleteProperty(globalThis, "document"));
+    const { client, group } = await arrive(end === "background" ? { platform: phone.platform } : {});
+    group.markSeen();
+    const seq = say();
+    await pass(0);
+    group.markSeen();
+    asked();
+    // A real socket sends what it has before it closes.
+    for (const socket of network.sockets) socket.close = () => {};
+    if (end === "flush") await group.flush();
+    if (end === "closeGroup") client.closeGroup(GROUP);
+    if (end === "close") client.close();
+    if (end === "background") phone.state = "background";
+    if (end === "pagehide") window.dispatchEvent(new Event("pagehide"));
+    if (end === "cut") network.cut();
+    await pass(end === "cut" ? LIST_PAUSE_MS : 0);
+    assert.deepEqual([edge.requests.join(" "), log.cursors.get(ANN)], [requests, seq]);
+  });
+}
+
+test("the client reports the faces that are new or changed, and forgets the oldest", async (t) => {
+  const { network, connect, pass } = room(t);
+  const client = connect();
+  await client.ready;
+  const told: string[] = [];
+  client.on("faces", (faces) => told.push([...faces.values()].map(({ name, erased }) => erased ?? name).join()));
+  const push = (people: { user: string; name?: string; erased?: boolean }[]) => {
+    const value = create(PeopleSchema, { people: people.map((one) => ({ ...one, user: userIdBytes(one.user) })) });
+    network.push({ case: "faces", value });
+    return pass(0);
+  };
+  const ann = { user: ANN, name: "Ann" };
+  for (const name of ["Bob", "Bob", "Robert"]) await push([ann, { user: BOB, name }]);
+  await push([{ user: BOB, erased: true }]);
+  assert.deepEqual(told, ["Ann,Bob", "Robert", "true"]);
+  assert.deepEqual([client.people.hasFaces, client.people.face(ANN)], [true, { name: "Ann", picture: undefined }]);
+  await push(range(1, FACES_MAX - 1).map((number) => ({ user: userOf(number) })));
+  assert.deepEqual([client.people.face(ANN), client.people.face(BOB)?.erased], [undefined, true]);
+});
+
+test("a following tab asks for the user's lists itself, gets faces, and its marks wait", async (t) => {
+  const { log, cluster, network, edge, connect, say, pass, asked } = room(t);
+  // One tab gets the lock, and the other one waits for it.
+  let isHeld = false;
+  const request = async (name: string, options: LockOptions, run: (lock: object | null) => unknown) => {
+    if (name !== "room") throw new Error("the store works without its locks");
+    if (isHeld) return options.ifAvailable ? run(null) : new Promise(() => {});
+    isHeld = true;
+    return run({});
+  };
+  const phone = new Phone();
+  const before = Object.getOwnPropertyDescriptor(globalThis, "navigator");
+  Object.defineProperty(globalThis, "navigator", {
+    value: { locks: { request, query: async () => ({}) } },
+    configurable: true,
+  });
+  t.after(() => {
+    if (before === undefined) Reflect.deleteProperty(globalThis, "navigator");
+    else Object.defineProperty(globalThis, "navigator", before);
+    phone.remove();
+  });
+  const tab = async (file: string) => {
+    const store = Object.defineProperty(new SqliteStore(() => phone.expoSqlite(file)), "channel", { value: "room" });
+    const client = connect({ store, allMembers: false });
+    client.people.contacts.get(BOB);
+    await client.ready;
+    return client;
+  };
+  const leader = await tab("first.db");
+  cluster.drafts.set(GROUP, "later");
+  cluster.friends.push(BOB);
+  log.name = "Renamed";
+  const follower = await tab("second.db");
+  const group = follower.group(GROUP);
+  await until(() => group.tip !== undefined && group.draft === "later", "the page and the draft");
+  await until(() => follower.people.contacts.list.length === 1, "the friend");
+  assert.deepEqual([leader.people.own?.name, follower.people.own, edge.hellos.length], ["ann", undefined, 1]);
+  assert.equal((await group.settings()).name, "Renamed");
+
+  network.push({ case: "faces", value: create(PeopleSchema, { people: [{ user: userIdBytes(BOB), name: "Bob" }] }) });
+  await until(() => follower.people.hasFaces && follower.people.face(BOB)?.name === "Bob", "the face");
+  await group.markRead();
+  const seq = say();
+  await until(() => group.tip?.seq === seq, "the message");
+  asked();
+  group.markSeen();
+  await pass(0);
+  assert.equal(asked(), "");
+  follower.close();
+  await until(() => log.cursors.get(ANN) === seq, "the mark");
+});
