@@ -4673,6 +4673,15 @@ var init_app_data = __esm({
   }
 });
 
+// src/conversation_types.ts
+var HIDDEN_CHANGED;
+var init_conversation_types = __esm({
+  "src/conversation_types.ts"() {
+    "use strict";
+    HIDDEN_CHANGED = -1;
+  }
+});
+
 // node_modules/@noble/hashes/_u64.js
 function setU64FromNum(view, byteOffset, n, isLE3) {
   const h = fromNumH(n);
@@ -6500,6 +6509,309 @@ var init_own_values = __esm({
         return true;
       }
     };
+  }
+});
+
+// src/thread_marks.ts
+function threadCounts(followed) {
+  const unread = [...followed].filter((thread) => thread.unread > 0);
+  return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
+}
+function merge(earlier, later) {
+  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
+}
+var ALL_THREADS, keyOf, parse, mergeTexts, ThreadMarks;
+var init_thread_marks = __esm({
+  "src/thread_marks.ts"() {
+    "use strict";
+    init_esm();
+    init_backoff();
+    init_errors();
+    init_threads_pb();
+    init_ids();
+    init_limits();
+    ALL_THREADS = 0;
+    keyOf = (group, root) => `${group} ${root}`;
+    parse = (text) => JSON.parse(text);
+    mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
+    ThreadMarks = class {
+      #store;
+      #random;
+      #accepted;
+      #waiting = /* @__PURE__ */ new Map();
+      #callers = /* @__PURE__ */ new Map();
+      /** Positions that this client has marked. Answers of a server can be older. */
+      #read = /* @__PURE__ */ new Map();
+      #session;
+      #sending;
+      #closed;
+      /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
+      constructor(store, random, accepted) {
+        this.#store = store;
+        this.#random = random;
+        this.#accepted = accepted;
+      }
+      /** Takes over the marks of earlier visits. */
+      async restore() {
+        for (const text of await this.#store?.waiting("threadMark") ?? []) {
+          const mark = parse(text);
+          this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
+        }
+      }
+      /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
+      add(mark) {
+        if (this.#closed !== void 0) return Promise.reject(this.#closed);
+        const key = keyOf(mark.group, mark.root);
+        const merged = merge(this.#waiting.get(key), mark);
+        const addition = { added: JSON.stringify(mark), merge: mergeTexts };
+        this.#setWaiting(merged);
+        void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
+        return new Promise((resolve, reject) => {
+          this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
+          this.#kick();
+        });
+      }
+      /** A thread of the server's answer, after the marks of this client. */
+      apply(group, state) {
+        const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
+        const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf(group, one)) ?? 0);
+        const read2 = Math.max(Number(state.read), ...marked);
+        const isFollowed = this.#waiting.get(keyOf(group, root))?.follow ?? !state.off;
+        const unread = isFollowed && read2 < last ? state.unread : 0;
+        const mention = unread > 0 && named > read2 ? named : void 0;
+        return { root, isFollowed, read: read2, unread, mention, lastReply: last || void 0 };
+      }
+      /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+      asking(group) {
+        const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
+        return () => {
+          for (const [key, read2] of accepted) {
+            if (this.#read.get(key) === read2 && !this.#waiting.has(key)) this.#read.delete(key);
+          }
+        };
+      }
+      /** The threads of a group for which a decision to follow still waits. */
+      newlyFollowed(group) {
+        return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
+      }
+      /** Gives up the marks of a group: in another history, their seqs name other entries. */
+      discard(group) {
+        for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
+        for (const [key, mark] of this.#waiting) {
+          if (mark.group !== group) continue;
+          this.#settle(key);
+          void this.#store?.deleteWaiting("threadMark", key);
+        }
+      }
+      attach(session) {
+        this.#session = session;
+        this.#kick();
+      }
+      /** Resolves when the current session has sent what it can. */
+      async flush() {
+        await this.#sending;
+      }
+      /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
+      close(why) {
+        this.#closed = why;
+        for (const settle of [...this.#callers.values()].flat()) settle(why);
+        this.#callers.clear();
+      }
+      #setWaiting(mark) {
+        const key = keyOf(mark.group, mark.root);
+        const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
+        this.#waiting.set(key, mark);
+        this.#read.delete(key);
+        this.#read.set(key, read2);
+        for (const oldest of this.#read.keys()) {
+          if (this.#read.size <= THREAD_MARKS_MAX) break;
+          this.#read.delete(oldest);
+          this.#settle(oldest);
+        }
+      }
+      #settle(key, error) {
+        const mark = this.#waiting.get(key);
+        if (mark === void 0) return;
+        this.#waiting.delete(key);
+        if (error !== void 0) this.#read.delete(key);
+        void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
+        for (const settle of this.#callers.get(key) ?? []) settle(error);
+        this.#callers.delete(key);
+      }
+      /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
+      async #followOtherTabs(store, key) {
+        const own = this.#waiting.get(key);
+        if (own === void 0) return;
+        const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
+        if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
+        if (latest !== void 0) return this.#setWaiting(parse(latest));
+        this.#settle(key);
+        this.#accepted(own.group);
+      }
+      #kick() {
+        if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
+        this.#sending = this.#send(this.#session).finally(() => {
+          this.#sending = void 0;
+          this.#kick();
+        });
+      }
+      async #send(session) {
+        let attempt2 = 0;
+        for (const key of this.#waiting.keys()) {
+          if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
+          const mark = this.#waiting.get(key);
+          if (mark === void 0) continue;
+          const { group, root, read: read2, follow } = mark;
+          try {
+            const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
+            const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
+            await session.request({ case: "markThread", value }, "ok");
+            if (this.#waiting.get(key) === mark) this.#settle(key);
+            this.#accepted(group);
+          } catch (thrown) {
+            const error = asError(thrown);
+            if (!session.alive) return;
+            if (!error.temporary) {
+              if (this.#waiting.get(key) === mark) this.#settle(key, error);
+              continue;
+            }
+            const latest = this.#waiting.get(key);
+            if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
+            await new Promise((resolve) => setTimeout(resolve, wait));
+          }
+        }
+      }
+    };
+  }
+});
+
+// src/open_row.ts
+var open_row_exports = {};
+__export(open_row_exports, {
+  advanced: () => advanced
+});
+function countLoaded({ me, entries }, readTo, end2, kept) {
+  const unread = /* @__PURE__ */ new Map();
+  for (const entry of entries) {
+    const { seq, header } = entry;
+    if (seq <= readTo || seq > end2) continue;
+    const ofMe = entry.mentions.includes(me) || entry.answers === me;
+    if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
+    const target = unread.get(Number(header.target));
+    if (target === void 0) continue;
+    if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
+    target.ofMe = addsMention(entry, me) || target.ofMe && !removesMention(entry, me);
+    target.ofAll &&= !header.removesMentionOfAll;
+  }
+  const all = [...unread];
+  return {
+    unread: all.filter(([seq]) => !isHidden2(kept, seq)).length,
+    mentions: all.filter(([, { ofMe }]) => ofMe).length,
+    mentionsAll: all.filter(([, { ofAll }]) => ofAll).length
+  };
+}
+function countsOf(known, log, readTo, news, kept) {
+  const { me, entries } = log;
+  const now = countLoaded(log, readTo, Infinity, kept);
+  const isMentionEdit = (entry) => entry.seq > readTo && addsMention(entry, me);
+  if (log.after <= readTo && !entries.some(isMentionEdit)) return { ...now, editMentions: 0 };
+  const { shown: shown2, editMentions = 0 } = known;
+  const changesUnknown = (entry) => {
+    const target = Number(entry.header.target);
+    if (entry.kind !== "recall" && !entry.header.removesMentionOfAll && !removesMention(entry, me)) return false;
+    return target > readTo ? !entries.some(({ seq }) => seq === target) : editMentions > 0;
+  };
+  if (readTo !== known.readTo || news.some((entry) => isMentionEdit(entry) || changesUnknown(entry))) return void 0;
+  const before = countLoaded(log, readTo, shown2.headSeq ?? 0, kept);
+  return {
+    unread: shown2.unread + now.unread - before.unread,
+    mentions: shown2.mentions - editMentions + now.mentions - before.mentions,
+    mentionsAll: (shown2.mentionsAll ?? 0) + now.mentionsAll - before.mentionsAll,
+    editMentions
+  };
+}
+function beginningOf(text) {
+  const bytes2 = new TextEncoder().encode(text);
+  let end2 = LAST_LINE_BYTES;
+  if (bytes2.length <= end2) return text;
+  while (bytes2[end2] >> 6 === 2) end2--;
+  return new TextDecoder().decode(bytes2.subarray(0, end2));
+}
+function changed2(line, entries) {
+  let { text, nick, recalled } = line;
+  for (const entry of entries) {
+    if (Number(entry.header.target) !== line.seq) continue;
+    if (entry.kind === "edit") text = entry.text;
+    if (entry.header.forgets) nick = "";
+    recalled ||= entry.kind === "recall";
+  }
+  return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
+}
+function lineOf(known, log, news, kept, now) {
+  const endOf = ({ header, time: time2 }) => Math.min(Number(header.eraseAtMs) || Infinity, time2 + (log.keepFor || Infinity));
+  const isShown = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.header.inThread;
+  const found = log.entries.findLast((entry) => isShown(entry) && !isHidden2(kept, entry.seq) && endOf(entry) > now);
+  const { last } = known.shown;
+  const { time, expires = 0 } = known;
+  if (last && last.seq > (found?.seq ?? 0) && !isHidden2(kept, last.seq) && (expires || Infinity) > now) {
+    return { last: changed2(last, news), time, expires };
+  }
+  if (found !== void 0) {
+    const { seq, sender, nick, hlc: hlc2, text, erased: erased2 } = found;
+    const line = changed2({ seq, sender, nick, time: hlcMillis(hlc2), text, recalled: erased2 }, log.entries);
+    return { last: line, time: hlcText(hlc2), expires: endOf(found) < Infinity ? endOf(found) : 0 };
+  }
+  const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
+  if (mayBeGone) return void 0;
+  const newest = news.at(-1);
+  return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
+}
+function advanced(known, log, kept, now) {
+  const { headSeq } = known.shown;
+  if (known.readTo === void 0 || headSeq === void 0) return void 0;
+  const shown2 = { ...known.shown, ...pushedOf(log) };
+  const newest = log.entries.at(-1);
+  if (newest === void 0 || newest.seq < headSeq) return { ...known, shown: shown2 };
+  const news = log.entries.filter(({ seq }) => seq > headSeq);
+  const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
+  if (log.after > headSeq || news.some(needsServer)) return void 0;
+  const readTo = Math.max(log.readTo, known.readTo);
+  const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
+  if (counts === void 0 || line === void 0) return void 0;
+  const { unread, editMentions } = counts;
+  const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
+  const mentionsAll = Math.min(counts.mentionsAll, unread);
+  return {
+    shown: { ...shown2, unread, mentions, mentionsAll, last: line.last, headSeq: newest.seq },
+    time: line.time,
+    expires: line.expires,
+    count: newest.count,
+    editMentions,
+    readTo
+  };
+}
+var addsMention, removesMention, pushedOf;
+var init_open_row = __esm({
+  "src/open_row.ts"() {
+    "use strict";
+    init_app_data();
+    init_conversation_types();
+    init_ids();
+    init_limits();
+    init_own_values();
+    init_thread_marks();
+    addsMention = ({ header, mentions }, me) => header.addsMentions && mentions.includes(me);
+    removesMention = ({ header }, me) => header.removedMentions.map(userIdText).includes(me);
+    pushedOf = ({ value, profile, threads, isAdmin }) => ({
+      ...profile?.name && { name: profile.name },
+      ...threads && threadCounts(threads),
+      ...value && {
+        picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+        data: dataFromWire(value.data),
+        applicants: isAdmin ? value.applicants : 0
+      }
+    });
   }
 });
 
@@ -12432,6 +12744,7 @@ var Contacts = class extends Emitter {
 // src/conversations.ts
 init_esm();
 init_app_data();
+init_conversation_types();
 init_emitter();
 init_errors();
 init_client_pb();
@@ -12485,294 +12798,6 @@ var MarkedCounts = class {
     this.#changed();
   }
 };
-
-// src/open_row.ts
-init_app_data();
-init_ids();
-init_limits();
-init_own_values();
-
-// src/thread_marks.ts
-init_esm();
-init_backoff();
-init_errors();
-init_threads_pb();
-init_ids();
-init_limits();
-function threadCounts(followed) {
-  const unread = [...followed].filter((thread) => thread.unread > 0);
-  return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
-}
-var ALL_THREADS = 0;
-var keyOf = (group, root) => `${group} ${root}`;
-function merge(earlier, later) {
-  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
-}
-var parse = (text) => JSON.parse(text);
-var mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
-var ThreadMarks = class {
-  #store;
-  #random;
-  #accepted;
-  #waiting = /* @__PURE__ */ new Map();
-  #callers = /* @__PURE__ */ new Map();
-  /** Positions that this client has marked. Answers of a server can be older. */
-  #read = /* @__PURE__ */ new Map();
-  #session;
-  #sending;
-  #closed;
-  /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
-  constructor(store, random, accepted) {
-    this.#store = store;
-    this.#random = random;
-    this.#accepted = accepted;
-  }
-  /** Takes over the marks of earlier visits. */
-  async restore() {
-    for (const text of await this.#store?.waiting("threadMark") ?? []) {
-      const mark = parse(text);
-      this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
-    }
-  }
-  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
-  add(mark) {
-    if (this.#closed !== void 0) return Promise.reject(this.#closed);
-    const key = keyOf(mark.group, mark.root);
-    const merged = merge(this.#waiting.get(key), mark);
-    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
-    this.#setWaiting(merged);
-    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
-    return new Promise((resolve, reject) => {
-      this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
-      this.#kick();
-    });
-  }
-  /** A thread of the server's answer, after the marks of this client. */
-  apply(group, state) {
-    const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
-    const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf(group, one)) ?? 0);
-    const read2 = Math.max(Number(state.read), ...marked);
-    const isFollowed = this.#waiting.get(keyOf(group, root))?.follow ?? !state.off;
-    const unread = isFollowed && read2 < last ? state.unread : 0;
-    const mention = unread > 0 && named > read2 ? named : void 0;
-    return { root, isFollowed, read: read2, unread, mention, lastReply: last || void 0 };
-  }
-  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
-  asking(group) {
-    const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
-    return () => {
-      for (const [key, read2] of accepted) {
-        if (this.#read.get(key) === read2 && !this.#waiting.has(key)) this.#read.delete(key);
-      }
-    };
-  }
-  /** The threads of a group for which a decision to follow still waits. */
-  newlyFollowed(group) {
-    return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
-  }
-  /** Gives up the marks of a group: in another history, their seqs name other entries. */
-  discard(group) {
-    for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-    for (const [key, mark] of this.#waiting) {
-      if (mark.group !== group) continue;
-      this.#settle(key);
-      void this.#store?.deleteWaiting("threadMark", key);
-    }
-  }
-  attach(session) {
-    this.#session = session;
-    this.#kick();
-  }
-  /** Resolves when the current session has sent what it can. */
-  async flush() {
-    await this.#sending;
-  }
-  /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
-  close(why) {
-    this.#closed = why;
-    for (const settle of [...this.#callers.values()].flat()) settle(why);
-    this.#callers.clear();
-  }
-  #setWaiting(mark) {
-    const key = keyOf(mark.group, mark.root);
-    const read2 = Math.max(mark.read, this.#read.get(key) ?? 0);
-    this.#waiting.set(key, mark);
-    this.#read.delete(key);
-    this.#read.set(key, read2);
-    for (const oldest of this.#read.keys()) {
-      if (this.#read.size <= THREAD_MARKS_MAX) break;
-      this.#read.delete(oldest);
-      this.#settle(oldest);
-    }
-  }
-  #settle(key, error) {
-    const mark = this.#waiting.get(key);
-    if (mark === void 0) return;
-    this.#waiting.delete(key);
-    if (error !== void 0) this.#read.delete(key);
-    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
-    for (const settle of this.#callers.get(key) ?? []) settle(error);
-    this.#callers.delete(key);
-  }
-  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
-  async #followOtherTabs(store, key) {
-    const own = this.#waiting.get(key);
-    if (own === void 0) return;
-    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
-    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
-    if (latest !== void 0) return this.#setWaiting(parse(latest));
-    this.#settle(key);
-    this.#accepted(own.group);
-  }
-  #kick() {
-    if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
-    this.#sending = this.#send(this.#session).finally(() => {
-      this.#sending = void 0;
-      this.#kick();
-    });
-  }
-  async #send(session) {
-    let attempt2 = 0;
-    for (const key of this.#waiting.keys()) {
-      if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
-      const mark = this.#waiting.get(key);
-      if (mark === void 0) continue;
-      const { group, root, read: read2, follow } = mark;
-      try {
-        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read2) };
-        const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
-        await session.request({ case: "markThread", value }, "ok");
-        if (this.#waiting.get(key) === mark) this.#settle(key);
-        this.#accepted(group);
-      } catch (thrown) {
-        const error = asError(thrown);
-        if (!session.alive) return;
-        if (!error.temporary) {
-          if (this.#waiting.get(key) === mark) this.#settle(key, error);
-          continue;
-        }
-        const latest = this.#waiting.get(key);
-        if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, wait));
-      }
-    }
-  }
-};
-
-// src/open_row.ts
-var HIDDEN_CHANGED = -1;
-var addsMention = ({ header, mentions }, me) => header.addsMentions && mentions.includes(me);
-var removesMention = ({ header }, me) => header.removedMentions.map(userIdText).includes(me);
-function countLoaded({ me, entries }, readTo, end2, kept) {
-  const unread = /* @__PURE__ */ new Map();
-  for (const entry of entries) {
-    const { seq, header } = entry;
-    if (seq <= readTo || seq > end2) continue;
-    const ofMe = entry.mentions.includes(me) || entry.answers === me;
-    if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
-    const target = unread.get(Number(header.target));
-    if (target === void 0) continue;
-    if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
-    target.ofMe = addsMention(entry, me) || target.ofMe && !removesMention(entry, me);
-    target.ofAll &&= !header.removesMentionOfAll;
-  }
-  const all = [...unread];
-  return {
-    unread: all.filter(([seq]) => !isHidden2(kept, seq)).length,
-    mentions: all.filter(([, { ofMe }]) => ofMe).length,
-    mentionsAll: all.filter(([, { ofAll }]) => ofAll).length
-  };
-}
-function countsOf(known, log, readTo, news, kept) {
-  const { me, entries } = log;
-  const now = countLoaded(log, readTo, Infinity, kept);
-  const isMentionEdit = (entry) => entry.seq > readTo && addsMention(entry, me);
-  if (log.after <= readTo && !entries.some(isMentionEdit)) return { ...now, editMentions: 0 };
-  const { shown: shown2, editMentions = 0 } = known;
-  const changesUnknown = (entry) => {
-    const target = Number(entry.header.target);
-    if (entry.kind !== "recall" && !entry.header.removesMentionOfAll && !removesMention(entry, me)) return false;
-    return target > readTo ? !entries.some(({ seq }) => seq === target) : editMentions > 0;
-  };
-  if (readTo !== known.readTo || news.some((entry) => isMentionEdit(entry) || changesUnknown(entry))) return void 0;
-  const before = countLoaded(log, readTo, shown2.headSeq ?? 0, kept);
-  return {
-    unread: shown2.unread + now.unread - before.unread,
-    mentions: shown2.mentions - editMentions + now.mentions - before.mentions,
-    mentionsAll: (shown2.mentionsAll ?? 0) + now.mentionsAll - before.mentionsAll,
-    editMentions
-  };
-}
-function beginningOf(text) {
-  const bytes2 = new TextEncoder().encode(text);
-  let end2 = LAST_LINE_BYTES;
-  if (bytes2.length <= end2) return text;
-  while (bytes2[end2] >> 6 === 2) end2--;
-  return new TextDecoder().decode(bytes2.subarray(0, end2));
-}
-function changed2(line, entries) {
-  let { text, nick, recalled } = line;
-  for (const entry of entries) {
-    if (Number(entry.header.target) !== line.seq) continue;
-    if (entry.kind === "edit") text = entry.text;
-    if (entry.header.forgets) nick = "";
-    recalled ||= entry.kind === "recall";
-  }
-  return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
-}
-function lineOf(known, log, news, kept, now) {
-  const endOf = ({ header, time: time2 }) => Math.min(Number(header.eraseAtMs) || Infinity, time2 + (log.keepFor || Infinity));
-  const isShown = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.header.inThread;
-  const found = log.entries.findLast((entry) => isShown(entry) && !isHidden2(kept, entry.seq) && endOf(entry) > now);
-  const { last } = known.shown;
-  const { time, expires = 0 } = known;
-  if (last && last.seq > (found?.seq ?? 0) && !isHidden2(kept, last.seq) && (expires || Infinity) > now) {
-    return { last: changed2(last, news), time, expires };
-  }
-  if (found !== void 0) {
-    const { seq, sender, nick, hlc: hlc2, text, erased: erased2 } = found;
-    const line = changed2({ seq, sender, nick, time: hlcMillis(hlc2), text, recalled: erased2 }, log.entries);
-    return { last: line, time: hlcText(hlc2), expires: endOf(found) < Infinity ? endOf(found) : 0 };
-  }
-  const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
-  if (mayBeGone) return void 0;
-  const newest = news.at(-1);
-  return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
-}
-var pushedOf = ({ value, profile, threads, isAdmin }) => ({
-  ...profile?.name && { name: profile.name },
-  ...threads && threadCounts(threads),
-  ...value && {
-    picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
-    data: dataFromWire(value.data),
-    applicants: isAdmin ? value.applicants : 0
-  }
-});
-function advanced(known, log, kept, now) {
-  const { headSeq } = known.shown;
-  if (known.readTo === void 0 || headSeq === void 0) return void 0;
-  const shown2 = { ...known.shown, ...pushedOf(log) };
-  const newest = log.entries.at(-1);
-  if (newest === void 0 || newest.seq < headSeq) return { ...known, shown: shown2 };
-  const news = log.entries.filter(({ seq }) => seq > headSeq);
-  const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
-  if (log.after > headSeq || news.some(needsServer)) return void 0;
-  const readTo = Math.max(log.readTo, known.readTo);
-  const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
-  if (counts === void 0 || line === void 0) return void 0;
-  const { unread, editMentions } = counts;
-  const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
-  const mentionsAll = Math.min(counts.mentionsAll, unread);
-  return {
-    shown: { ...shown2, unread, mentions, mentionsAll, last: line.last, headSeq: newest.seq },
-    time: line.time,
-    expires: line.expires,
-    count: newest.count,
-    editMentions,
-    readTo
-  };
-}
 
 // src/conversations.ts
 init_opened();
@@ -12834,6 +12859,7 @@ var Settings = class {
 };
 
 // src/conversations.ts
+init_thread_marks();
 var CURSOR_LAG_MS = 3e3;
 var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
 function knownOf2(summary) {
@@ -12930,6 +12956,7 @@ var Conversations = class extends Emitter {
   #stale = /* @__PURE__ */ new Set();
   /** The open groups whose rows to compute, and whether the user has deleted other messages there. */
   #news = /* @__PURE__ */ new Map();
+  #advanced;
   #restored;
   #allStale = true;
   #running = false;
@@ -12989,7 +13016,7 @@ var Conversations = class extends Emitter {
   #compute(group) {
     const known = this.#groups.get(group);
     const log = known && this.#logOf(group);
-    const now = log && advanced(known, log, this.#own.get(group), this.#own.now());
+    const now = log && this.#advanced?.(known, log, this.#own.get(group), this.#own.now());
     if (now !== void 0) this.#groups.set(group, now);
     return now !== void 0;
   }
@@ -13013,18 +13040,18 @@ var Conversations = class extends Emitter {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
     const hadUnread = this.#groups.get(group)?.shown.unread;
-    const isCounted = this.#compute(group) && this.#groups.get(group)?.readTo === cursor.seq;
+    this.#compute(group);
     if (this.#loaded && hadUnread) this.#keep();
     if (this.#groups.has(group)) this.#show();
     const left = this.#list.find((one) => one.group === group);
-    if (!isCounted && (left?.mentions || left?.mentionsAll)) this.#recount(group);
+    if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
-  /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
+  /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */
   #recount(group) {
     clearTimeout(this.#recounts.get(group));
     const timer = setTimeout(() => {
       this.#recounts.delete(group);
-      this.touch(group);
+      this.advance(group);
     }, CURSOR_LAG_MS);
     timer.unref?.();
     this.#recounts.set(group, timer);
@@ -13093,6 +13120,9 @@ var Conversations = class extends Emitter {
         if (session === void 0 || !this.#allStale && this.#stale.size + this.#news.size === 0) return;
         let pause4 = LIST_PAUSE_MS;
         try {
+          if (this.#advanced === void 0 && [...this.#news.keys()].some(this.#logOf)) {
+            this.#advanced = await Promise.resolve().then(() => (init_open_row(), open_row_exports)).then(({ advanced: advanced2 }) => advanced2, () => void 0);
+          }
           if (!this.#allStale) this.#takeNews();
           if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           this.#keep();
@@ -14240,7 +14270,7 @@ var Roster = class {
     const had = this.members.has(user);
     this.#authority.set(user, place);
     if (member === void 0) this.members.delete(user);
-    else if (had || this.members.size < MEMBERS_MAX) this.members.set(user, member);
+    else if (had || this.members.size < MEMBERS_MAX + (member.role >= 3 /* ADMIN */ ? ADMINS_MAX : 0)) this.members.set(user, member);
     if (this.#authority.size > MEMBERS_MAX * 2) {
       const oldest = this.#authority.keys().next().value;
       if (oldest !== void 0) this.#authority.delete(oldest);
@@ -15711,6 +15741,7 @@ init_errors();
 init_threads_pb();
 init_ids();
 init_limits();
+init_thread_marks();
 var Threads = class extends Emitter {
   #group;
   #marks;
@@ -17485,6 +17516,9 @@ var TabSocket = class {
     this.ended("closed");
   }
 };
+
+// src/client.ts
+init_thread_marks();
 
 // src/token.ts
 init_errors();

@@ -1,14 +1,14 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
 import { create } from "@bufbuild/protobuf";
 import { dataFromWire } from "./app_data.ts";
-import type { Conversation, Known, LastLine, Unsent } from "./conversation_types.ts";
+import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
 import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
-import { HIDDEN_CHANGED, advanced, type OpenLog } from "./open_row.ts";
+import type { OpenLog, advanced } from "./open_row.ts";
 import { openings } from "./opened.ts";
 import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
@@ -94,6 +94,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #stale = new Set<string>();
   /** The open groups whose rows to compute, and whether the user has deleted other messages there. */
   readonly #news = new Map<string, boolean>();
+  #advanced: typeof advanced | undefined;
   readonly #restored: Promise<void>;
   #allStale = true;
   #running = false;
@@ -162,7 +163,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #compute(group: string): boolean {
     const known = this.#groups.get(group);
     const log = known && this.#logOf(group);
-    const now = log && advanced(known, log, this.#own.get(group), this.#own.now());
+    const now = log && this.#advanced?.(known, log, this.#own.get(group), this.#own.now());
     if (now !== undefined) this.#groups.set(group, now);
     return now !== undefined;
   }
@@ -189,19 +190,19 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
     const hadUnread = this.#groups.get(group)?.shown.unread;
-    const isCounted = this.#compute(group) && this.#groups.get(group)?.readTo === cursor.seq;
+    this.#compute(group);
     if (this.#loaded && hadUnread) this.#keep();
     if (this.#groups.has(group)) this.#show();
     const left = this.#list.find((one) => one.group === group);
-    if (!isCounted && (left?.mentions || left?.mentionsAll)) this.#recount(group);
+    if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
 
-  /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
+  /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */
   #recount(group: string): void {
     clearTimeout(this.#recounts.get(group));
     const timer = setTimeout(() => {
       this.#recounts.delete(group);
-      this.touch(group);
+      this.advance(group);
     }, CURSOR_LAG_MS);
     (timer as { unref?: () => void }).unref?.();
     this.#recounts.set(group, timer);
@@ -280,6 +281,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
         if (session === undefined || (!this.#allStale && this.#stale.size + this.#news.size === 0)) return;
         let pause = LIST_PAUSE_MS;
         try {
+          if (this.#advanced === undefined && [...this.#news.keys()].some(this.#logOf)) {
+            // If the module cannot be loaded now, the client asks.
+            this.#advanced = await import("./open_row.ts").then(({ advanced }) => advanced, () => undefined);
+          }
           // Only now: the answer before may have made the row computable.
           if (!this.#allStale) this.#takeNews();
           if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));

@@ -1,9 +1,10 @@
 /**
  * Computes the row of an open group in the list of conversations, so that its viewers need not ask after each message.
  * The result is that of a server, in `groups.rs` and `last_messages.rs` of the edge. This module does no I/O.
+ * It is loaded with the first such group.
  */
 import { dataFromWire } from "./app_data.ts";
-import type { Known, LastLine } from "./conversation_types.ts";
+import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.ts";
 import type { Entry } from "./entry.ts";
 import type { GroupProfile } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupValue } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -27,9 +28,6 @@ export interface OpenLog {
   readonly profile?: GroupProfile;
   readonly threads: Iterable<FollowedThread> | undefined;
 }
-
-/** As `Known.readTo`: the user has deleted other messages since the counts were made. */
-export const HIDDEN_CHANGED = -1;
 
 /** Mentions in the messages that are unread and not recalled, by seq. */
 type Unread = Map<number, { ofMe: boolean; ofAll: boolean }>;

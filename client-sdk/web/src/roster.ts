@@ -1,8 +1,8 @@
 /** Members and read cursors of one group, merged from entries and from the server's rows. */
 import type { Entry } from "./entry.ts";
-import { MemberStatus, type CursorValue, type GroupValue, type MemberAuthority, type MemberValue, type Row } from "./gen/folkmoot/v1/entry_pb.ts";
+import { MemberStatus, Role, type CursorValue, type GroupValue, type MemberAuthority, type MemberValue, type Row } from "./gen/folkmoot/v1/entry_pb.ts";
 import { userIdText } from "./ids.ts";
-import { MEMBERS_MAX } from "./limits.ts";
+import { ADMINS_MAX, MEMBERS_MAX } from "./limits.ts";
 
 /** How far a user has read. */
 export interface Cursor {
@@ -176,7 +176,8 @@ export class Roster {
     const had = this.members.has(user);
     this.#authority.set(user, place);
     if (member === undefined) this.members.delete(user);
-    else if (had || this.members.size < MEMBERS_MAX) this.members.set(user, member);
+    // A wave of joins leaves room for the admins.
+    else if (had || this.members.size < MEMBERS_MAX + (member.role >= Role.ADMIN ? ADMINS_MAX : 0)) this.members.set(user, member);
     if (this.#authority.size > MEMBERS_MAX * 2) {
       // Limit the memory. A late row for a forgotten user still has its seq.
       const oldest = this.#authority.keys().next().value;

@@ -78,3 +78,5 @@ export interface Known {
     /** The read position from which the counts begin. Undefined: the row is from the store, or the home was unreachable. */
     readonly readTo?: number | undefined;
 }
+/** As `Known.readTo`: the user has deleted other messages since the counts were made. */
+export declare const HIDDEN_CHANGED = -1;

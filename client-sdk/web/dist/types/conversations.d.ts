@@ -1,6 +1,6 @@
-import type { Conversation, LastLine } from "./conversation_types.js";
+import { type Conversation, type LastLine } from "./conversation_types.js";
 import { Emitter } from "./emitter.js";
-import { type OpenLog } from "./open_row.js";
+import type { OpenLog } from "./open_row.js";
 import type { Own } from "./own.js";
 import type { Session } from "./session.js";
 import type { Store } from "./store/store.js";

@@ -1,4 +1,4 @@
-import type { Known } from "./conversation_types.js";
+import { type Known } from "./conversation_types.js";
 import type { Entry } from "./entry.js";
 import type { GroupProfile } from "./gen/folkmoot/v1/client_pb.js";
 import type { GroupValue } from "./gen/folkmoot/v1/entry_pb.js";
@@ -19,7 +19,5 @@ export interface OpenLog {
     readonly profile?: GroupProfile;
     readonly threads: Iterable<FollowedThread> | undefined;
 }
-/** As `Known.readTo`: the user has deleted other messages since the counts were made. */
-export declare const HIDDEN_CHANGED = -1;
 /** Brings a row up to the end of the timeline. Undefined: only a server can tell. */
 export declare function advanced(known: Known, log: OpenLog, kept: Kept, now: number): Known | undefined;
