@@ -39,8 +39,33 @@ function plain(base64) {
     if (field.label === wkt.FieldDescriptorProto_Label.OPTIONAL)
       clearField(field, wkt.FieldDescriptorProtoSchema.field.label);
   }
+  const parts = file.messageType.flatMap((message) => [message, ...message.nestedType, ...message.field]);
+  const withOptions = parts.find(({ options }) => options !== undefined);
+  if (withOptions !== undefined) throw new Error(`${withOptions.name} is a map or has options: change SCHEMA_PARTS`);
   for (const { value } of file.enumType) value.splice(1);
   return Buffer.from(toBinary(wkt.FileDescriptorProtoSchema, file)).toString("latin1");
+}
+
+/** What our schema consists of. The library could also read options, services and comments. */
+const SCHEMA_PARTS = /^(File|Field|Oneof|Enum|EnumValue|)DescriptorProto$/;
+
+/**
+ * Returns the library's schema of schemas with only `SCHEMA_PARTS`, and with enums that a bundler can drop. The
+ * other messages stay as empty ones, because the library finds each by its place.
+ * @param {string} source
+ */
+function withOnlySchemaParts(source) {
+  return source
+    .replace(
+      /^export var (\w+);\n\(function .*\n([\s\S]*?)^\}\).*/gm,
+      "export var $1 = /*@__PURE__*/ (($1) => {$2 return $1;})({});",
+    )
+    .replace(/(?<= boot\()\{.*\}(?=\);$)/m, (text) => {
+      /** @type {{ messageType: { name: string }[] }} */
+      const file = JSON.parse(text);
+      const messageType = file.messageType.map((type) => (SCHEMA_PARTS.test(type.name) ? type : { name: type.name }));
+      return JSON.stringify({ ...file, messageType });
+    });
 }
 
 /**
@@ -50,6 +75,9 @@ function plain(base64) {
 export const plainDescriptors = {
   name: "plain descriptors",
   setup(build) {
+    build.onLoad({ filter: /protobuf\/descriptor_pb\.js$/, namespace: "file" }, async ({ path }) => ({
+      contents: withOnlySchemaParts(await readFile(path, "utf8")),
+    }));
     build.onLoad({ filter: /_pb\.ts$/, namespace: "file" }, async ({ path }) => {
       // Nothing uses these, so esbuild drops them.
       if (NODE_FILES.includes(basename(path, "_pb.ts"))) return undefined;

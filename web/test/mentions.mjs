@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, possibleNames, removedByEdit } = await appModule("composer/mentions.ts");
+const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
+const { possibleNames } = await appModule("composer/typed_names.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });

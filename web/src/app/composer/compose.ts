@@ -1,13 +1,13 @@
 /** Makes a message of what the user has typed: the same way for sending, editing and scheduling. */
 import type { Chat } from "../chat.ts";
 import { knownMembers, needsSearch } from "../group/members.ts";
+import { isLarge } from "../group/size.ts";
 import { withBoldStars } from "../markup.ts";
 import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
 import { mentionedIn, mentionsEverybody, type Picked, signsIn } from "./mentions.ts";
 import { ifSoon } from "./soon.ts";
-import { findTypedNames } from "./typed_names.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
 const TEXT_MOST = 60_000;
@@ -26,6 +26,13 @@ export interface Typed {
 }
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
+
+/** Lets the page know the members whom a text names and the user has not chosen. Undefined if there is nothing to wait for. */
+export function findUnchosen(group: Group, text: string, picked: readonly Picked[]): Promise<void> | undefined {
+  const signs = signsIn(text).filter((sign) => !picked.some(({ at }) => at === sign));
+  if (signs.length === 0 || !isLarge(group) || !needsSearch(group)) return undefined;
+  return ifSoon(import("./typed_names.ts").then(({ findTypedNames }) => findTypedNames(group, text, signs)));
+}
 
 /** Whom a text mentions, among the members whom the page knows now. */
 function mentionsIn(
@@ -67,13 +74,11 @@ export function composeNow(
     ...mentionsIn(chat, group, typed),
   };
   const isTextFinal = isCommand || (bold !== undefined && emojiCodesIn(text).length === 0);
-  const unchosen = needsSearch(group)
-    ? signsIn(typed.text).filter((sign) => !picked.some(({ at }) => at === sign))
-    : [];
-  if (isTextFinal && unchosen.length === 0) return { post };
+  const search = findUnchosen(group, typed.text, picked);
+  if (isTextFinal && search === undefined) return { post };
   const finish = async (): Promise<string> =>
     isTextFinal ? text : (await import("./finish_text.ts")).finishText(chat, group, written, before ?? "");
-  const waits = Promise.all([ifSoon(finish(), EMOJI_WAIT_MS), ifSoon(findTypedNames(group, typed.text, unchosen))]);
+  const waits = Promise.all([ifSoon(finish(), EMOJI_WAIT_MS), search]);
   return { post, final: waits.then(([finished = text]) => ({ text: finished, ...mentionsIn(chat, group, typed) })) };
 }
 

@@ -3,7 +3,6 @@ import { Suspense, useEffect, useImperativeHandle, useRef, useState, type Keyboa
 import { useChat } from "../chat.ts";
 import { useMayMentionAll, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
-import { needsSearch } from "../group/members.ts";
 import { isDirect, useMute } from "../group/muted.ts";
 import { isLarge } from "../group/size.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
@@ -13,7 +12,6 @@ import { consume, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { ChosenFiles } from "../media/progress.tsx";
-import { Recorder } from "../media/recorder.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -26,23 +24,22 @@ import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
-import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
+import { compose, composeNow, findUnchosen, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
-import { removedByEdit, signsIn } from "./mentions.ts";
+import { removedByEdit } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
-import { ifSoon } from "./soon.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
-import { findTypedNames } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
+const Recorder = lazyPart(() => import("../media/recorder.tsx"), "Recorder");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
 const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 
@@ -233,8 +230,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
     // Only a known name shows that the edit removes its mention.
-    const earlier = needsSearch(group) && mentioned.length > 0 && ifSoon(findTypedNames(group, before, signsIn(before)));
-    const [post] = await Promise.all([composed(), earlier]);
+    const [post] = await Promise.all([composed(), findUnchosen(group, before, [])]);
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
     if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });
@@ -337,7 +333,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
-      {isRecording && <Recorder onDone={sendVoice} onCancel={endRecording} />}
+      {isRecording && <Suspense><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
         {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={addLabel(allowed)} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input

@@ -1,7 +1,7 @@
 /** The mentions in a text: the one that the user is writing, and whom the finished ones mean. */
 import { isInsideWord } from "../matching.ts";
 
-const NAME_MOST = 64;
+export const NAME_MOST = 64;
 
 /** A user with one of their names. */
 export interface Named {
@@ -24,12 +24,6 @@ export function mentionAt(text: string, caret: number): { start: number; prefix:
   if (start === undefined) return undefined;
   const prefix = text.slice(start + 1, caret);
   return prefix.length > NAME_MOST || /^\s|[\n@＠]|\s\s/.test(prefix) ? undefined : { start, prefix };
-}
-
-/** The names that can follow the @ at this position, the shortest first. */
-export function possibleNames(text: string, sign: number): string[] {
-  const signs = [...(/^(?!\s)[^\n@＠]*/.exec(text.slice(sign + 1))?.[0] ?? "")];
-  return signs.slice(0, NAME_MOST).flatMap((last, at) => (/\s/.test(last) || isInsideWord(last, signs[at + 1]) ? [] : [signs.slice(0, at + 1).join("")]));
 }
 
 /** The first word after each @: what a text shows of mentioned people whose names are unknown. */

@@ -1,11 +1,22 @@
 /** Looks for the members of a large group whose names the user has typed or pasted, without choosing them. */
 import { findMembers } from "../group/members.ts";
+import { isInsideWord } from "../matching.ts";
 import type { Group } from "../sdk.ts";
-import { possibleNames } from "./mentions.ts";
+import { NAME_MOST } from "./mentions.ts";
 
 /** The mentions of a message that are looked for, and the requests for each. */
 const SIGNS_MOST = 16;
 const REQUESTS_MOST = 6;
+
+/** The names that can follow the @ at this position, the shortest first. */
+export function possibleNames(text: string, sign: number): string[] {
+  const signs = [...(/^(?!\s)[^\n@＠]*/.exec(text.slice(sign + 1))?.[0] ?? "")];
+  return signs
+    .slice(0, NAME_MOST)
+    .flatMap((last, at) =>
+      /\s/.test(last) || isInsideWord(last, signs[at + 1]) ? [] : [signs.slice(0, at + 1).join("")],
+    );
+}
 
 /** A longer name is asked for only if too many nicks begin with the shorter one. */
 async function findName(group: Group, text: string, sign: number): Promise<void> {

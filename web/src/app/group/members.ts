@@ -1,6 +1,5 @@
 /** Finds the members of a group. Of a large one, `group.members` has only a few: the others are asked for on demand. */
 import { useEffect, useState } from "react";
-import { useLoaded } from "../hooks.ts";
 import { type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
 
 /** The newest entries, among which the writers are looked for. */
@@ -76,14 +75,4 @@ export function useCandidates(group: Group, prefix: string | undefined, limit: n
     return () => clearTimeout(timer);
   }, [group, prefix, limit, asks]);
   return prefix === undefined ? [] : [...knownMembers(group).values()];
-}
-
-/** The current row of a member. Servers find members only by their nicks: `name` is the guess if the page knows none. */
-export function useMember(group: Group, user: string, name: string): Member | undefined {
-  const asks = needsSearch(group) && user !== "" && user !== group.me;
-  const { value } = useLoaded(async () => {
-    const prefix = asks ? knownMembers(group).get(user)?.nick || name : "";
-    return prefix === "" ? [] : (await findMembers(group, { prefix })).members;
-  }, `${group.id} ${user} ${asks}`);
-  return value?.find((one) => one.user === user) ?? group.members.get(user);
 }

@@ -3,6 +3,7 @@ import { Suspense, useMemo, useState, type ReactElement } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
+import { optionalPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
 import { bytes, length, reason, t } from "../preferences.ts";
 import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } from "../sdk.ts";
@@ -10,7 +11,8 @@ import { StickerPicture } from "../stickers/emoji.tsx";
 import { useActions } from "../timeline/actions.ts";
 import { download } from "./files.ts";
 import { beginningKey, isPicture, placeholder, showsBeginning, sizeInTimeline } from "./pictures.ts";
-import { Voice } from "./voice.tsx";
+
+const Voice = optionalPart(() => import("./voice.tsx"), "Voice");
 
 /** Larger animations play only when the user opens them. */
 const ANIMATION_PLAYS_BYTES = 4_000_000;
@@ -63,7 +65,7 @@ export function Attachments({ group, files, message, asSticker = false }: { grou
       )}
       {files.map((file) => {
         if (isPicture(file)) return null;
-        if (file.waveform !== undefined) return <Voice key={file.object} group={group} file={file} />;
+        if (file.waveform !== undefined) return <Suspense key={file.object} fallback={<div className="file voice" />}><Voice group={group} file={file} /></Suspense>;
         const isVideo = file.type.startsWith("video/") && file.width !== undefined;
         return isVideo || file.type.startsWith("audio/")
           ? <Player key={file.object} group={group} file={file} isVideo={isVideo} />

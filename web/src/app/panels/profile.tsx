@@ -5,11 +5,11 @@ import { SafetyDialog } from "../encryption/safety.tsx";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/direct.ts";
-import { mayBeMember, useMember } from "../group/members.ts";
+import { findMembers, knownMembers, mayBeMember, needsSearch } from "../group/members.ts";
 import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { isLarge } from "../group/size.ts";
-import { useEvents } from "../hooks.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -19,11 +19,21 @@ import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { useOnline, useWatched } from "../presence.ts";
 import { useRights } from "../rights.ts";
-import { isEncrypted, Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group, type Member } from "../sdk.ts";
 import { roleName } from "./members.tsx";
 
 // Loaded when somebody opens it, so that the app starts sooner.
 const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
+
+/** The current row of a member. Servers find members only by their nicks: `name` is the guess if the page knows none. */
+function useMember(group: Group, user: string, name: string): Member | undefined {
+  const asks = needsSearch(group) && user !== "" && user !== group.me;
+  const { value } = useLoaded(async () => {
+    const prefix = asks ? knownMembers(group).get(user)?.nick || name : "";
+    return prefix === "" ? [] : (await findMembers(group, { prefix })).members;
+  }, `${group.id} ${user} ${asks}`);
+  return value?.find((one) => one.user === user) ?? group.members.get(user);
+}
 
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();
