@@ -20,11 +20,13 @@ use crate::crowd::{AT_ONCE, Session, make_group};
 use crate::peer::{self, Cluster};
 
 /// The node calls nothing outside this machine. No device registers for push notifications.
-const FLAGS: [&str; 4] = [
+const FLAGS: [&str; 5] = [
     "--link-previews=off",
     "--acme=off",
     "--calls=off",
     "--local-http=off",
+    // No other node could take the viewers. The default would add a second for each 1,000 of them.
+    "--leave-seconds=0",
 ];
 /// The user of the first publisher.
 const FOUNDER: &str = "publisher-0";
