@@ -228,14 +228,15 @@ impl Viewer {
     }
 
     fn refused(&mut self, ask: Option<Ask>, error: &Error, now: Instant) -> anyhow::Result<()> {
-        // An error without a request is about the session, like that of a `Hello`.
+        // An error without a request is about the session, and a new one may succeed.
+        let may_retry = error.temporary || ask.is_none();
         let ask = ask.unwrap_or(Ask::Hello);
         let retry_after = Duration::from_millis(error.retry_after_ms);
         let pause = self.failed(format!("{ask:?} {}", error.name));
         match ask {
             // The node closes the connection.
-            Ask::Hello => self.session.retry_after = retry_after,
-            _ if error.temporary => self.plan(ask, now + retry_after.max(pause)),
+            Ask::Hello if may_retry => self.session.retry_after = retry_after,
+            _ if may_retry => self.plan(ask, now + retry_after.max(pause)),
             // Nodes refuse it in large groups.
             Ask::GetCursors => {}
             _ => bail!("{ask:?} was refused: {} ({})", error.name, error.message),

@@ -134,9 +134,14 @@ impl Viewer {
     }
 
     fn resume(&self) -> Resume {
+        // As in the TypeScript SDK: for the timeline, and for the entries that it may have missed.
+        let responses = match self.timeline.last {
+            0 => 2 * FIRST_PAGE,
+            _ => FIRST_PAGE + self.timeline.numbers.len() as u32 + PAGE,
+        };
         let opening = GetOpening {
             profile_version: self.profile_version.clone(),
-            responses: FIRST_PAGE,
+            responses: responses.min(limits::RESPONSES as u32),
             inbox: true,
         };
         Resume {
