@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::person_of;
-use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY};
+use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY, SHOWN_FOR};
 use folkmoot_wire::proto::{People, Person, PersonValue, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId};
@@ -125,7 +125,7 @@ impl Faces {
     /// Whether clients may still have a face from [`Faces::show`].
     pub(crate) fn was_shown(&self, user: UserId) -> bool {
         let shown = self.slots.lock().get(&user).and_then(|slot| slot.shown);
-        shown.is_some_and(|at| at.elapsed() < KEPT)
+        shown.is_some_and(|at| at.elapsed() < SHOWN_FOR)
     }
 
     /// Reads the face unless it is fresh.

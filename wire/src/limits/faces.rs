@@ -1,5 +1,5 @@
 //! Limits of faces: the names and pictures that nodes push. A client asks for a face that does not
-//! arrive, and again after five minutes.
+//! arrive, and again when it is old.
 
 use std::time::Duration;
 
@@ -9,6 +9,8 @@ pub const CACHED: usize = 50_000;
 pub const KEPT: Duration = Duration::from_secs(300);
 /// The same for a failed read, and for a user without a name, who may be about to get one.
 pub const KEPT_BRIEFLY: Duration = Duration::from_secs(2);
+/// How long a large group learns of the changed face of a sender. Then clients have to ask.
+pub const SHOWN_FOR: Duration = Duration::from_secs(3_600);
 /// Maximum size of the faces in one push, in bytes. Further faces are left out.
 pub const FRAME_BYTES: usize = 128 * 1024;
 

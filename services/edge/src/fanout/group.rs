@@ -408,7 +408,7 @@ impl GroupState {
                 subscriber.push_notes(&group, &gathered, &mut shared);
             }
             if let Some(frame) = &new_keys {
-                subscriber.push_keys(group, &gathered.head, frame.clone());
+                subscriber.push_or_gap(group, &gathered.head, frame.clone());
             }
             effects.check |= subscriber.is_suspended();
         }

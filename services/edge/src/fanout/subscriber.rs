@@ -404,8 +404,8 @@ impl Subscriber {
         }
     }
 
-    /// Queues the news of changed keys. A session without room gets a gap.
-    pub(super) fn push_keys(&mut self, group: GroupId, head: &Head, frame: Bytes) {
+    /// Queues news that the client must not miss. A session without room gets a gap.
+    pub(super) fn push_or_gap(&mut self, group: GroupId, head: &Head, frame: Bytes) {
         if let State::Live { next } = &mut self.state
             && self.recipient.outbound.push(group, head, frame) == Pushed::Collapsed
         {
@@ -413,8 +413,7 @@ impl Subscriber {
         }
     }
 
-    /// Queues the changed profile for this session. A session without room gets it when the client
-    /// asks again.
+    /// Queues the changed profile for this session.
     pub(super) fn push_profile(
         &mut self,
         group: &GroupId,
@@ -424,14 +423,12 @@ impl Subscriber {
         let frame = shared
             .profile
             .get_or_insert_with(|| profile_changed(group, gathered));
-        if let Some(frame) = frame
-            && self.is_live()
-        {
-            self.recipient.outbound.push_optional(group, frame.clone());
+        if let Some(frame) = frame {
+            self.push_or_gap(*group, &gathered.head, frame.clone());
         }
     }
 
-    /// The same for changed notes.
+    /// Queues the changed notes. A session without room gets them when the client asks again.
     pub(super) fn push_notes(&mut self, group: &GroupId, gathered: &Gathered, shared: &mut Shared) {
         let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
