@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
-const { possibleNames } = await appModule("composer/typed_names.ts");
+const { afterEdit, firstWords, hasUnknownName, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
+const { findTypedNames, possibleNames } = await appModule("composer/typed_names.ts");
+const { findMembers, knownMembers, mayBeMember } = await appModule("group/members.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
@@ -20,6 +21,23 @@ test("a typed name means the members who have all of it", () => {
   for (const [text, users] of [
     ["@ann!", ["ann"]], ["@Ann Lee hi", ["lee"]], ["@annabel @ann_b bob@ann.org", []], ["你好＠李明在吗@ann在吗", ["li", "ann"]], ["@Daniel", ["d1", "d2"]],
   ]) assert.deepEqual(mentionedIn(text, members, []), users, text);
+});
+
+test("a search that fails says so, and only an unknown name needs it", async () => {
+  const offline = { head: { seq: 1 }, findMembers: () => Promise.reject(new Error("offline")) };
+  assert.equal(await findTypedNames(offline, "@Yann", [0]), false);
+  assert.ok(hasUnknownName("@Ann and @Yann Silent", members));
+  assert.ok(!hasUnknownName("@Ann Lee @all me@mail.org @ noon", members));
+});
+
+test("of a search and an entry about leaving, the later one counts", async () => {
+  const group = { head: { seq: 4 }, entries: [], members: new Map(), findMembers: async () => ({ members }) };
+  const isMember = () => [knownMembers(group).has("ann"), mayBeMember(group, "ann")];
+  await findMembers(group, {});
+  Object.assign(group, { head: { seq: 5 }, entries: [{ seq: 5, kind: "leave", sender: "ann" }] });
+  assert.deepEqual(isMember(), [false, false]);
+  await findMembers(group, {});
+  assert.deepEqual(isMember(), [true, true]);
 });
 
 test("the name of an unknown member can end behind each word, and each Chinese character", () => {

@@ -58,7 +58,7 @@ test("only the faces that do not come are asked for, together", async (t) => {
   assert.deepEqual([names.get(me), names.get(ann), names.get(bob)], ["Me", "Ann", "Asked"]);
 });
 
-test("neither time nor a new connection asks for a pushed face, but its details need a request", async (t) => {
+test("neither ten minutes nor a new connection asks for a pushed face, but its details need a request", async (t) => {
   const { names, asked, push, show, reconnect } = connected(t);
   push(ann, { name: "Ann" });
   t.mock.timers.tick(600_000);
@@ -70,6 +70,25 @@ test("neither time nor a new connection asks for a pushed face, but its details 
   names.extras(ann);
   await show([], 200);
   assert.deepEqual(asked, [[ann]]);
+});
+
+test("faces that the server may no longer push are read again, together", async (t) => {
+  const { asked, push, show } = connected(t);
+  push(ann, { name: "Ann" });
+  push(bob, { name: "Bob" });
+  t.mock.timers.tick(3_300_000);
+  await show([me, ann, bob], 1_000);
+  assert.deepEqual(asked, [[ann, bob]]);
+});
+
+test("a new connection reads the names of a small group again, once", async (t) => {
+  const { names, asked, show, reconnect } = connected(t);
+  for (const connects of [false, false, true, false]) {
+    if (connects) reconnect();
+    for (const user of [me, ann, bob]) names.get(user);
+    await show([], 200);
+  }
+  assert.deepEqual(asked.map(String), [`${ann},${bob}`, `${ann},${bob}`]);
 });
 
 test("pushed faces are stored together, but an erasure at once", (t) => {

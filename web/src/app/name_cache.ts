@@ -11,6 +11,11 @@ const GATHER_MS = 50;
 const LATE_MS = 2_000;
 /** What no server reports is read again after this time, if it is on screen. */
 const FRESH_MS = 300_000;
+/**
+ * A server pushes the changes of a face for an hour. So faces count in the period in which they came and in the next one,
+ * and are then read together. Each page has its own period, so that the viewers of a group do not ask at once.
+ */
+const PERIOD_MS = 1_200_000 + Math.random() * 300_000;
 /** Pushes are lost while there is no connection. A new one reads the faces again that are older than this. */
 const TRUSTED_MS = 3_600_000;
 /** Pushed faces can come with each message. The browser stores them once in this time. */
@@ -48,6 +53,7 @@ export class NameCache {
   /** Changes with the names. */
   version = 0;
   #me: string | undefined;
+  #connectedAt = 0;
 
   /** Without a `key`, the browser keeps nothing. */
   constructor(client: Folkmoot, key: string | undefined) {
@@ -76,10 +82,13 @@ export class NameCache {
 
   /**
    * The name of a user, or the one that only this user sees. If it is not known yet, the names change later. With
-   * `isInLargeGroup`, it is not read again: the server pushes a new one.
+   * `isInLargeGroup`, it is read again only rarely, and not for a new connection: the server pushes a new one.
    */
   get(user: string, isInLargeGroup = false): string | undefined {
-    this.wantFace(user, user === this.#me || (isInLargeGroup && this.#client.people.hasFaces) ? Infinity : FRESH_MS);
+    const now = Date.now();
+    const isPushed = isInLargeGroup && this.#client.people.hasFaces;
+    const withinMs = isPushed ? PERIOD_MS + (now % PERIOD_MS) : Math.min(FRESH_MS, now - this.#connectedAt);
+    this.wantFace(user, user === this.#me ? Infinity : withinMs);
     return this.shown(user);
   }
 
@@ -194,6 +203,7 @@ export class NameCache {
 
   #connected({ user }: Welcome): void {
     if (user.length > 0) this.#me = userIdText(user);
+    this.#connectedAt = Date.now();
     this.#asked.clear();
     for (const [one, time] of this.#faces) if (Date.now() - time > TRUSTED_MS) this.#faces.delete(one);
     const { own } = this.#client.people;

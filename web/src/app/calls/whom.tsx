@@ -32,8 +32,8 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
   const w = words();
   const me = useMe();
   const names = useNames();
-  const namesOf = useAllNames(group);
   const [wanted, setWanted] = useState("");
+  const namesOf = useAllNames(group, wanted);
   const people = useCandidates(group, wanted.trim(), RUNG_MAX)
     .filter((member) => member.user !== me && namesOf(member).some((name) => contains(name, wanted)))
     .map(({ user, nick }) => ({ user, name: names.known(user) || nick, isFriend: false, group: undefined }))

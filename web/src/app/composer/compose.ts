@@ -3,10 +3,11 @@ import type { Chat } from "../chat.ts";
 import { knownMembers, needsSearch } from "../group/members.ts";
 import { isLarge } from "../group/size.ts";
 import { withBoldStars } from "../markup.ts";
+import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
-import { mentionedIn, mentionsEverybody, type Picked, signsIn } from "./mentions.ts";
+import { hasUnknownName, mentionedIn, mentionsEverybody, type Named, type Picked, signsIn } from "./mentions.ts";
 import { ifSoon } from "./soon.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
@@ -27,12 +28,25 @@ export interface Typed {
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
 
-/** Lets the page know the members whom a text names and the user has not chosen. Undefined if there is nothing to wait for. */
-export function findUnchosen(group: Group, text: string, picked: readonly Picked[]): Promise<void> | undefined {
+/**
+ * Lets the page know the members whom a text names and the user has not chosen, and resolves with true if the server has
+ * answered in time. Undefined if there is nothing to wait for.
+ */
+export function findUnchosen(
+  group: Group,
+  text: string,
+  picked: readonly Picked[],
+): Promise<boolean | undefined> | undefined {
   const signs = signsIn(text).filter((sign) => !picked.some(({ at }) => at === sign));
   if (signs.length === 0 || !isLarge(group) || !needsSearch(group)) return undefined;
   return ifSoon(import("./typed_names.ts").then(({ findTypedNames }) => findTypedNames(group, text, signs)));
 }
+
+const namesIn = (chat: Chat, group: Group): Named[] =>
+  [...knownMembers(group).values()].flatMap(({ user, nick }) => [
+    { user, nick },
+    { user, nick: chat.names.known(user) ?? "" },
+  ]);
 
 /** Whom a text mentions, among the members whom the page knows now. */
 function mentionsIn(
@@ -40,10 +54,7 @@ function mentionsIn(
   group: Group,
   { text, picked, mayMentionAll }: Typed,
 ): Pick<Composed, "mentions" | "mentionsAll"> {
-  const members = [...knownMembers(group).values()].flatMap(({ user, nick }) => [
-    { user, nick },
-    { user, nick: chat.names.known(user) ?? "" },
-  ]);
+  const members = namesIn(chat, group);
   return {
     mentions: mentionedIn(text, members, picked).slice(0, MENTIONS_MOST),
     mentionsAll: mayMentionAll && mentionsEverybody(text, members, picked),
@@ -74,7 +85,9 @@ export function composeNow(
     ...mentionsIn(chat, group, typed),
   };
   const isTextFinal = isCommand || (bold !== undefined && emojiCodesIn(text).length === 0);
-  const search = findUnchosen(group, typed.text, picked);
+  const search = findUnchosen(group, typed.text, picked)?.then((isAnswered) => {
+    if (!isAnswered && hasUnknownName(typed.text, [...namesIn(chat, group), ...picked])) tell(t.nameNotLookedUp);
+  });
   if (isTextFinal && search === undefined) return { post };
   const finish = async (): Promise<string> =>
     isTextFinal ? text : (await import("./finish_text.ts")).finishText(chat, group, written, before ?? "");

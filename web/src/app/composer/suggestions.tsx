@@ -31,14 +31,15 @@ const COMMANDS_SHOWN = 8;
 /** The members whose names contain this. The server finds those who are not in memory, by the beginning of a word. */
 function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
   const names = useNames();
-  const namesOf = useAllNames(group);
+  const namesOf = useAllNames(group, prefix);
   const candidates = useCandidates(group, prefix, MEMBERS_SHOWN + 1);
   if (prefix === undefined) return [];
   const found = candidates.flatMap((member) => {
     const rank = member.user === me || names.isDisabled(member.user, false) ? Infinity : rankOf(namesOf(member), prefix);
     return rank === Infinity ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, rank }];
   });
-  return found.sort((a, b) => a.rank - b.rank || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN);
+  // A pushed face does not tell who is disabled, so this asks for the few that show.
+  return found.sort((a, b) => a.rank - b.rank || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN).filter(({ user }) => !names.isDisabled(user));
 }
 
 function useEmoji(word: string | undefined): readonly { unicode: string; name: string }[] {

@@ -25,7 +25,8 @@ async function findName(group: Group, text: string, sign: number): Promise<void>
   }
 }
 
-/** Afterwards `knownMembers` has those who can be meant by the @ signs at these positions. It never rejects. */
-export async function findTypedNames(group: Group, text: string, signs: readonly number[]): Promise<void> {
-  await Promise.allSettled(signs.slice(0, SIGNS_MOST).map((sign) => findName(group, text, sign)));
+/** Afterwards `knownMembers` has those who can be meant by the @ signs at these positions. False if some may be missing. */
+export async function findTypedNames(group: Group, text: string, signs: readonly number[]): Promise<boolean> {
+  const answers = await Promise.allSettled(signs.slice(0, SIGNS_MOST).map((sign) => findName(group, text, sign)));
+  return signs.length <= SIGNS_MOST && answers.every(({ status }) => status === "fulfilled");
 }

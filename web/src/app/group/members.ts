@@ -9,28 +9,30 @@ const FOUND_MOST = 2_000;
 /** Time after the last key until the server gets the question. */
 export const SEARCH_WAIT_MS = 120;
 
-/** The latest one is last. */
-const found = new WeakMap<Group, Map<string, Member>>();
+/** The latest one is last. `seq` is that of the group when the page asked. */
+const found = new WeakMap<Group, Map<string, Member & { readonly seq: number }>>();
 
 /** Asks the server. The page then knows these members. */
 export async function findMembers(group: Group, query: MemberQuery): Promise<MemberPage> {
+  const { seq } = group.head;
   const page = await group.findMembers(query);
-  const known = found.get(group) ?? new Map<string, Member>();
+  const known = found.get(group) ?? new Map();
   found.set(group, known);
   for (const member of page.members) {
     known.delete(member.user);
-    known.set(member.user, member);
+    known.set(member.user, { ...member, seq });
   }
   for (const user of [...known.keys()].slice(0, -FOUND_MOST)) known.delete(user);
   return page;
 }
 
-/** The nicks of those whom the newest entries show. Undefined: the last one says that they have left. */
+/** The nicks of those whom the newest entries show. Undefined: the last one says that they have left, and no later search has found them. */
 function nicksInLog(group: Group): Map<string, string | undefined> {
   const nicks = new Map<string, string | undefined>();
-  for (const { kind, sender, subject, nick, text, header } of group.entries.slice(-LOOKED_AT)) {
+  for (const { seq, kind, sender, subject, nick, text, header } of group.entries.slice(-LOOKED_AT)) {
     const user = subject || sender;
-    if (kind === "leave" || kind === "ban") nicks.set(user, undefined);
+    const row = found.get(group)?.get(user);
+    if (kind === "leave" || kind === "ban") nicks.set(user, row !== undefined && row.seq >= seq ? row.nick : undefined);
     else if (kind === "join" || kind === "rename") nicks.set(user, text || nick);
     else if (header.countable) nicks.set(sender, nick);
   }
@@ -41,7 +43,7 @@ function nicksInLog(group: Group): Map<string, string | undefined> {
 /** The members whom the page knows without a request, by user id: also those who have written, or were found before. */
 export function knownMembers(group: Group): ReadonlyMap<string, Member> {
   if (group.hasAllMembers) return group.members;
-  const known = new Map(found.get(group));
+  const known = new Map<string, Member>(found.get(group));
   for (const [user, nick] of nicksInLog(group)) {
     if (nick === undefined) known.delete(user);
     else if (!known.has(user)) known.set(user, { user, nick, role: Role.MEMBER });
@@ -50,11 +52,14 @@ export function knownMembers(group: Group): ReadonlyMap<string, Member> {
   return known;
 }
 
+/** Those who have left, as far as the newest entries show it. */
+export const formerMembers = (group: Group): ReadonlySet<string> =>
+  new Set([...nicksInLog(group)].flatMap(([user, nick]) => (nick === undefined ? [user] : [])));
+
 /** False if the user is known to be no member. */
 export function mayBeMember(group: Group, user: string): boolean {
   if (group.members.has(user) || group.hasAllMembers) return group.members.has(user);
-  const nicks = nicksInLog(group);
-  return !nicks.has(user) || nicks.get(user) !== undefined;
+  return !formerMembers(group).has(user);
 }
 
 /** The server must not get what the user types into an encrypted conversation. Those are small. */

@@ -71,7 +71,7 @@ function usePages(group: Group, prefix: string) {
     }, isLarge(group) && !isAdmin ? AGAIN_IN_LARGE_MS : AGAIN_MS);
   }, [again, version]);
   useEffect(() => () => clearTimeout(again.timer), [again]);
-  const namesOf = useAllNames(group);
+  const namesOf = useAllNames(group, prefix);
   const fromServer = state?.prefix === prefix ? state.members : undefined;
   const found = (): readonly Member[] => {
     const known = [...knownMembers(group).values()].filter((member) => prefix === "" || namesOf(member).some((name) => contains(name, prefix)));

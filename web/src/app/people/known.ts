@@ -2,11 +2,12 @@
 import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useContacts } from "../friends/contacts.ts";
+import { formerMembers } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
 import { rankOf } from "../matching.ts";
 import { useNames } from "../names.ts";
 import { t } from "../preferences.ts";
-import type { Conversation, Folkmoot, FoundUser, Member } from "../sdk.ts";
+import type { Conversation, Folkmoot, FoundUser, Group, Member } from "../sdk.ts";
 import { useColleagues } from "../team/entries.ts";
 import { words } from "./texts.ts";
 
@@ -66,8 +67,8 @@ function useCircles(text: string): { circles: readonly Circle[]; names: Readonly
   return { circles: [...circles, ...searched], names };
 }
 
-/** The known people whose names contain `text`, the best ones first. It leaves out those whom it has met in the group `outside`. */
-export function useKnownPeople(text: string, outside?: string): readonly KnownPerson[] {
+/** The known people whose names contain `text`, the best ones first. It leaves out those whom it has met in the group `outside`, unless they have left. */
+export function useKnownPeople(text: string, outside?: Group): readonly KnownPerson[] {
   const cache = useNames();
   const contacts = useContacts();
   const conversations = useConversations();
@@ -85,7 +86,8 @@ export function useKnownPeople(text: string, outside?: string): readonly KnownPe
   for (const { peer, name } of conversations) if (peer !== undefined) meet(peer, 1, name);
   for (const { group, members } of circles) for (const { user, nick } of members) meet(user, 2, nick, group.name);
   for (const { user, name } of colleagues) meet(user, 3, name);
-  for (const { group, members } of circles) if (group.group === outside) for (const { user } of members) met.delete(user);
+  const former = outside && formerMembers(outside);
+  for (const { group, members } of circles) if (group.group === outside?.id) for (const { user } of members) if (!former?.has(user)) met.delete(user);
   return [...met].flatMap(([user, { closeness, group, nicks }]) => {
     const { remark, blocked } = contacts.get(user);
     const all = [remark, cache.known(user), names?.get(user), ...nicks].filter((name): name is string => Boolean(name));

@@ -1,0 +1,25 @@
+/** Reads all members of a large group, for those who look for somebody. Afterwards `knownMembers` has them. */
+import type { Group } from "../sdk.ts";
+import { findMembers, needsSearch } from "./members.ts";
+
+/** The members of a larger group are not read. */
+const READ_MOST = 2_000;
+const PAGE = 500;
+
+const reads = new WeakMap<Group, Promise<void>>();
+
+export async function readMembers(group: Group): Promise<void> {
+  if (!needsSearch(group) || (group.memberCount ?? Infinity) > READ_MOST) return;
+  let page: Uint8Array | undefined = new Uint8Array();
+  for (let read = 0; page !== undefined && read < READ_MOST; read += PAGE) {
+    ({ next: page } = await findMembers(group, { page, limit: PAGE }));
+  }
+}
+
+/** Only a read that has failed is repeated. */
+export function readMembersOnce(group: Group): Promise<void> {
+  const read = reads.get(group) ?? readMembers(group);
+  reads.set(group, read);
+  read.catch(() => reads.delete(group));
+  return read;
+}
