@@ -12987,9 +12987,13 @@ var Conversations = class extends Emitter {
   }
   /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
   replaced(group) {
-    this.#read.delete(group);
     const known = this.#groups.get(group);
     if (known !== void 0) this.#groups.set(group, { ...known, shown: { ...known.shown, last: void 0 } });
+    this.dropRead(group);
+  }
+  /** @internal The server does not have the read position that the list shows. */
+  dropRead(group) {
+    this.#read.delete(group);
     this.touch(group);
   }
   /** @internal Asks for the whole list again, because changes may have been missed. */
@@ -13200,7 +13204,13 @@ var Conversations = class extends Emitter {
       const kept = summary.head === void 0 ? { last, picture, data, muted, notify, pinned, hidden } : { last };
       this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time, expires: known.expires ?? 0 });
     }
-    for (const { group } of groups) this.#compute(groupIdText(group));
+    for (const { group, head, threads, threadMentions } of groups) {
+      const id = groupIdText(group);
+      const log = head && this.#logOf(id);
+      const counts = log?.threads && threadCounts(log.threads);
+      if (counts && (counts.threads !== threads || counts.threadMentions !== threadMentions)) log?.refreshThreads();
+      this.#compute(id);
+    }
     this.#show();
   }
   /** Drops the last messages that have expired, also from the store, and waits for the next one. */
@@ -13240,11 +13250,12 @@ var Conversations = class extends Emitter {
 init_esm();
 init_backoff();
 init_errors();
+init_client_pb();
 init_responses_pb();
 init_ids();
 init_limits();
 var recallKey = (group, clientMsgId) => `${group} recall ${clientMsgId}`;
-var keyOf2 = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.emoji}`;
+var keyOf2 = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.kind === "mark" ? "" : change.emoji}`;
 var Deferred = class {
   #store;
   #hooks;
@@ -13269,6 +13280,10 @@ var Deferred = class {
   react(group, seq, emoji, on) {
     if (!Number.isSafeInteger(seq) || seq < 1) return Promise.reject(new TypeError("a message is named by its seq"));
     return this.#add({ kind: "reaction", group, seq, emoji, on });
+  }
+  /** Resolves when a server has accepted this read position. */
+  markRead(group, seq) {
+    return this.#add({ kind: "mark", group, seq });
   }
   /** The reactions that wait in a group. */
   reactions(group) {
@@ -13348,7 +13363,7 @@ var Deferred = class {
     } else {
       replaced?.settle();
       this.#items.set(key, { change, isRestored, done: done2, settle });
-      if (!isRestored) void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
+      if (!isRestored && change.kind !== "mark") void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
       if (change.kind === "reaction") this.#hooks.reacted(change, done2);
       this.#kick();
     }
@@ -13398,7 +13413,10 @@ var Deferred = class {
 async function transmit(session, change) {
   const group = groupIdBytes(change.group);
   if (change.kind === "recall") return act(session, group, 14 /* RECALL */, { target: change.seq });
-  const value = create(ReactToSchema, { group, seq: BigInt(change.seq), emoji: change.emoji, remove: !change.on });
+  const seq = BigInt(change.seq);
+  if (change.kind === "mark")
+    return session.request({ case: "markRead", value: create(MarkReadSchema, { group, seq }) }, "ok");
+  const value = create(ReactToSchema, { group, seq, emoji: change.emoji, remove: !change.on });
   return session.request({ case: "reactTo", value }, "ok");
 }
 
@@ -15103,6 +15121,7 @@ var ReadPosition = class {
   /** Moves the cursor at once, as far as the timeline goes. */
   seen(seq) {
     void ignorable(this.#send(seq, true));
+    if (this.#hooks.isAway()) this.#reading.sendNow();
     this.#move(Math.min(seq, this.#timeline.tip));
   }
   /** In another history, each seq names another entry. */
@@ -15140,11 +15159,14 @@ function pending() {
 var Reading = class {
   #group;
   #random;
+  /** Takes over the unconfirmed position after `close`. */
+  #left;
   #session;
   #seq = 0;
   #pending;
   /** The position of the latest request, until it has ended; otherwise 0. */
   #sent = 0;
+  /** Above 0, the pause is the wait before a repetition, which only `sendNow` ends. */
   #attempt = 0;
   #pause;
   /** The pending position does not wait for the pause. */
@@ -15153,9 +15175,10 @@ var Reading = class {
   unconfirmed = 0;
   #closed;
   /** `Group` makes it. */
-  constructor(group, random) {
+  constructor(group, random, left) {
     this.#group = group;
     this.#random = random;
+    this.#left = left;
   }
   /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
   async upTo(seq, canWait) {
@@ -15167,7 +15190,7 @@ var Reading = class {
     this.#kick();
     await done2;
   }
-  /** Sends the position that waits before this call returns, also beside an open request. */
+  /** Sends the position that waits before this call returns, also beside an open request or after a failed one. */
   sendNow() {
     this.#isUrgent = this.#pending !== void 0;
     this.#kick(true);
@@ -15196,6 +15219,12 @@ var Reading = class {
   close(why) {
     this.#closed = why;
     this.#settle(why);
+    this.#handOver();
+  }
+  #handOver() {
+    if (this.#closed === void 0 || this.#sent > 0 || this.unconfirmed === 0) return;
+    this.#left(this.unconfirmed);
+    this.unconfirmed = 0;
   }
   #settle(error) {
     const settled = this.#pending;
@@ -15212,7 +15241,7 @@ var Reading = class {
   #kick(isAtOnce = false) {
     const session = this.#session;
     if (this.#pending === void 0 || !session?.alive || this.#sent === this.#seq) return;
-    const waits = this.#sent > 0 || this.#pause !== void 0 && !this.#isUrgent;
+    const waits = this.#sent > 0 || this.#pause !== void 0 && (!this.#isUrgent || this.#attempt > 0);
     if (isAtOnce || !waits) void this.#send(session, this.#sent = this.#seq);
   }
   async #send(session, seq) {
@@ -15220,21 +15249,21 @@ var Reading = class {
     try {
       const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
       const answer = await session.request({ case: "markRead", value }, "ok");
-      if ("pauseMs" in answer && this.#session === session) pauseMs = answer.pauseMs;
+      if ("pauseMs" in answer) pauseMs = answer.pauseMs;
       this.#attempt = 0;
       if (this.unconfirmed <= seq) this.unconfirmed = 0;
       if (this.#seq === seq) this.#settle();
     } catch (thrown) {
       const error = asError(thrown);
       if (session.alive && error.temporary) {
-        const wait = Math.max(error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, wait));
+        pauseMs = Math.max(1, error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
       } else if (session.alive) {
         this.#settle(error);
       }
     }
     if (this.#sent === seq) this.#sent = 0;
-    this.#pauseFor(pauseMs);
+    this.#pauseFor(this.#session === session ? pauseMs : 0);
+    this.#handOver();
   }
 };
 
@@ -15443,12 +15472,12 @@ var Sync = class {
     this.#want(tip);
   }
   /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
-  async attach(session, activated) {
+  async attach(session, activated, withOpening = true) {
     this.#session = session;
     for (let attempt2 = 0; this.#session === session; attempt2++) {
       try {
         activated ??= await session.request(
-          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(true)] }) },
+          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(withOpening)] }) },
           "activated"
         );
         if (activated.error !== void 0) throw FolkmootError.fromWire(activated.error);
@@ -15478,7 +15507,9 @@ var Sync = class {
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
+    const before = this.keepFor;
     this.keepFor = Number(activated.keepMs);
+    if (before !== void 0 && before !== this.keepFor) this.#hooks.periodChanged();
     this.#see(activated.head);
     this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
@@ -15675,7 +15706,7 @@ var Sync = class {
     if (entries.length === 0) return;
     this.#hooks.keep(batch.entries);
     this.#hooks.appended(entries);
-    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session);
+    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session, void 0, false);
   }
   async #history(session, ask2) {
     const value = create(HistorySchema, {
@@ -16018,6 +16049,7 @@ var Group = class extends Emitter {
       },
       opening: () => isEncrypted(bytes2) ? void 0 : this.opening.asking(),
       activated: options.activated,
+      periodChanged: options.changed,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
@@ -16042,11 +16074,12 @@ var Group = class extends Emitter {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors)
     });
-    this.#reading = new Reading(bytes2, options.random);
+    this.#reading = new Reading(bytes2, options.random, options.markLeft);
     this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
       me: () => this.me,
       moved: () => this.emit("cursors", this.cursors),
-      accepted: options.advanced
+      accepted: options.advanced,
+      isAway: options.isAway
     });
     this.#requestQueue = new RequestQueue(bytes2, options.random);
     this.#responses = new ResponseRequests(bytes2, options.random, this.#timeline, () => this.#view);
@@ -16464,7 +16497,8 @@ var Group = class extends Emitter {
       threads: loaded ? followed.values() : void 0,
       after: this.#sync.complete ? 0 : this.#timeline.first - 1,
       readTo: this.readTo ?? 0,
-      keepFor: this.#sync.keepFor ?? 0
+      keepFor: this.#sync.keepFor ?? 0,
+      refreshThreads: () => this.threads.refresh()
     };
   }
   /** @internal Uses a new session. */
@@ -16534,7 +16568,7 @@ var Group = class extends Emitter {
       case "gap":
         this.opening.doubt();
         this.threads.refresh();
-        this.#changed();
+        void this.#refreshSettings();
         return this.#sync.behind(body.value.head);
       case "bump":
         if (this.#outside && this.#session !== void 0) return this.attach(this.#session);
@@ -16936,7 +16970,7 @@ var People = class {
     return this.#latest?.alive === true && this.#latest.welcome.features.includes("faces");
   }
   /**
-   * The name and picture of a user, if a server has sent them along with messages of a group with more than 200 members.
+   * The name and picture of a user, if this session has got them along with messages of a group with more than 200 members.
    * The client's event "faces" reports new and changed ones. Ask `details` for those that do not arrive.
    */
   face(user) {
@@ -17790,7 +17824,9 @@ var Folkmoot = class _Folkmoot extends Emitter {
         replaced: () => this.#replaced(id),
         threadMarks: this.#threadMarks,
         deferred: this.#deferred,
-        activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed))
+        activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
+        markLeft: (seq) => void this.#deferred.markRead(id, seq).catch(() => this.#conversations?.dropRead(id)),
+        isAway: () => this.#isAway
       }, (options = {}) => this.#incoming(options, id));
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
       const { threads } = group;
@@ -17994,6 +18030,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     return this.#lastToken = await newToken(this.#options.token);
   }
   #hello(token) {
+    this.#faces.known.clear();
     return helloOf(this.#options, this.#edges.follows, resumePoints(this.#groups.values(), this.#used), {
       token,
       device: this.#device,

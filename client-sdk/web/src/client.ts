@@ -300,6 +300,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
+        markLeft: (seq) => void this.#deferred.markRead(id, seq).catch(() => this.#conversations?.dropRead(id)), isAway: () => this.#isAway,
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
@@ -537,6 +538,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   #hello(token: string): Hello {
+    // They may have changed during the absence. At `#begin`, those that came with the Welcome would go too.
+    this.#faces.known.clear();
     return helloOf(this.#options, this.#edges.follows, resumePoints(this.#groups.values(), this.#used), {
       token, device: this.#device, changedSince: this.#changedSince, away: this.#isSessionAway(), own: this.#kept.asking(), contacts: this.people.contacts.asking(),
     });

@@ -130,9 +130,14 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
   replaced(group: string): void {
-    this.#read.delete(group);
     const known = this.#groups.get(group);
     if (known !== undefined) this.#groups.set(group, { ...known, shown: { ...known.shown, last: undefined } });
+    this.dropRead(group);
+  }
+
+  /** @internal The server does not have the read position that the list shows. */
+  dropRead(group: string): void {
+    this.#read.delete(group);
     this.touch(group);
   }
 
@@ -367,8 +372,14 @@ export class Conversations extends Emitter<ConversationsEvents> {
       const kept = summary.head === undefined ? { last, picture, data, muted, notify, pinned, hidden } : { last };
       this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time, expires: known.expires ?? 0 });
     }
-    // An open group can be further than the answer.
-    for (const { group } of groups) this.#compute(groupIdText(group));
+    for (const { group, head, threads, threadMentions } of groups) {
+      const id = groupIdText(group);
+      const log = head && this.#logOf(id);
+      const counts = log?.threads && threadCounts(log.threads);
+      // A server with a full queue drops ThreadsChanged, and sends no Gap for it.
+      if (counts && (counts.threads !== threads || counts.threadMentions !== threadMentions)) log?.refreshThreads();
+      this.#compute(id); // an open group can be further than the answer
+    }
     this.#show();
   }
 

@@ -1,13 +1,15 @@
 /**
  * What the user has decided, and what waits for a connection however long that takes: reactions, and the recalls of
  * cancelled messages. With a store they survive a reload, and they leave even if their group is not open. Tabs share the
- * store, which thus has the user's last decision: a tab looks there before it sends a reaction.
+ * store, which thus has the user's last decision: a tab looks there before it sends a reaction. The read marks of
+ * closed groups wait here too, but only in memory.
  */
 import { create } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
 import { fullJitter } from "./backoff.ts";
 import type { Entry } from "./entry.ts";
 import { asError, canSucceedLater, closedError, FolkmootError, LocalCode } from "./errors.ts";
+import { MarkReadSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { ReactToSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import { clientMsgIdText, groupIdBytes } from "./ids.ts";
@@ -33,7 +35,13 @@ interface Recall {
   readonly seq: number;
 }
 
-type Change = DeferredReaction | Recall;
+interface Mark {
+  readonly kind: "mark";
+  readonly group: string;
+  readonly seq: number;
+}
+
+type Change = DeferredReaction | Recall | Mark;
 
 interface Item {
   readonly change: Change;
@@ -55,7 +63,7 @@ const recallKey = (group: string, clientMsgId: string): string => `${group} reca
 const keyOf = (change: Change): string =>
   change.kind === "recall"
     ? recallKey(change.group, change.clientMsgId)
-    : `${change.group} ${change.seq} ${change.emoji}`;
+    : `${change.group} ${change.seq} ${change.kind === "mark" ? "" : change.emoji}`;
 
 export class Deferred {
   readonly #store: Store | undefined;
@@ -84,6 +92,11 @@ export class Deferred {
   react(group: string, seq: number, emoji: string, on: boolean): Promise<void> {
     if (!Number.isSafeInteger(seq) || seq < 1) return Promise.reject(new TypeError("a message is named by its seq"));
     return this.#add({ kind: "reaction", group, seq, emoji, on });
+  }
+
+  /** Resolves when a server has accepted this read position. */
+  markRead(group: string, seq: number): Promise<void> {
+    return this.#add({ kind: "mark", group, seq });
   }
 
   /** The reactions that wait in a group. */
@@ -178,7 +191,8 @@ export class Deferred {
     } else {
       replaced?.settle();
       this.#items.set(key, { change, isRestored, done, settle });
-      if (!isRestored) void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
+      // An older client with the same store would take a mark for a reaction.
+      if (!isRestored && change.kind !== "mark") void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
       if (change.kind === "reaction") this.#hooks.reacted(change, done);
       this.#kick();
     }
@@ -233,6 +247,9 @@ export class Deferred {
 async function transmit(session: Session, change: Change): Promise<unknown> {
   const group = groupIdBytes(change.group);
   if (change.kind === "recall") return act(session, group, Kind.RECALL, { target: change.seq });
-  const value = create(ReactToSchema, { group, seq: BigInt(change.seq), emoji: change.emoji, remove: !change.on });
+  const seq = BigInt(change.seq);
+  if (change.kind === "mark")
+    return session.request({ case: "markRead", value: create(MarkReadSchema, { group, seq }) }, "ok");
+  const value = create(ReactToSchema, { group, seq, emoji: change.emoji, remove: !change.on });
   return session.request({ case: "reactTo", value }, "ok");
 }

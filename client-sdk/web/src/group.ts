@@ -138,6 +138,7 @@ export class Group extends Emitter<GroupEvents> {
       },
       opening: () => (isEncrypted(bytes) ? undefined : this.opening.asking()),
       activated: options.activated,
+      periodChanged: options.changed,
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
@@ -159,9 +160,9 @@ export class Group extends Emitter<GroupEvents> {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
-    this.#reading = new Reading(bytes, options.random);
+    this.#reading = new Reading(bytes, options.random, options.markLeft);
     this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
-      me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced,
+      me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
     });
     this.#requestQueue = new RequestQueue(bytes, options.random);
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
@@ -620,6 +621,7 @@ export class Group extends Emitter<GroupEvents> {
     return {
       ...this.#live.current, me: own.user, isAdmin: own.role >= Role.ADMIN, entries: this.entries, threads: loaded ? followed.values() : undefined,
       after: this.#sync.complete ? 0 : this.#timeline.first - 1, readTo: this.readTo ?? 0, keepFor: this.#sync.keepFor ?? 0,
+      refreshThreads: () => this.threads.refresh(),
     };
   }
 
@@ -696,7 +698,7 @@ export class Group extends Emitter<GroupEvents> {
       case "gap":
         this.opening.doubt();
         this.threads.refresh();
-        this.#changed();
+        void this.#refreshSettings(); // a Gap also stands for a dropped ProfileChanged
         return this.#sync.behind((body.value as Gap).head);
       case "bump":
         // Only members receive bumps, so this user has become a member.

@@ -119,6 +119,9 @@ export interface GroupOptions {
   advanced: () => void;
   /** Called with the position up to which the user has read. */
   read: (cursor: Cursor) => void;
+  /** Called with a position from `markSeen` that no server has accepted, when the group has stopped. */
+  markLeft: (seq: number) => void;
+  isAway: () => boolean;
   /** Called with the user's settings of this group. */
   set: (own: OwnSettings) => void;
   /** Called when the server has another history of this group than the client. */

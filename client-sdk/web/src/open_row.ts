@@ -27,6 +27,7 @@ export interface OpenLog {
   readonly value?: GroupValue;
   readonly profile?: GroupProfile;
   readonly threads: Iterable<FollowedThread> | undefined;
+  refreshThreads(): void;
 }
 
 /** Mentions in the messages that are unread and not recalled, by seq. */

@@ -93,7 +93,7 @@ export class People {
   }
 
   /**
-   * The name and picture of a user, if a server has sent them along with messages of a group with more than 200 members.
+   * The name and picture of a user, if this session has got them along with messages of a group with more than 200 members.
    * The client's event "faces" reports new and changed ones. Ask `details` for those that do not arrive.
    */
   face(user: string): Face | undefined {
@@ -130,7 +130,7 @@ export class People {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
       for (const person of people) all.set(userIdText(person.user), detailsOf(person));
-      // A face may have changed while the client was offline.
+      // Not each change of a face is pushed.
       this.#faces.take(people.filter(({ user }) => this.face(userIdText(user))));
     }
     return all;

@@ -6,6 +6,7 @@ import type { Timeline } from "./timeline.ts";
 
 export interface PositionHooks {
   me(): string | undefined;
+  isAway(): boolean;
   moved(): void;
   /** A server has accepted a position. */
   accepted(): void;
@@ -41,6 +42,7 @@ export class ReadPosition {
   /** Moves the cursor at once, as far as the timeline goes. */
   seen(seq: number): void {
     void ignorable(this.#send(seq, true));
+    if (this.#hooks.isAway()) this.#reading.sendNow(); // a hidden page may not outlive the pause
     this.#move(Math.min(seq, this.#timeline.tip));
   }
 

@@ -27,11 +27,14 @@ function pending(): Pending {
 export class Reading {
   readonly #group: Uint8Array;
   readonly #random: () => number;
+  /** Takes over the unconfirmed position after `close`. */
+  readonly #left: (seq: number) => void;
   #session: Session | undefined;
   #seq = 0;
   #pending: Pending | undefined;
   /** The position of the latest request, until it has ended; otherwise 0. */
   #sent = 0;
+  /** Above 0, the pause is the wait before a repetition, which only `sendNow` ends. */
   #attempt = 0;
   #pause: ReturnType<typeof setTimeout> | undefined;
   /** The pending position does not wait for the pause. */
@@ -41,9 +44,10 @@ export class Reading {
   #closed: FolkmootError | undefined;
 
   /** `Group` makes it. */
-  constructor(group: Uint8Array, random: () => number) {
+  constructor(group: Uint8Array, random: () => number, left: (seq: number) => void) {
     this.#group = group;
     this.#random = random;
+    this.#left = left;
   }
 
   /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
@@ -57,7 +61,7 @@ export class Reading {
     await done;
   }
 
-  /** Sends the position that waits before this call returns, also beside an open request. */
+  /** Sends the position that waits before this call returns, also beside an open request or after a failed one. */
   sendNow(): void {
     this.#isUrgent = this.#pending !== undefined;
     this.#kick(true);
@@ -90,6 +94,13 @@ export class Reading {
   close(why: FolkmootError): void {
     this.#closed = why;
     this.#settle(why);
+    this.#handOver();
+  }
+
+  #handOver(): void {
+    if (this.#closed === undefined || this.#sent > 0 || this.unconfirmed === 0) return;
+    this.#left(this.unconfirmed);
+    this.unconfirmed = 0;
   }
 
   #settle(error?: FolkmootError): void {
@@ -110,7 +121,7 @@ export class Reading {
     const session = this.#session;
     // Without a session, the next one continues.
     if (this.#pending === undefined || !session?.alive || this.#sent === this.#seq) return;
-    const waits = this.#sent > 0 || (this.#pause !== undefined && !this.#isUrgent);
+    const waits = this.#sent > 0 || (this.#pause !== undefined && (!this.#isUrgent || this.#attempt > 0));
     if (isAtOnce || !waits) void this.#send(session, (this.#sent = this.#seq));
   }
 
@@ -119,20 +130,20 @@ export class Reading {
     try {
       const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
       const answer = (await session.request({ case: "markRead", value }, "ok")) as Ok | Marked;
-      if ("pauseMs" in answer && this.#session === session) pauseMs = answer.pauseMs;
+      if ("pauseMs" in answer) pauseMs = answer.pauseMs;
       this.#attempt = 0;
       if (this.unconfirmed <= seq) this.unconfirmed = 0;
       if (this.#seq === seq) this.#settle();
     } catch (thrown) {
       const error = asError(thrown);
       if (session.alive && error.temporary) {
-        const wait = Math.max(error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, wait));
+        pauseMs = Math.max(1, error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
       } else if (session.alive) {
         this.#settle(error);
       }
     }
     if (this.#sent === seq) this.#sent = 0;
-    this.#pauseFor(pauseMs);
+    this.#pauseFor(this.#session === session ? pauseMs : 0);
+    this.#handOver();
   }
 }

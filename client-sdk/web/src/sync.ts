@@ -21,6 +21,8 @@ export interface SyncHooks {
   /** Called before each request for an `Opening`. Undefined: the group wants none. */
   opening(): Omit<GetOpening, "$typeName"> | undefined;
   activated(isResumed: boolean): void;
+  /** Entries expire at another age than before. */
+  periodChanged(): void;
   /** The timeline has new entries at its end. */
   appended(entries: readonly Entry[]): void;
   /** The timeline has older entries at its start. */
@@ -114,12 +116,12 @@ export class Sync {
   }
 
   /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
-  async attach(session: Session, activated?: Activated): Promise<Activated | undefined> {
+  async attach(session: Session, activated?: Activated, withOpening = true): Promise<Activated | undefined> {
     this.#session = session;
     for (let attempt = 0; this.#session === session; attempt++) {
       try {
         activated ??= await session.request(
-          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(true)] }) }, "activated",
+          { case: "activate", value: create(ActivateSchema, { groups: [this.resume(withOpening)] }) }, "activated",
         );
         if (activated.error !== undefined) throw FolkmootError.fromWire(activated.error);
         break;
@@ -150,7 +152,9 @@ export class Sync {
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
+    const before = this.keepFor;
     this.keepFor = Number(activated.keepMs);
+    if (before !== undefined && before !== this.keepFor) this.#hooks.periodChanged();
     this.#see(activated.head);
     this.#hooks.activated(activated.resumed);
     this.#want(Number(activated.liveFrom));
@@ -368,7 +372,7 @@ export class Sync {
     this.#hooks.keep(batch.entries);
     this.#hooks.appended(entries);
     // Only the answer to an activation has the period within the limits of the operator.
-    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== undefined)) void this.attach(this.#session);
+    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== undefined)) void this.attach(this.#session, undefined, false);
   }
 
   async #history(

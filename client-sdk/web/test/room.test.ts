@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { create } from "@bufbuild/protobuf";
 import type { ConnectOptions } from "../src/client_types.ts";
-import { MarkReadSchema, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { Code } from "../src/errors.ts";
+import { ActivatedSchema, GapSchema, MarkReadSchema, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Kind, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "../src/ids.ts";
 import { FACES_MAX, LIST_PAUSE_MS, OPENING_FRESH_MS } from "../src/limits.ts";
@@ -245,6 +246,74 @@ for (const [end, requests] of Object.entries({
   });
 }
 
+test("the list asks again when the period arrives after its answer", async (t) => {
+  const { log, edge, network, pass, asked, arrive } = room(t);
+  edge.stamp = log.head().hlc + (3_600_000n << 16n);
+  const { row } = await arrive();
+  assert.equal(row()?.last?.text, "hello");
+  asked();
+  log.hasExpired = true;
+  const fields = { group: log.bytes, head: log.head(), resumed: true, visibleFrom: 1n, keepMs: 60_000n };
+  for (const _ of range(1, 2)) {
+    network.push({ case: "activated", value: create(ActivatedSchema, fields) });
+    await pass(2 * LIST_PAUSE_MS);
+  }
+  assert.deepEqual([asked().match(/listGroups/g)?.length, row()?.last], [1, undefined]);
+});
+
+test("a row with other thread counts makes the group read its threads again", async (t) => {
+  const { log, say, pass, arrive } = room(t);
+  const { row } = await arrive();
+  log.followed.push({ root: 300n, unread: 1, last: 312n });
+  say("", { kind: Kind.RECALL, target: 253 }); // the list has to ask
+  await pass(2 * LIST_PAUSE_MS);
+  assert.equal(row()?.threads, 1);
+});
+
+test("a Gap without new entries makes the client read the settings again", async (t) => {
+  const { log, network, pass, arrive } = room(t);
+  const { group } = await arrive();
+  log.name = "Renamed";
+  network.push({ case: "gap", value: create(GapSchema, { group: log.bytes, head: log.head() }) });
+  await pass(0);
+  assert.equal(group.knownSettings?.name, "Renamed");
+});
+
+for (const end of ["offline", "lost on the way", "refused"]) {
+  test(`the next session sends the mark of a closed group: ${end}`, async (t) => {
+    const { log, edge, network, pass, arrive } = room(t);
+    const { client, group, row } = await arrive();
+    edge.refuse = { hello: [Code.Busy], markRead: end === "refused" ? [Code.NotFound] : [] };
+    network.cut();
+    if (end !== "lost on the way") await until(() => client.state !== "online", "the end of the session");
+    group.markSeen();
+    client.closeGroup(GROUP);
+    assert.deepEqual([row()?.unread, log.cursors.get(ANN)], [0, undefined]);
+    await pass(5 * LIST_PAUSE_MS);
+    assert.deepEqual([row()?.unread, log.cursors.get(ANN)], end === "refused" ? [60, undefined] : [0, 312]);
+  });
+}
+
+test("a user who is away waits neither for a repetition nor for the pause", async (t) => {
+  const { log, edge, say, pass, arrive } = room(t);
+  const window = new EventTarget();
+  Object.assign(globalThis, { document: Object.assign(new EventTarget(), { defaultView: window }) });
+  t.after(() => Reflect.deleteProperty(globalThis, "document"));
+  const { group } = await arrive();
+  edge.refuse = { markRead: [Code.Busy] };
+  group.markSeen();
+  await pass(0);
+  assert.equal(log.cursors.get(ANN), undefined);
+  window.dispatchEvent(new Event("pagehide"));
+  await pass(0);
+  assert.equal(log.cursors.get(ANN), 312);
+  const seq = say();
+  await pass(0);
+  group.markSeen();
+  await pass(0);
+  assert.equal(log.cursors.get(ANN), seq);
+});
+
 test("the client reports the faces that are new or changed, and forgets the oldest", async (t) => {
   const { network, connect, pass } = room(t);
   const client = connect();
@@ -263,6 +332,9 @@ test("the client reports the faces that are new or changed, and forgets the olde
   assert.deepEqual([client.people.hasFaces, client.people.face(ANN)], [true, { name: "Ann", picture: undefined }]);
   await push(range(1, FACES_MAX - 1).map((number) => ({ user: userOf(number) })));
   assert.deepEqual([client.people.face(ANN), client.people.face(BOB)?.erased], [undefined, true]);
+  network.cut();
+  await pass(LIST_PAUSE_MS);
+  assert.deepEqual([client.people.hasFaces, client.people.face(BOB)], [true, undefined]);
 });
 
 test("a following tab asks for the user's lists itself, gets faces, and its marks wait", async (t) => {

@@ -24,6 +24,8 @@ export declare class Deferred {
     restore(): Promise<void>;
     /** Resolves when a server has accepted the reaction, or a later call has replaced it. */
     react(group: string, seq: number, emoji: string, on: boolean): Promise<void>;
+    /** Resolves when a server has accepted this read position. */
+    markRead(group: string, seq: number): Promise<void>;
     /** The reactions that wait in a group. */
     reactions(group: string): [DeferredReaction, Promise<void>][];
     /** Recalls the message with this id if it shows up in the log. */

@@ -18,6 +18,7 @@ export interface OpenLog {
     readonly value?: GroupValue;
     readonly profile?: GroupProfile;
     readonly threads: Iterable<FollowedThread> | undefined;
+    refreshThreads(): void;
 }
 /** Brings a row up to the end of the timeline. Undefined: only a server can tell. */
 export declare function advanced(known: Known, log: OpenLog, kept: Kept, now: number): Known | undefined;

@@ -53,7 +53,7 @@ export declare class People {
     /** Whether the server of the current session sends faces. */
     get hasFaces(): boolean;
     /**
-     * The name and picture of a user, if a server has sent them along with messages of a group with more than 200 members.
+     * The name and picture of a user, if this session has got them along with messages of a group with more than 200 members.
      * The client's event "faces" reports new and changed ones. Ask `details` for those that do not arrive.
      */
     face(user: string): Face | undefined;

@@ -119,8 +119,10 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
       return { case: "groups", value: create(GroupsSchema, { groups: logs.map((log) => {
         const { muted = false, pinned = false, hidden = false } = log.own.get(user) ?? {};
         const head = log.head();
+        const expired = log.hasExpired && { last: { seq: head.seq, hlc: head.hlc, eraseAtMs: 1n } };
+        const threads = log.followed.filter(({ unread }) => unread > 0).length;
         // The answer is from before the user has read anything.
-        return { group: log.bytes, name: log.id, head, unread: head.count, listed: true, muted, pinned, hidden };
+        return { group: log.bytes, name: log.id, head, unread: head.count, listed: true, muted, pinned, hidden, threads, ...expired };
       }) }) };
     }
     default:

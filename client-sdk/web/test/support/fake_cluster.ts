@@ -61,6 +61,8 @@ export class FakeLog {
   readonly byClientMsgId = new Map<string, number>();
   readonly genesis: Uint8Array;
   floor = 0;
+  /** The list reports that the last message has expired. */
+  hasExpired = false;
   /** The last entry in the archive. */
   archived = 0;
   /** Only members can open the group. */
