@@ -1,1 +1,0 @@
-import{a as o}from"./part-L2VVNPWS.js";import"./part-6XUCSUQE.js";import"./part-T5OVQREF.js";import"./part-7U2PCZZV.js";import"./part-JQU5JSWA.js";import"./part-MAFRAKFN.js";import"./part-BFKAANYQ.js";import"./part-NTX5SV2H.js";import"./part-IS74MAH7.js";export{o as notebookOf};

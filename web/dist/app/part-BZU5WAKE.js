@@ -1,0 +1,1 @@
+import{a as o}from"./part-GWFNSJ2B.js";import"./part-YFTMT4YQ.js";export{o as EmojiPopover};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-W3OX44WB.js";import"./part-VATZJ6AP.js";import"./part-6XUCSUQE.js";import"./part-T5OVQREF.js";import"./part-7U2PCZZV.js";import"./part-JQU5JSWA.js";import"./part-MAFRAKFN.js";import"./part-BFKAANYQ.js";import"./part-NTX5SV2H.js";import"./part-IS74MAH7.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RMQ6GOG6.js";import"./part-WYSCSCBG.js";import"./part-4KBNRDAI.js";import"./part-FH2IWK2I.js";import"./part-IS74MAH7.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

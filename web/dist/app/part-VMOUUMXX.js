@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7BGDWVPU.js";import"./part-4IOB3BTX.js";import"./part-3MSYEVN2.js";import"./part-J2NJAJAA.js";import"./part-NKRCNQZK.js";import"./part-IS74MAH7.js";export{r as ApproveLink,o as PasteLink};
