@@ -451,7 +451,10 @@ export class Group extends Emitter<GroupEvents> {
     return readSeqAt(this.#need(), this.#bytes, time);
   }
 
-  /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
+  /**
+   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
+   * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+   */
   async settings(): Promise<GroupSettings> {
     return (await this.opening.settings()) ?? this.#live.read(this.#need());
   }
@@ -472,18 +475,16 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#requestQueue.set(changeToWire(change));
-    await this.#refreshSettings();
+    await this.#changeSettings(this.#requestQueue.set(changeToWire(change)));
   }
 
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
   async setData(data: AppData | null): Promise<void> {
-    await this.#requestQueue.setData(dataToWire(data));
-    await this.#refreshSettings();
+    await this.#changeSettings(this.#requestQueue.setData(dataToWire(data)));
   }
 
-  async #refreshSettings(): Promise<void> {
-    this.opening.outdate("settings");
+  async #changeSettings(request: Promise<unknown>): Promise<void> {
+    await request.finally(() => this.opening.outdate("settings")); // also after a failure, the change may have arrived
     this.#changed();
     // A group that is not open gets no news of the change.
     if (this.#live.known !== undefined && this.#session !== undefined) await this.#live.read(this.#session).catch(() => {});
@@ -620,7 +621,7 @@ export class Group extends Emitter<GroupEvents> {
     const { followed, loaded } = this.threads;
     return {
       ...this.#live.current, me: own.user, isAdmin: own.role >= Role.ADMIN, entries: this.entries, threads: loaded ? followed.values() : undefined,
-      after: this.#sync.complete ? 0 : this.#timeline.first - 1, readTo: this.readTo ?? 0, keepFor: this.#sync.keepFor ?? 0,
+      after: this.#sync.complete ? 0 : this.#timeline.first - 1, tip: this.#timeline.tip, readTo: this.readTo ?? 0, keepFor: this.#sync.keepFor ?? 0,
       refreshThreads: () => this.threads.refresh(),
     };
   }

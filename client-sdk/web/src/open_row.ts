@@ -1,7 +1,7 @@
 /**
  * Computes the row of an open group in the list of conversations, so that its viewers need not ask after each message.
  * The result is that of a server, in `groups.rs` and `last_messages.rs` of the edge. This module does no I/O.
- * It is loaded with the first such group.
+ * Only an expired message leaves the counts earlier here. The module is loaded with the first such group.
  */
 import { dataFromWire } from "./app_data.ts";
 import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.ts";
@@ -19,6 +19,8 @@ export interface OpenLog {
   readonly entries: readonly Entry[];
   /** The seq before the timeline; 0 if the user can read nothing earlier. */
   readonly after: number;
+  /** The last seq of the timeline, whose entry may have expired. */
+  readonly tip: number;
   readonly readTo: number;
   /** The age at which entries expire, in milliseconds; 0: at none. */
   readonly keepFor: number;
@@ -143,8 +145,7 @@ export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): K
   const { headSeq } = known.shown;
   if (known.readTo === undefined || headSeq === undefined) return undefined;
   const shown = { ...known.shown, ...pushedOf(log) };
-  const newest = log.entries.at(-1);
-  if (newest === undefined || newest.seq < headSeq) return { ...known, shown }; // the timeline is catching up
+  if (log.tip < headSeq) return { ...known, shown }; // the timeline is catching up
   const news = log.entries.filter(({ seq }) => seq > headSeq);
   // The limits of the operator decide when messages expire then. An admin sees the applicants.
   const needsServer = ({ kind, settings, subject }: Entry): boolean =>
@@ -157,10 +158,10 @@ export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): K
   const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
   const mentionsAll = Math.min(counts.mentionsAll, unread);
   return {
-    shown: { ...shown, unread, mentions, mentionsAll, last: line.last, headSeq: newest.seq },
+    shown: { ...shown, unread, mentions, mentionsAll, last: line.last, headSeq: log.tip },
     time: line.time,
     expires: line.expires,
-    count: newest.count,
+    count: news.at(-1)?.count ?? known.count,
     editMentions,
     readTo,
   };

@@ -13,7 +13,7 @@ import { Scheduled } from "../src/scheduled.ts";
 import type { Session, Socket } from "../src/session.ts";
 import { eventually, range } from "./support/harness.ts";
 import { idOf, RealNode } from "./support/real_node.ts";
-import { HIGH_LIMITS } from "./support/tickets.ts";
+import { forEach, HIGH_LIMITS } from "./support/tickets.ts";
 
 let node: RealNode;
 let key: string;
@@ -23,14 +23,24 @@ before(async () => {
 });
 after(() => node.stop());
 
+async function post(route: string, value: object): Promise<void> {
+  const headers = { authorization: `Bearer ${key}`, "content-type": "application/json" };
+  const request = { method: "POST", headers, body: JSON.stringify(value) };
+  await eventually(async () => {
+    const answer = await fetch(`http://${node.local}/v1/${route}`, request);
+    const text = await answer.text();
+    assert.ok(answer.ok || answer.status === 429 || answer.status === 503, text);
+    return answer.ok;
+  }, route);
+}
+
 /** An open group with this many further members. */
 async function roomOf(owner: Folkmoot, members: number): Promise<Group> {
   const group = await owner.createGroup({ name: "Room", nick: "host", open: true, threadsApart: true });
   for (let from = 1; from <= members; from += 100) {
-    const body = JSON.stringify({ members: range(from, Math.min(members, from + 99)).map((n) => `sub:member${n}`) });
-    const headers = { authorization: `Bearer ${key}`, "content-type": "application/json" };
-    const answer = await fetch(`http://${node.local}/v1/groups/${group.id}/members`, { method: "POST", headers, body });
-    assert.ok(answer.ok, await answer.text());
+    const subs = range(from, Math.min(members, from + 99)).map((n) => `member${n}`);
+    await forEach(subs, (sub) => post("users", { sub }));
+    await post(`groups/${group.id}/members`, { members: subs.map((sub) => `sub:${sub}`) });
   }
   return group;
 }
@@ -154,11 +164,15 @@ test("the row that the client computes is that of the server", async () => {
   assert.equal(row()?.last?.recalled, true);
 
   await group.hide([await say("hidden")]);
-  const timer = await say("gone soon", { keepFor: 1_000 });
-  await eventually(() => group.entries.some(({ header }) => Number(header.target) === timer), "the end of the timer");
   await host.moderation.setRole(me, Role.ADMIN);
   await (await node.connect("flo")).joinBy(await host.invites.link({ approval: true }));
-  assert.equal(await check("a hidden message, a timer and an applicant", { unread: 2, applicants: 1 }), 0);
+  assert.equal(await check("a hidden message and an applicant", { unread: 2, applicants: 1 }), 0);
+
+  const timer = await say("gone soon", { keepFor: 1_000 });
+  await eventually(() => group.tip?.seq === timer, "the message with a timer");
+  group.markSeen();
+  await eventually(() => group.entries.at(-1)?.seq !== timer, "its end");
+  assert.equal(await check("the line before an expired one", { unread: 0 }), 0);
 
   const own = await group.send("mine").done;
   await say("an answer", { replyTo: own });
