@@ -6771,8 +6771,7 @@ function advanced(known, log, kept, now) {
   const { headSeq } = known.shown;
   if (known.readTo === void 0 || headSeq === void 0) return void 0;
   const shown2 = { ...known.shown, ...pushedOf(log) };
-  const newest = log.entries.at(-1);
-  if (newest === void 0 || newest.seq < headSeq) return { ...known, shown: shown2 };
+  if (log.tip < headSeq) return { ...known, shown: shown2 };
   const news = log.entries.filter(({ seq }) => seq > headSeq);
   const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
   if (log.after > headSeq || news.some(needsServer)) return void 0;
@@ -6783,10 +6782,10 @@ function advanced(known, log, kept, now) {
   const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
   const mentionsAll = Math.min(counts.mentionsAll, unread);
   return {
-    shown: { ...shown2, unread, mentions, mentionsAll, last: line.last, headSeq: newest.seq },
+    shown: { ...shown2, unread, mentions, mentionsAll, last: line.last, headSeq: log.tip },
     time: line.time,
     expires: line.expires,
-    count: newest.count,
+    count: news.at(-1)?.count ?? known.count,
     editMentions,
     readTo
   };
@@ -16718,7 +16717,10 @@ var Group = class extends Emitter {
   async seqAt(time) {
     return readSeqAt(this.#need(), this.#bytes, time);
   }
-  /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
+  /**
+   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
+   * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+   */
   async settings() {
     return await this.opening.settings() ?? this.#live.read(this.#need());
   }
@@ -16736,16 +16738,14 @@ var Group = class extends Emitter {
   }
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change) {
-    await this.#requestQueue.set(changeToWire(change));
-    await this.#refreshSettings();
+    await this.#refreshSettings(this.#requestQueue.set(changeToWire(change)));
   }
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
   async setData(data) {
-    await this.#requestQueue.setData(dataToWire(data));
-    await this.#refreshSettings();
+    await this.#refreshSettings(this.#requestQueue.setData(dataToWire(data)));
   }
-  async #refreshSettings() {
-    this.opening.outdate("settings");
+  async #refreshSettings(change) {
+    await change?.finally(() => this.opening.outdate("settings"));
     this.#changed();
     if (this.#live.known !== void 0 && this.#session !== void 0) await this.#live.read(this.#session).catch(() => {
     });
@@ -16866,6 +16866,7 @@ var Group = class extends Emitter {
       entries: this.entries,
       threads: loaded ? followed.values() : void 0,
       after: this.#sync.complete ? 0 : this.#timeline.first - 1,
+      tip: this.#timeline.tip,
       readTo: this.readTo ?? 0,
       keepFor: this.#sync.keepFor ?? 0,
       refreshThreads: () => this.threads.refresh()

@@ -475,16 +475,16 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#changeSettings(this.#requestQueue.set(changeToWire(change)));
+    await this.#refreshSettings(this.#requestQueue.set(changeToWire(change)));
   }
 
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
   async setData(data: AppData | null): Promise<void> {
-    await this.#changeSettings(this.#requestQueue.setData(dataToWire(data)));
+    await this.#refreshSettings(this.#requestQueue.setData(dataToWire(data)));
   }
 
-  async #changeSettings(request: Promise<unknown>): Promise<void> {
-    await request.finally(() => this.opening.outdate("settings")); // also after a failure, the change may have arrived
+  async #refreshSettings(change?: Promise<unknown>): Promise<void> {
+    await change?.finally(() => this.opening.outdate("settings")); // also after a failure, the change may have arrived
     this.#changed();
     // A group that is not open gets no news of the change.
     if (this.#live.known !== undefined && this.#session !== undefined) await this.#live.read(this.#session).catch(() => {});

@@ -161,7 +161,10 @@ export declare class Group extends Emitter<GroupEvents> {
     around(seq: number, reach?: number): Promise<readonly Message[]>;
     /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
     seqAt(time: number): Promise<number | undefined>;
-    /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
+    /**
+     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
+     * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+     */
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
     get knownSettings(): GroupSettings | undefined;

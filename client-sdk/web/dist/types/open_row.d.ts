@@ -10,6 +10,8 @@ export interface OpenLog {
     readonly entries: readonly Entry[];
     /** The seq before the timeline; 0 if the user can read nothing earlier. */
     readonly after: number;
+    /** The last seq of the timeline, whose entry may have expired. */
+    readonly tip: number;
     readonly readTo: number;
     /** The age at which entries expire, in milliseconds; 0: at none. */
     readonly keepFor: number;
