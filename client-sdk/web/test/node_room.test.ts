@@ -131,10 +131,12 @@ test("the row that the client computes is that of the server", async () => {
   const check = async (what: string, expected: Partial<Conversation>): Promise<number> => {
     let wanted: object | undefined;
     const isSame = async () => {
-      wanted = { ...(await serversRow(device)), ...expected };
-      return isDeepStrictEqual(row(), wanted);
+      wanted = await serversRow(device);
+      return isDeepStrictEqual(row(), wanted) && isDeepStrictEqual(wanted, { ...wanted, ...expected });
     };
-    await eventually(isSame, what).catch(() => assert.deepEqual(row(), wanted, what));
+    await eventually(isSame, what).catch(() =>
+      assert.deepEqual([row(), wanted], [wanted, { ...wanted, ...expected }], what),
+    );
     return asked().filter((request) => request === "listGroups").length;
   };
   await eventually(() => group.tip !== undefined, "the first page");
@@ -165,6 +167,7 @@ test("the row that the client computes is that of the server", async () => {
 
   await group.hide([await say("hidden")]);
   await host.moderation.setRole(me, Role.ADMIN);
+  await host.set({ open: false });
   await (await node.connect("flo")).joinBy(await host.invites.link({ approval: true }));
   assert.equal(await check("a hidden message and an applicant", { unread: 2, applicants: 1 }), 0);
 
