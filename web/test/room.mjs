@@ -14,6 +14,7 @@ import { apiOf, step, User } from "./user.mjs";
 
 const { fromBinary } = require("@bufbuild/protobuf");
 const { ClientFrameSchema } = await sdkModule("gen/folkmoot/v1/client_pb.ts");
+const { userIdText } = await sdkModule("ids.ts");
 const ALLOWED = JSON.parse(readFileSync(place("../../tests/room_requests.json"), "utf8"));
 const PAGE = `<!doctype html><html lang="en"><title>Shop</title><link rel="icon" href="data:,">
   <body><script type="module" src="page.js"></script></body></html>`;
@@ -22,6 +23,7 @@ const BYTES_MOST = 15_000;
 const MESSAGES = 20;
 /** More than the first page. */
 const EARLIER = 60;
+const AT_ONCE = 32;
 const PAUSE_MS = size(100, 1_000);
 /** A phase ends when a page has sent nothing for this time. Later requests count for the next phase. */
 const QUIET_MS = size(1_200, 5_000);
@@ -38,7 +40,7 @@ async function viewer(t, kind) {
   let tally = { requests: {}, bytes: 0 };
   let lastTime = 0;
   user.browser.on("Network.webSocketFrameSent", ({ response }) => {
-    const name = fromBinary(ClientFrameSchema, Buffer.from(response.payloadData, "base64")).body.case;
+    const name = fromBinary(ClientFrameSchema, Buffer.from(response.payloadData, "base64")).request.case;
     const request = name[0].toUpperCase() + name.slice(1);
     if (request === "Ping") return;
     tally.requests[request] = (tally.requests[request] ?? 0) + 1;
@@ -52,6 +54,10 @@ async function viewer(t, kind) {
   return Object.assign(user, {
     kind,
     shows: kind === "app" ? (selector, text = "") => user.reads(text, selector) : embedded.reads,
+    /** Each phase brings messages, and a busy page is silent for a while before it marks them. */
+    async hasMarked() {
+      for (let turn = 0; turn < 600 && !tally.requests.MarkRead; turn++) await sleep(50);
+    },
     /** What it has sent and received since the last call. */
     async count() {
       for (lastTime = Date.now(); Date.now() < lastTime + QUIET_MS; ) await sleep(50);
@@ -64,7 +70,9 @@ async function viewer(t, kind) {
 
 /** A node with the people who write, each with a picture. */
 async function startNode(t) {
-  const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
+  const server = await AppServer.start({
+    flags: ["--sign-in-by-name", "loopback", "--adds-daily=10000", "--sends-burst=10000"],
+  });
   t.after(() => server.stop());
   const api = await apiOf(server);
   const { key } = await server.node.post("/v1/keys", { name: "pictures", scopes: ["users"] });
@@ -78,14 +86,21 @@ async function startNode(t) {
   return { server, api };
 }
 
-/** A group with a history, which two new users then join. The others have no names: that makes them cheap. */
-async function makeRoom(api, members) {
+/** A group with a history, which two new users then join. Most members have no accounts: that makes them cheap. */
+async function makeRoom({ server, api }, members) {
   const named = [...WRITERS, ...SILENT].slice(0, members - 2).map(({ sub }) => `sub:${sub}`);
   const writers = named.slice(0, WRITERS.length);
-  const others = [...named.slice(1), ...range(members - 2 - named.length, (n) => `sub:member${n}`)];
-  const { id } = await api("POST", "groups", { name: `Room ${members}`, owner: named[0], member_cap: members });
-  const add = (users) => api("POST", `groups/${id}/members`, { members: users });
-  await Promise.all(range(Math.ceil(others.length / 100), (n) => add(others.slice(100 * n, 100 * n + 100))));
+  const settings = { name: `Room ${members}`, owner: named[0], members: named.slice(1), member_cap: members };
+  const { id } = await api("POST", "groups", settings);
+  const owner = await server.node.connect(WRITERS[0].sub);
+  const madeUp = (n) => userIdText(Uint8Array.of(...owner.welcome.user.subarray(0, -3), 255, n >> 8, n & 255));
+  const { moderation } = owner.group(id);
+  let left = members - 2 - named.length;
+  const addRest = async () => {
+    while (left-- > 0) await moderation.add(madeUp(left), `member ${left}`);
+  };
+  await Promise.all(range(AT_ONCE, addRest));
+  owner.close();
   const post = (n, text) =>
     api("POST", `groups/${id}/messages?as=${writers[n % writers.length]}`, {
       text: `${text}: some words, as people write them in a chat`,
@@ -93,7 +108,7 @@ async function makeRoom(api, members) {
   await Promise.all(range(EARLIER, (n) => post(n % MESSAGES, `earlier ${n}`)));
   const subs = { app: `app${members}`, component: `component${members}` };
   for (const sub of Object.values(subs)) await api("POST", "users", { sub, name: `Viewer ${sub}` });
-  await add(Object.values(subs).map((sub) => `sub:${sub}`));
+  await api("POST", `groups/${id}/members`, { members: Object.values(subs).map((sub) => `sub:${sub}`) });
   await post(0, "welcome");
   return { id, subs, post };
 }
@@ -147,7 +162,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
     await t.test(`among ${members} members`, async (t) => {
       const isLarge = members > 200;
       const [room, app, embedded] = await Promise.all([
-        makeRoom(api, members),
+        makeRoom({ server, api }, members),
         viewer(t, "app"),
         viewer(t, "component"),
       ]);
@@ -156,6 +171,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
       const check = (phase, lastText) =>
         both(async (user) => {
           await user.shows(".timeline", lastText);
+          await user.hasMarked();
           const { requests, bytes } = await user.count();
           const allowed = ALLOWED[user.kind][members][phase];
           const where = `${user.kind}, ${phase}`;

@@ -215,6 +215,8 @@ export function Typing({ group }: { group: Group }) {
 /** The address leads to a group to which this user does not belong. */
 function Outside({ group }: { group: Group }) {
   const conversations = useConversations();
-  if (conversations.some((one) => one.group === group.id)) return <div className="empty"><p>{t.loading}</p></div>;
+  // Until the list is there, a member must not ask what outsiders see.
+  const isUnknown = !useChat().client.conversations.loaded && group.lost === undefined;
+  if (isUnknown || conversations.some((one) => one.group === group.id)) return <div className="empty"><p>{t.loading}</p></div>;
   return <Suspense><Entrance link={group.id} /></Suspense>;
 }

@@ -8,9 +8,7 @@ const PREVIEW_AT = 0.5;
 const PREVIEW_WIDTH = 800;
 
 export async function describe(file: File): Promise<UploadOptions> {
-  const [kind] = file.type.split("/");
-  if (kind !== "video" && kind !== "audio") return {};
-  const player = document.createElement(kind);
+  const player = document.createElement(file.type.startsWith("video/") ? "video" : "audio");
   const address = URL.createObjectURL(file);
   const deadline = AbortSignal.timeout(DEADLINE_MS);
   const until = (event: string): Promise<void> => new Promise((resolve, reject) => {

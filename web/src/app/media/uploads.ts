@@ -3,7 +3,6 @@
  * message waits behind it, so that each conversation and each thread has one order.
  */
 import { Code, Emitter, FolkmootError, type Attachment, type Folkmoot, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
-import { describe } from "./describe.ts";
 import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
 
 /** A file that the user has chosen. Its upload begins at once. */
@@ -42,6 +41,10 @@ export interface Waiting extends KeptMessage, SendOptions {
 }
 
 const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string => `${group} ${post.thread}`;
+
+/** If its module cannot be loaded, others can still download the file. */
+const describe = async (file: File): Promise<UploadOptions> =>
+  /^(video|audio)\//.test(file.type) ? import("./describe.ts").then((module) => module.describe(file), () => ({})) : {};
 
 export class Uploads extends Emitter<{ change: undefined; progress: undefined }> {
   readonly #open: (group: string) => Group;

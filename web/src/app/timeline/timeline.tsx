@@ -36,6 +36,8 @@ const Welcome = optionalPart(() => import("./welcome.tsx"), "Welcome");
 
 /** Older messages are loaded when fewer rows than this are above the screen. */
 const AHEAD = 40;
+/** Most viewers of a large group never scroll back, so its first page has to be enough for them. */
+const AHEAD_IN_LARGE = 12;
 const LARGE_PAGE = 500;
 /** Large pages that are loaded to reach the first unread message. If it is further back, the user begins at the end, and a button leads there. */
 const UNREAD_PAGES = 4;
@@ -168,12 +170,14 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const isLooking = useLooking(client);
   const isLocked = isEncrypted(group.id) && hasUnopened(messages, read ?? 0);
   useReadLive(box, group.id, isLooking && !isLocked && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
-  useSeen(box, seen, isLooking && !isLocked && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
+  // A mark on the way to the first unread message would be followed by another one at once.
+  const isOnTheWay = isLarge(group) && (search !== undefined || missed.isMoving);
+  useSeen(box, seen, isLooking && !isLocked && !isOnTheWay && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
   const threads = useUnreadThreads(group);
 
-  // Most viewers of a large group never scroll back, so it reads ahead only for those who do.
-  const staysAtEnd = isLarge(group) && isAtEnd && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
-  const older = useOlder(group, list.rowsAbove <= AHEAD && !staysAtEnd);
+  // No row is above the screen until the list has scrolled to its place.
+  const staysAtEnd = isLarge(group) && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
+  const older = useOlder(group, list.rowsAbove <= (isLarge(group) ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
 
   const latest = useRef(all);
   latest.current = all;

@@ -1,0 +1,1 @@
+import{a as o}from"./part-BNBMIEIF.js";import"./part-B53DSQOY.js";export{o as toggleMark};

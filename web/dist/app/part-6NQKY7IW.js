@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-R3OVXXGA.js";import"./part-XF3ZH4CE.js";import"./part-3MSYEVN2.js";import"./part-VPB56H42.js";import"./part-IJ57ALPL.js";import"./part-YFTMT4YQ.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-GWFNSJ2B.js";import"./part-YFTMT4YQ.js";export{o as EmojiPopover};

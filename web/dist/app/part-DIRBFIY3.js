@@ -1,1 +1,0 @@
-import{a as o}from"./part-TIHBSOE4.js";import"./part-SWWPEJHA.js";import"./part-TPXNLMWF.js";import"./part-AKNEA7K3.js";import"./part-YWQ3QAEV.js";import"./part-UVQUCVGA.js";import"./part-7LOP6JTJ.js";import"./part-3SH22IV4.js";import"./part-YFTMT4YQ.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RJR3GNAN.js";import"./part-YFTMT4YQ.js";export{r as ExpiryDialog,o as PeriodChoice};

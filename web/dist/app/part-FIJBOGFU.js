@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-Z77NUG3D.js";import"./part-T3FU35E3.js";import"./part-SWWPEJHA.js";import"./part-TPXNLMWF.js";import"./part-AKNEA7K3.js";import"./part-YWQ3QAEV.js";import"./part-UVQUCVGA.js";import"./part-7LOP6JTJ.js";import"./part-3SH22IV4.js";import"./part-YFTMT4YQ.js";export{m as Departure,o as banInWords,r as useBan};

@@ -1,0 +1,1 @@
+import{a as o}from"./part-NTDYHRXH.js";import"./part-B53DSQOY.js";export{o as EmojiPopover};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-U2GEVBWZ.js";import"./part-J3W6J343.js";import"./part-LYJGGDWQ.js";import"./part-4RKGDJSU.js";import"./part-YFTMT4YQ.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
