@@ -113,6 +113,7 @@ test("a video and a voice message play from an edge with another name", { timeou
   await browser.value(`[...document.querySelectorAll("dialog button")].find((button) => button.innerText === "Use this account").click()`);
   await browser.until(has(".entry", "Garden"), "the group");
   await browser.value(`void (location.hash = ${json(`#/${group}`)})`);
+  await browser.keepsApp();
   other.close();
   for (const socket of sockets) socket.destroy();
 

@@ -39,7 +39,8 @@ const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
-const Recorder = lazyPart(() => import("../media/recorder.tsx"), "Recorder");
+const loadRecorder = () => import("../media/recorder.tsx");
+const Recorder = lazyPart(loadRecorder, "Recorder");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
 const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 
@@ -262,6 +263,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
     sent();
   };
+  // A recorder that cannot load would take the whole conversation with it.
+  const record = (): void => void loadRecorder().then(() => setRecording(true), (error: unknown) => tell(t.somethingFailed(reason(error))));
   const endRecording = (): void => {
     setRecording(false);
     if (!hasTouch) requestAnimationFrame(() => area.current?.focus());
@@ -376,7 +379,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
             }}
           />
         )}
-        {isRecordable && <IconButton icon="mic" label={t.record} onClick={() => setRecording(true)} />}
+        {isRecordable && <IconButton icon="mic" label={t.record} onClick={record} />}
         <div className={isRecordable ? "send-buttons no-phone" : "send-buttons"}>
           <button
             className="send" disabled={isEmpty} aria-label={isEdit ? t.save : t.send} title={isEdit ? t.save : t.send}

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-GWNNX6T6.js";import"./part-6N5OQRUY.js";import"./part-KGVX4GYV.js";import"./part-DOQUEMZD.js";import"./part-B53DSQOY.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-FMEJFVUQ.js";import"./part-6VUUIVDP.js";import"./part-6LF4CXO3.js";import"./part-GE7KS7GH.js";import"./part-XIGWDTRG.js";import"./part-ZUXTQAP5.js";import"./part-27KCJNF5.js";import"./part-G3ZF3KVY.js";import"./part-B53DSQOY.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-VEY5NINA.js";import"./part-FPDJWKVR.js";import"./part-3MSYEVN2.js";import"./part-E7IJAST7.js";import"./part-NQE72N4F.js";import"./part-B53DSQOY.js";export{r as ApproveLink,o as PasteLink};
