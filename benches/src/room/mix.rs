@@ -23,9 +23,10 @@ const RELEASED_FEATURES: [&str; 10] = [
     "encrypted",
 ];
 /// What its app asks for in each session.
-const RELEASED_REQUESTS: [Ask; 8] = [
+const RELEASED_REQUESTS: [Ask; 9] = [
     Ask::ListGroups,
     Ask::GetOwn,
+    Ask::GetOwnKeys,
     Ask::GetContacts,
     Ask::GetGroup,
     Ask::GetSettings,
@@ -44,6 +45,7 @@ pub(super) enum Ask {
     MarkRead,
     ListGroups,
     GetOwn,
+    GetOwnKeys,
     GetContacts,
     GetDetails,
     GetGroup,

@@ -12,7 +12,11 @@ async function ask(path: string) {
 }
 
 const session = await ask("/session");
-const client = Folkmoot.connect({ urls: session.urls, token: async () => (await ask("/session")).token });
+const client = Folkmoot.connect({
+  urls: session.urls,
+  token: async () => (await ask("/session")).token,
+  allMembers: false,
+});
 
 function Order({ sender, text, data }: RendererProps) {
   if (sender !== session.bot) return text; // a customer can send this kind too

@@ -4,8 +4,8 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
     Activate, ClientFrame, GetContacts, GetCursors, GetDetails, GetGroup, GetInbox, GetMembers,
-    GetOpening, GetOwn, GetResponses, GetScheduled, GetSettings, Hello, History, ListGroups,
-    MarkRead, MemberOrder, Ping, Resume, Role, WatchPresence,
+    GetOpening, GetOwn, GetOwnKeys, GetResponses, GetScheduled, GetSettings, Hello, History,
+    ListGroups, MarkRead, MemberOrder, Ping, Resume, Role, WatchPresence,
 };
 use folkmoot_wire::{UserId, limits};
 use prost::Message;
@@ -74,6 +74,7 @@ impl Viewer {
                 ..ListGroups::default()
             }),
             Ask::GetOwn => Request::GetOwn(GetOwn::default()),
+            Ask::GetOwnKeys => Request::GetOwnKeys(GetOwnKeys::default()),
             Ask::GetContacts => Request::GetContacts(GetContacts::default()),
             Ask::GetDetails => {
                 let nameless = &self.writers.nameless;
