@@ -35,8 +35,8 @@ TEST_CARGO = scripts/for-tests.sh cargo
 help:
 	@sed -n 's/^# \(make .*\)/\1/p' Makefile
 
-demo: deps-build
-	scripts/ensure-rocksdb.sh --unoptimised cargo build --locked --profile demo --package folkmoot-node --bin folkmoot
+demo: deps
+	cargo build --locked --profile demo --package folkmoot-node --bin folkmoot
 	"$$(scripts/target-dir.sh)/demo/folkmoot" demo $(DEMO)
 
 release: deps

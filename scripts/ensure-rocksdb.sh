@@ -6,17 +6,8 @@
 # takes a third of the time. All builds of all checkouts link the result.
 # Cargo reads its folder from .cargo/rocksdb.toml, which .cargo/config.toml
 # includes if it exists. Without that file librocksdb-sys compiles RocksDB itself.
-#
-# `ensure-rocksdb.sh --unoptimised COMMAND…` runs a command for which the library
-# need not be fast. Only that command learns where it is.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-
-is_optimised=true
-if [ "${1:-}" = --unoptimised ]; then
-    is_optimised=false
-    shift
-fi
 
 cxx=${CXX:-c++}
 # Raise this after a change of `compile`, so that machines compile the library again.
@@ -58,10 +49,10 @@ case "$(uname -m)" in
 esac
 
 if [ "$(uname -s)" != Linux ]; then
-    exec "${@:-true}" # librocksdb-sys knows the flags of other systems
+    exit 0 # librocksdb-sys knows the flags of other systems
 fi
 if [ -n "${ROCKSDB_LIB_DIR:-}" ] && [ ! -e .cargo/rocksdb.toml ]; then
-    exec "${@:-true}" # the user brings a library
+    exit 0 # the user brings a library
 fi
 
 # The folder of a dependency's sources, in the version of Cargo.lock.
@@ -81,15 +72,10 @@ key=$({
 } | sha256sum | cut -c 1-16)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/folkmoot/rocksdb
 library=$cache/$(basename "$rocksdb")-$key
-export often_level=-O2 # that of RocksDB's own release builds
-# The command keeps the library that it had first: with another one, Cargo would compile again.
-if ! $is_optimised && { [ -d "$library-unoptimised" ] || [ ! -d "$library" ]; }; then
-    library+=-unoptimised often_level=-O0
-fi
 
 # Compiles the unit $1 unless an earlier run has. Prints a line when it is done.
 compile_unit() {
-    local unit=$1 level=$often_level
+    local unit=$1 level=-O2 # that of RocksDB's own release builds
     shift
     if [[ $(basename "$unit") = rare* ]]; then
         level=-O0
@@ -146,14 +132,6 @@ if [ ! -f "$library/librocksdb.a" ]; then
         compile "$library.part"
         mv -T "$library.part" "$library"
     fi
-fi
-
-if ! $is_optimised; then
-    export ROCKSDB_LIB_DIR=$library ROCKSDB_STATIC=1
-    if [ "${#checksum_flags[@]}" -gt 0 ]; then
-        export ROCKSDB_HARDWARE_CHECKSUMS=1
-    fi
-    exec "$@" 9>&-
 fi
 
 config="# Written by scripts/ensure-rocksdb.sh
