@@ -85,8 +85,6 @@ impl Settings {
             .cluster(self.cluster.as_str())
             .name(format!("folkmoot-{}/{version}", self.layer))
             .store(store)
-            // Python is for bots, which show no names.
-            .faces(self.layer != "python")
             // The status says why there is no session yet.
             .connect_deadline(Duration::MAX);
         if let Some(fingerprint) = &self.trust_fingerprint {

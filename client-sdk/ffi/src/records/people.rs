@@ -2,7 +2,7 @@
 
 use folkmoot_client::proto::{DirectoryEntry, PushOffer, QuietTime};
 use folkmoot_client::{
-    AppData, Attendee, Contact, Details, Face, GroupId, GroupInvitation, Presence, Relation, UserId,
+    AppData, Attendee, Contact, Details, GroupId, GroupInvitation, Presence, Relation, UserId,
 };
 use folkmoot_wire::ObjectId;
 
@@ -30,13 +30,6 @@ records! {
         #[default(None)] quiet_time: Option<QuietTime> = it.1.quiet_time,
         /// The account was deleted, and has no name.
         #[default(false)] is_erased: bool = it.1.erased,
-    }
-    /// What a screen shows beside the messages of a user.
-    Face(it: Face) {
-        name: String,
-        picture: Option<ObjectId> = file_id(&it.picture),
-        /// The account was deleted, and has no name.
-        is_erased: bool = it.erased,
     }
     /// When a user gets no push notifications: each day between two minutes, and until a time.
     QuietTime(it: QuietTime) {

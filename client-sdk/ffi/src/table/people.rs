@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_client::proto::{DirectoryEntry, PushOffer, QuietTime};
-use folkmoot_client::{Card, Client, Contact, Details, Face, Presence, UserId};
+use folkmoot_client::{Card, Client, Contact, Details, Presence, UserId};
 use futures_util::stream::try_unfold;
 
 use crate::datum::Time;
-use crate::failure::{Failure, Result};
+use crate::failure::Result;
 use crate::feed::{Stream, persist};
 use crate::lines::lines;
 use crate::push::PushRegistration;
@@ -26,13 +26,6 @@ lines! { shared;
         /// Users by their ids. Those whose home is unreachable are missing.
         people(users: Vec<UserId>) -> BTreeMap<UserId, (UserId, Details)> =
             client.people().details(&users).await?.into_iter().map(|person| (person.0, person)).collect();
-        /// The names and pictures of users, for a screen. On phones, those of the senders in a large
-        /// group cost no request.
-        faces(users: Vec<UserId>) -> BTreeMap<UserId, Face> = client.people().faces(&users).await?;
-        /// The faces of these users, and then each later state that the cluster pushes: on phones,
-        /// when a sender in an open group has changed theirs.
-        watch_faces(#[swift = "users"] users: Vec<UserId>) -> Stream<BTreeMap<UserId, Face>> =
-            watch_faces(client, users).await?;
         /// The colleagues whose name contains `search`, if the cluster is a team.
         colleagues(search: String = "") -> Vec<(UserId, DirectoryEntry)> = client.colleagues(&search).await?;
         /// Sets the name of this user. `find_user` does not find an `unlisted` user. With
@@ -92,26 +85,6 @@ lines! { shared;
         /// Ends the push notifications of this device.
         remove_push() = client.remove_push().await?;
     }
-}
-
-async fn watch_faces(client: Client, users: Vec<UserId>) -> Result<Stream<BTreeMap<UserId, Face>>> {
-    let people = client.people();
-    // Before the request, so that no change is lost.
-    let face_changes = people.face_changes();
-    let faces = persist(|| people.faces(&users)).await?;
-    let first = (users, face_changes, faces, false);
-    let states = try_unfold(
-        first,
-        |(users, mut face_changes, mut faces, waits)| async move {
-            if waits {
-                let mut changed = face_changes.next().await.ok_or_else(Failure::closed)?;
-                changed.retain(|user, _| users.contains(user));
-                faces.append(&mut changed);
-            }
-            Ok(Some((faces.clone(), (users, face_changes, faces, true))))
-        },
-    );
-    Ok(Stream::of_states(states))
 }
 
 async fn contacts(client: Client) -> Result<Stream<Vec<Contact>>> {

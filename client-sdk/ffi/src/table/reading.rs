@@ -22,9 +22,6 @@ lines! { shared;
         /// Internal: for `timeline`.
         timeline_changes() -> Stream<TimelineChange> =
             timeline::changes(shared.feeds.timeline(&group)?);
-        /// Like `mark_read`, for a screen that calls it for each message: it does not wait for the
-        /// cluster, and sends fewer marks in a large group.
-        mark_seen(seq: u64) = group.mark_seen(seq).await?;
         /// Adds older messages to the timeline.
         load_older() = shared.feeds.load_older(group.id()).await?;
         /// Internal: for `incoming`.
