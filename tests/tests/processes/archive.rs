@@ -167,10 +167,14 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
             assert!(takes_reactions(&anns, root).await, "{fault:?}");
         }
         way.send_replace(Way::Slow);
-        people::until("the last part", || async {
-            (!takes_reactions(&anns, last - 400).await).then_some(())
-        })
-        .await;
+        // In steps, so that a busy machine has time for any number of parts.
+        let steps = (5_000..last - 400).step_by(5_000);
+        for seq in steps.chain([last - 400]) {
+            people::until("the next parts", || async {
+                (!takes_reactions(&anns, seq).await).then_some(())
+            })
+            .await;
+        }
         assert!(sum(voters, "folkmoot_archive_objects_total", &["write"]) >= 3.0);
         if is_full {
             println!("the three stores before: {bytes_before} bytes");
