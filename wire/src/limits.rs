@@ -3,6 +3,7 @@
 
 pub mod calls;
 pub mod erasure;
+pub mod faces;
 pub mod keys;
 pub mod packs;
 pub mod search;
@@ -20,6 +21,7 @@ pub use writing::{
 
 pub mod reports;
 pub mod retention;
+pub mod room;
 pub mod team;
 pub mod threads;
 pub mod words;

@@ -51,8 +51,15 @@ export class Gate implements SessionGate {
   }
 
   request(session: Session, request: Request): Promise<PushBody> | undefined {
+    // It has no text, and has to leave before a Goodbye that follows at once.
+    if (request.case === "markRead") return session.forward(request);
     if (!LISTS.has(request.case) && !isForEncrypted(request)) return undefined;
     return this.engine().then((engine) => engine.request(session, request));
+  }
+
+  /** Opens an answer in place that has come without a request of its own. */
+  async open(body: PushBody): Promise<void> {
+    await (await this.engine()).openBody(body);
   }
 
   /** Calls `deliver` when the push is open. Those of one group keep their order. */

@@ -1,24 +1,24 @@
+/** One group: its timeline, outgoing messages, read cursors and members. */
 import { type AppData } from "./app_data.js";
 import { Bots, type SlashCommand } from "./bots.js";
 import { Emitter } from "./emitter.js";
 import type { Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
-import { type GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
+import type { GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
-import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.js";
+import type { GroupEvents, GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
-import { type Outgoing } from "./outbox.js";
+import type { Outgoing } from "./outbox.js";
 import type { NewPacket } from "./packets.js";
 import { type Forwarded } from "./posts.js";
 import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
 import { PresenceWatch } from "./presence.js";
-import { type OwnSettings } from "./settings.js";
 import { Threads } from "./threads.js";
 import { View, type Message } from "./view.js";
 export declare class Group extends Emitter<GroupEvents> {
@@ -61,8 +61,10 @@ export declare class Group extends Emitter<GroupEvents> {
     get cursors(): ReadonlyMap<string, Cursor>;
     /** The last message that has reached a device of each user, in groups of up to 20. `cursors` can be further. */
     get delivered(): ReadonlyMap<string, number>;
-    /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
+    /** Members by user id. Unless `hasAllMembers`, these are only some of them: use `findMembers`. */
     get members(): ReadonlyMap<string, Member>;
+    /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+    get hasAllMembers(): boolean;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
     /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
@@ -159,7 +161,10 @@ export declare class Group extends Emitter<GroupEvents> {
     around(seq: number, reach?: number): Promise<readonly Message[]>;
     /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
     seqAt(time: number): Promise<number | undefined>;
-    /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
+    /**
+     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
+     * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+     */
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
     get knownSettings(): GroupSettings | undefined;
@@ -174,12 +179,7 @@ export declare class Group extends Emitter<GroupEvents> {
      * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
      * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
      */
-    setOwn({ mutedFor, folder, markedUnread, unreadFrom, ...wanted }: Partial<OwnSettings & {
-        mutedFor: number;
-        folder: string;
-        markedUnread: boolean;
-        unreadFrom: number;
-    }>): Promise<void>;
+    setOwn(change: OwnChange): Promise<void>;
     /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**
@@ -187,6 +187,11 @@ export declare class Group extends Emitter<GroupEvents> {
      * even if the client has to reconnect first.
      */
     markRead(seq?: number): Promise<void>;
+    /**
+     * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
+     * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+     */
+    markSeen(seq?: number): void;
     /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
     refreshCursors(users?: readonly string[]): Promise<ReadonlyMap<string, Cursor>>;
     /** Reads the member list again, up to 2,000 members. */

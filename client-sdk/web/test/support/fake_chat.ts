@@ -8,7 +8,7 @@ import type { SealedEntry } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "../../src/ids.ts";
 import type { FakeCluster, FakeLog } from "./fake_cluster.ts";
 
-interface Context {
+export interface Context {
   cluster: FakeCluster;
   /** The user who asks. */
   user: string;
@@ -35,7 +35,7 @@ function threads(entries: readonly Entry[]): Map<number, number[]> {
   return found;
 }
 
-function responses(log: FakeLog, user: string, from: number, to: number) {
+export function responses(log: FakeLog, user: string, from: number, to: number) {
   const entries = entriesOf(log);
   const replies = threads(entries);
   const messages = entries.slice(from - 1, to).map(({ seq }) => {
@@ -119,8 +119,10 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
       return { case: "groups", value: create(GroupsSchema, { groups: logs.map((log) => {
         const { muted = false, pinned = false, hidden = false } = log.own.get(user) ?? {};
         const head = log.head();
+        const expired = log.hasExpired && { last: { seq: head.seq, hlc: head.hlc, eraseAtMs: 1n } };
+        const threads = log.followed.filter(({ unread }) => unread > 0).length;
         // The answer is from before the user has read anything.
-        return { group: log.bytes, name: log.id, head, unread: head.count, listed: true, muted, pinned, hidden };
+        return { group: log.bytes, name: log.id, head, unread: head.count, listed: true, muted, pinned, hidden, threads, ...expired };
       }) }) };
     }
     default:

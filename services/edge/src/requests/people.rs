@@ -1,5 +1,7 @@
 //! What others see of users: name, picture, status and data. Each user's self group keeps them.
 
+pub(super) mod faces;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -48,18 +50,7 @@ pub(super) async fn person(
 
 /// The names of users, as far as their homes can be reached.
 pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<UserId, String> {
-    let core = &session.core;
-    let read = |user: UserId| async move {
-        if let Some(name) = core.names.get(&user) {
-            return Some((user, name));
-        }
-        let name = person(&*core.cluster_port, user).await.ok()?;
-        // A hold keeps the name of an erased user, but not for other users.
-        let name = name.filter(|person| person.erased_ms == 0);
-        let name = name.map_or_else(String::new, |person| person.name);
-        core.names.put(user, name.clone());
-        Some((user, name))
-    };
+    let read = |user: UserId| async move { Some((user, session.core.faces.name(user).await?)) };
     let reads = stream::iter(users.into_iter().map(read));
     let names: Vec<_> = reads.buffered(AT_ONCE).collect().await;
     names.into_iter().flatten().collect()
@@ -78,6 +69,22 @@ pub(super) async fn get_details(
     session: &Session,
     request: &GetDetails,
 ) -> Result<server_frame::Body, Fault> {
+    let people = details(session, user_ids(&request.users)?).await;
+    Ok(server_frame::Body::People(People { people }))
+}
+
+/// The details of the session's user, with the name that [`learn_name`] is about to store.
+pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
+    let me = details(session, vec![session.user]).await.pop();
+    let mut me = me.ok_or(Code::Unavailable)?;
+    let stored = person(&*session.core.cluster_port, session.user).await?;
+    if !session.token_nick.is_empty() && !stored.is_some_and(|person| person.chosen) {
+        me.name.clone_from(&session.token_nick);
+    }
+    Ok(me)
+}
+
+async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
     let (placement, own) = (
         session.core.cluster_port.placement(),
         session.own_person().await,
@@ -118,11 +125,9 @@ pub(super) async fn get_details(
             ..face
         })
     };
-    let reads = stream::iter(user_ids(&request.users)?.into_iter().map(read));
+    let reads = stream::iter(users.into_iter().map(read));
     let people: Vec<_> = reads.buffered(AT_ONCE).collect().await;
-    Ok(server_frame::Body::People(People {
-        people: people.into_iter().flatten().collect(),
-    }))
+    people.into_iter().flatten().collect()
 }
 
 fn user_ids(users: &[Bytes]) -> Result<Vec<UserId>, Fault> {
@@ -310,7 +315,7 @@ async fn store_person(
         by_token,
     });
     let answer = ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)?;
-    session.core.names.put(session.user, name.clone());
+    session.core.faces.expire(session.user);
     *session.recipient.name.lock() = name;
     Ok(answer)
 }

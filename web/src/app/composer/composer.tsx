@@ -4,6 +4,7 @@ import { useChat } from "../chat.ts";
 import { useMayMentionAll, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { isDirect, useMute } from "../group/muted.ts";
+import { isLarge } from "../group/size.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -11,7 +12,6 @@ import { consume, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { ChosenFiles } from "../media/progress.tsx";
-import { Recorder } from "../media/recorder.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -24,7 +24,7 @@ import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
-import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
+import { compose, composeNow, findUnchosen, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
 import { removedByEdit } from "./mentions.ts";
@@ -39,6 +39,8 @@ const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
+const loadRecorder = () => import("../media/recorder.tsx");
+const Recorder = lazyPart(loadRecorder, "Recorder");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
 const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 
@@ -146,9 +148,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   })));
 
   const reportTyping = (): void => {
-    if (Date.now() - typedAt.current < TYPING_MS || client.state !== "online") return;
+    if (Date.now() - typedAt.current < TYPING_MS || client.state !== "online" || isLarge(group)) return;
     typedAt.current = Date.now();
-    group.presence.typing().catch(() => {}); // large groups do not show it
+    group.presence.typing().catch(() => {});
   };
   const reportStopped = (): void => {
     // Also after a message, which can reach others before the "typing" from before it.
@@ -218,17 +220,18 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const send = async (): Promise<void> => {
     if (slow?.mustWait === true) return tell(slow.words);
-    const { post, finalText } = composeNow(chat, group, typed(false));
+    const { post, final } = composeNow(chat, group, typed(false));
     const addPreview = (outgoing: Outgoing): void => {
       import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
     };
-    uploads.send(group, { ...post, ...placed }, files, { finalText, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
+    uploads.send(group, { ...post, ...placed }, files, { final, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
     cleared();
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
   const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
-    const post = await composed();
+    // Only a known name shows that the edit removes its mention.
+    const [post] = await Promise.all([composed(), findUnchosen(group, before, [])]);
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
     if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });
@@ -260,6 +263,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
     sent();
   };
+  // A recorder that cannot load would take the whole conversation with it.
+  const record = (): void => void loadRecorder().then(() => setRecording(true), (error: unknown) => tell(t.somethingFailed(reason(error))));
   const endRecording = (): void => {
     setRecording(false);
     if (!hasTouch) requestAnimationFrame(() => area.current?.focus());
@@ -331,7 +336,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
-      {isRecording && <Recorder onDone={sendVoice} onCancel={endRecording} />}
+      {isRecording && <Suspense><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
         {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={addLabel(allowed)} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input
@@ -374,7 +379,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
             }}
           />
         )}
-        {isRecordable && <IconButton icon="mic" label={t.record} onClick={() => setRecording(true)} />}
+        {isRecordable && <IconButton icon="mic" label={t.record} onClick={record} />}
         <div className={isRecordable ? "send-buttons no-phone" : "send-buttons"}>
           <button
             className="send" disabled={isEmpty} aria-label={isEdit ? t.save : t.send} title={isEdit ? t.save : t.send}

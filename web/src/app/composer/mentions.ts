@@ -1,7 +1,7 @@
 /** The mentions in a text: the one that the user is writing, and whom the finished ones mean. */
 import { isInsideWord } from "../matching.ts";
 
-const NAME_MOST = 64;
+export const NAME_MOST = 64;
 
 /** A user with one of their names. */
 export interface Named {
@@ -16,7 +16,7 @@ export interface Picked extends Named {
 }
 
 /** The positions of the signs that begin a mention, but not of those in mail addresses. Chinese keyboards write ＠. */
-const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
+export const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
 
 /** The name that the user is writing: what stands between an @ and the caret. */
 export function mentionAt(text: string, caret: number): { start: number; prefix: string } | undefined {
@@ -25,6 +25,9 @@ export function mentionAt(text: string, caret: number): { start: number; prefix:
   const prefix = text.slice(start + 1, caret);
   return prefix.length > NAME_MOST || /^\s|[\n@＠]|\s\s/.test(prefix) ? undefined : { start, prefix };
 }
+
+/** The first word after each @: what a text shows of mentioned people whose names are unknown. */
+export const firstWords = (text: string): string[] => signsIn(text).flatMap((at) => /^[\p{L}\p{N}_-]+/u.exec(text.slice(at + 1))?.[0] ?? []);
 
 /** Moves the mentions with their text. `caret` stands behind what has changed. */
 export function afterEdit(picked: readonly Picked[], before: string, after: string, caret: number): Picked[] {
@@ -64,6 +67,10 @@ export const ALL_NAMES = ["all", "所有人"];
 /** Whether a text mentions all members. A member with a longer name, such as `@All Stars`, comes first. */
 export const mentionsEverybody = (text: string, members: readonly Named[], picked: readonly Picked[]): boolean =>
   mentionedIn(text, [...members, ...ALL_NAMES.map((nick) => ({ user: "", nick }))], picked).includes("");
+
+/** Whether a text has a name after an @ that means nobody. */
+export const hasUnknownName = (text: string, named: readonly Named[]): boolean =>
+  signsIn(text).map((at, n, all) => text.slice(at, all[n + 1])).some((part) => /^.\S/.test(part) && mentionedIn(part, named, []).length === 0 && !mentionsEverybody(part, [], []));
 
 /** The mentions that an edit takes out of a text. One that the text did not show under a name in `named` stays. */
 export function removedByEdit(before: string, after: { text: string; mentions: readonly string[] }, named: readonly Named[]) {

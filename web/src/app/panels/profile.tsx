@@ -5,9 +5,11 @@ import { SafetyDialog } from "../encryption/safety.tsx";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/direct.ts";
+import { findMembers, knownMembers, mayBeMember, needsSearch } from "../group/members.ts";
 import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
-import { useEvents } from "../hooks.ts";
+import { isLarge } from "../group/size.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -15,13 +17,23 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
-import { useOnline } from "../presence.ts";
+import { useOnline, useWatched } from "../presence.ts";
 import { useRights } from "../rights.ts";
-import { isEncrypted, Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group, type Member } from "../sdk.ts";
 import { roleName } from "./members.tsx";
 
 // Loaded when somebody opens it, so that the app starts sooner.
 const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
+
+/** The current row of a member. Servers find members only by their nicks: `name` is the guess if the page knows none. */
+function useMember(group: Group, user: string, name: string): Member | undefined {
+  const asks = needsSearch(group) && user !== "" && user !== group.me;
+  const { value } = useLoaded(async () => {
+    const prefix = asks ? knownMembers(group).get(user)?.nick || name : "";
+    return prefix === "" ? [] : (await findMembers(group, { prefix })).members;
+  }, `${group.id} ${user} ${asks}`);
+  return value?.find((one) => one.user === user) ?? group.members.get(user);
+}
 
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();
@@ -36,12 +48,13 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const { kind, until } = names.extras(user);
   const online = useOnline();
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban" | "safety">();
-  const member = group.members.get(user);
+  const member = useMember(group, user, name);
+  useWatched(group, `card ${group.id}`, isLarge(group) && user !== me && user !== "" ? [user] : []);
   const own = group.members.get(me ?? "")?.role ?? 0;
   const role = member?.role ?? 0;
-  // Admins also ban those who have left. Of a very large group, the app knows only some members.
+  // Admins also ban those who have left.
   const mayBan = user !== me && own >= Role.ADMIN && own > role;
-  const mayRule = mayBan && (member !== undefined || (group.memberCount ?? 0) > group.members.size);
+  const mayRule = mayBan && (member !== undefined || mayBeMember(group, user));
   const isMuted = (member?.mutedUntil ?? 0) > Date.now();
   const moderation = moderationWords();
   const attempt = (work: () => Promise<unknown>) => async (): Promise<void> => {
