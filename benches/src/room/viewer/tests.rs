@@ -186,7 +186,7 @@ fn a_viewer_asks_for_what_the_node_leaves_out() {
 #[test]
 fn a_released_viewer_answers_each_message_with_five_requests() {
     let mut pair = Pair::new(Mix::Released, 2_500, false);
-    assert_eq!(pair.connect().values().sum::<usize>(), 17);
+    assert_eq!(pair.connect().values().sum::<usize>(), 18);
     let expected = [
         (Ask::MarkRead, 20),
         (Ask::ListGroups, 20),
