@@ -35,7 +35,7 @@ pub(crate) struct Options {
     /// Viewers, one WebSocket each. Each number gets a new node
     #[arg(long, value_delimiter = ',', default_value = "1000,3000,10000")]
     viewers: Vec<usize>,
-    /// Whose requests the viewers send
+    /// The client that the viewers imitate
     #[arg(long, value_enum, default_value_t = Mix::App)]
     mix: Mix,
     /// Seconds of each chat

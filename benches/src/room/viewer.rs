@@ -181,7 +181,7 @@ impl Viewer {
         self.session.agenda.plan(ask, at);
     }
 
-    /// Takes a frame. Fails if the node has broken a promise, or has refused a request for good.
+    /// Handles a frame. Fails if the node violates the protocol or returns a permanent error.
     pub(super) fn take(&mut self, frame: &Arc<Frame>, now: Instant) -> anyhow::Result<()> {
         self.tally.bytes_down += frame.size;
         let ask = self.session.agenda.end(frame.id);

@@ -30,5 +30,5 @@ pub const WAITING_CHANGES: usize = 4_096;
 pub const CHANGES_AT_ONCE: usize = 32;
 /// Number of a user's groups that learn of a changed face. Further groups are left out.
 pub const CHANGE_GROUPS: usize = 2_000;
-/// How long a change waits for a read, or for another node. Then it goes on without it.
+/// The timeout of each read and each call to another node while a node announces a changed face.
 pub const CHANGE_WAIT: Duration = Duration::from_secs(1);

@@ -240,7 +240,7 @@ impl OpenGroup {
             | Kind::Ban
             | Kind::Unban
             | Kind::Slow => true,
-            // The push of a changed profile is left out if the session has no room for it.
+            // An older node drops the push of a changed profile if the session's queue is full.
             _ => {
                 self.freshness = Freshness::Outdated;
                 false

@@ -1,5 +1,5 @@
-//! Adds to `Welcome` and `Activated` what a client would ask for next. Whatever is slow or large is
-//! left out, and the client then sends that request.
+//! Adds to `Welcome` and `Activated` the answers to a client's usual next requests. The edge omits
+//! a slow or large answer, and the client then sends that request.
 
 use folkmoot_ports::profile::profile_content;
 use folkmoot_wire::limits::room::{

@@ -14,7 +14,7 @@ export const isCovered = (element: HTMLElement): boolean =>
 
 /**
  * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: at most once in `pauseMs`, except when the
- * user leaves. Who leaves within `glanceMs` has read nothing.
+ * user leaves. A visit shorter than `glanceMs` marks nothing as read.
  */
 export function useSeen(
   box: RefObject<HTMLElement | null>,
