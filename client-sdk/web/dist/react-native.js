@@ -15282,16 +15282,18 @@ var GroupOpening = class {
   #settings;
   #threads;
   #responses;
+  #savesRequests;
   /** Set while the first attempt to activate the group is under way. */
   #activation;
   /** The parts that nothing has changed since the client asked. */
   #parts = /* @__PURE__ */ new Set();
   #arrivedAt = -Infinity;
   /** `Group` makes it. */
-  constructor(settings, threads, responses) {
+  constructor(settings, threads, responses, savesRequests) {
     this.#settings = settings;
     this.#threads = threads;
     this.#responses = responses;
+    this.#savesRequests = savesRequests;
   }
   /** Returns the request. */
   asking() {
@@ -15340,6 +15342,7 @@ var GroupOpening = class {
     return await this.#has("nothingScheduled") && this.#parts.delete("nothingScheduled");
   }
   async #has(part) {
+    if (!this.#savesRequests) return false;
     await void 0;
     await this.#activation;
     return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
@@ -16433,7 +16436,7 @@ var Group = class extends Emitter {
       },
       random: options.random
     });
-    this.#rows = new GroupRows(bytes2, this.#roster, options.allMembers, {
+    this.#rows = new GroupRows(bytes2, this.#roster, !options.saveRequests, {
       session: () => this.#need(),
       info: ({ me, head }) => {
         if (this.me !== void 0) this.#roster.member(this.me, me);
@@ -16454,7 +16457,7 @@ var Group = class extends Emitter {
     this.#responses = new ResponseRequests(bytes2, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes2, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes2, (settings) => this.emit("settings", settings));
-    this.opening = new GroupOpening(this.#live, this.threads, this.#responses);
+    this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
     this.#outbox = outboxOf(bytes2, options, {
       session: () => this.#session,
       need: () => this.#need(),
@@ -16519,7 +16522,7 @@ var Group = class extends Emitter {
   get members() {
     return this.#roster.members;
   }
-  /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+  /** False until `members` is read, above 2,000 members, and with `saveRequests: true` above 200. */
   get hasAllMembers() {
     return this.members.size >= (this.memberCount ?? Infinity);
   }
@@ -16718,8 +16721,8 @@ var Group = class extends Emitter {
     return readSeqAt(this.#need(), this.#bytes, time);
   }
   /**
-   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
-   * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
+   * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings() {
     return await this.opening.settings() ?? this.#live.read(this.#need());
@@ -18179,10 +18182,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const bytes2 = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === void 0) {
-      const { maxEntries, allMembers = true, store } = this.#options;
+      const { maxEntries, saveRequests = false, store } = this.#options;
       group = new Group(bytes2, {
         maxEntries,
-        allMembers,
+        saveRequests,
         random: this.#random,
         store,
         own: this.#kept,

@@ -294,9 +294,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const bytes = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === undefined) {
-      const { maxEntries, allMembers = true, store } = this.#options;
+      const { maxEntries, saveRequests = false, store } = this.#options;
       group = new Group(bytes, {
-        maxEntries, allMembers, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner.user,
+        maxEntries, saveRequests, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),

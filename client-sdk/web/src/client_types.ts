@@ -52,10 +52,11 @@ export interface ConnectOptions {
    */
   visit?: boolean;
   /**
-   * With false, a group of more than 200 members does not download its members: `group.members` has this user, the admins,
-   * and those who have joined or changed lately. Default: true.
+   * For screens, which follow events. A group of more than 200 members does not download its members: `group.members` has
+   * this user, the admins, and those who have joined or changed lately. Just after a group was opened, its settings, inbox
+   * and scheduled messages are first read as they were at that moment.
    */
-  allMembers?: boolean;
+  saveRequests?: boolean;
   /** Name and version of the application. Nodes write it to their logs. */
   client?: string;
   /** Maximum number of entries in each timeline. Default: 5,000. */

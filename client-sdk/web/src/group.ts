@@ -150,7 +150,7 @@ export class Group extends Emitter<GroupEvents> {
       },
       random: options.random,
     });
-    this.#rows = new GroupRows(bytes, this.#roster, options.allMembers, {
+    this.#rows = new GroupRows(bytes, this.#roster, !options.saveRequests, {
       session: () => this.#need(),
       info: ({ me, head }) => {
         if (this.me !== undefined) this.#roster.member(this.me, me); // the member list of a large group may lack it
@@ -168,7 +168,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
-    this.opening = new GroupOpening(this.#live, this.threads, this.#responses);
+    this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
     this.#outbox = outboxOf(bytes, options, {
       session: () => this.#session, need: () => this.#need(), tip: () => this.#timeline.tip,
       changed: () => {
@@ -231,7 +231,7 @@ export class Group extends Emitter<GroupEvents> {
   get members(): ReadonlyMap<string, Member> {
     return this.#roster.members;
   }
-  /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+  /** False until `members` is read, above 2,000 members, and with `saveRequests: true` above 200. */
   get hasAllMembers(): boolean {
     return this.members.size >= (this.memberCount ?? Infinity);
   }
@@ -452,8 +452,8 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /**
-   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
-   * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+   * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
+   * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings(): Promise<GroupSettings> {
     return (await this.opening.settings()) ?? this.#live.read(this.#need());

@@ -104,7 +104,7 @@ export type OwnChange = Partial<OwnSettings & { mutedFor: number; folder: string
 export interface GroupOptions {
   /** Maximum number of entries in the timeline. */
   maxEntries?: number | undefined;
-  allMembers: boolean;
+  saveRequests: boolean;
   random: () => number;
   store?: Store | undefined;
   own: Own;

@@ -48,7 +48,7 @@ function room(t: TestContext) {
     asked: () => edge.requests.splice(0).sort().join(" "),
     /** Does what the app does. */
     async arrive(options: Partial<ConnectOptions> = {}) {
-      const client = server.connect({ allMembers: false, ...options });
+      const client = server.connect({ saveRequests: true, ...options });
       client.people.contacts.get(BOB);
       const { conversations } = client;
       await client.ready;
@@ -121,10 +121,11 @@ test("an older node gets the single requests, but none for all members or their 
   assert.deepEqual([asked(), row()?.unread], ["markRead markRead markRead", 0]);
 });
 
-test("by default, a client downloads the members of a large group", async (t) => {
+test("by default, a client downloads the members of a large group, and asks the server each question", async (t) => {
   const { asked, arrive } = room(t);
-  const { group } = await arrive({ allMembers: true });
-  assert.deepEqual([asked(), group.hasAllMembers], ["activate getMembers hello history listGroups", true]);
+  const { group } = await arrive({ saveRequests: false });
+  assert.equal(asked(), "activate getInbox getMembers getScheduled getSettings hello history listGroups");
+  assert.equal(group.hasAllMembers, true);
 });
 
 test("an admin who has lost the role during an absence is none after it", async (t) => {
@@ -151,7 +152,7 @@ test("Hello asks for the openings of the four groups that were used last", async
 
 test("the client asks for the responses that the opening does not have", async (t) => {
   const { log, network, connect, say, pass, asked } = room(t);
-  const group = connect({ allMembers: false }).group(GROUP);
+  const group = connect({ saveRequests: true }).group(GROUP);
   await pass(0);
   log.react(BOB, 300, "👍"); // there is no view yet
   await pass(0);
@@ -360,7 +361,7 @@ test("a following tab asks for the user's lists itself, gets faces, and its mark
   });
   const tab = async (file: string) => {
     const store = Object.defineProperty(new SqliteStore(() => phone.expoSqlite(file)), "channel", { value: "room" });
-    const client = connect({ store, allMembers: false });
+    const client = connect({ store, saveRequests: true });
     client.people.contacts.get(BOB);
     await client.ready;
     return client;

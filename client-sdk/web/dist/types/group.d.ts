@@ -63,7 +63,7 @@ export declare class Group extends Emitter<GroupEvents> {
     get delivered(): ReadonlyMap<string, number>;
     /** Members by user id. Unless `hasAllMembers`, these are only some of them: use `findMembers`. */
     get members(): ReadonlyMap<string, Member>;
-    /** False until `members` is read, above 2,000 members, and with `allMembers: false` above 200. */
+    /** False until `members` is read, above 2,000 members, and with `saveRequests: true` above 200. */
     get hasAllMembers(): boolean;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
@@ -162,8 +162,8 @@ export declare class Group extends Emitter<GroupEvents> {
     /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
     seqAt(time: number): Promise<number | undefined>;
     /**
-     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. The first
-     * call just after the group was opened needs no request, so what another client has just changed may follow as that event.
+     * Reads the settings that are the same for all members. While the group is open, "settings" reports changes. With
+     * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
      */
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */

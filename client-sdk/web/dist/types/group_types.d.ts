@@ -106,7 +106,7 @@ export type OwnChange = Partial<OwnSettings & {
 export interface GroupOptions {
     /** Maximum number of entries in the timeline. */
     maxEntries?: number | undefined;
-    allMembers: boolean;
+    saveRequests: boolean;
     random: () => number;
     store?: Store | undefined;
     own: Own;

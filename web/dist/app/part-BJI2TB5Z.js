@@ -1,1 +1,0 @@
-import{a as o}from"./part-HNWTGP76.js";import"./part-IC642B4E.js";import"./part-3HAPCZ5U.js";import"./part-BCJETTDI.js";import"./part-2LS3STUT.js";import"./part-VNXKOMJT.js";import"./part-DQ6RDY7U.js";import"./part-XQDFFAQ6.js";import"./part-PHIB2NU7.js";import"./part-C4GYLHTZ.js";import"./part-HUOBP63P.js";import"./part-ZTAI55UO.js";export{o as Forward};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-65RU5WH7.js";import"./part-3USE2MLI.js";import"./part-3MSYEVN2.js";import"./part-SPM4TANF.js";import"./part-RNTAAQUK.js";import"./part-ZTAI55UO.js";export{r as ApproveLink,o as PasteLink};

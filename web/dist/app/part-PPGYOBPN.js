@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-3E3PJT5O.js";import"./part-M3Z2MEC5.js";import"./part-2LS3STUT.js";import"./part-VNXKOMJT.js";import"./part-DQ6RDY7U.js";import"./part-XQDFFAQ6.js";import"./part-PHIB2NU7.js";import"./part-C4GYLHTZ.js";import"./part-HUOBP63P.js";import"./part-ZTAI55UO.js";export{m as Departure,o as banInWords,r as useBan};

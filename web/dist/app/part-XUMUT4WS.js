@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-F5IDAT3M.js";import"./part-KXLPKMUD.js";import"./part-TR34EMQZ.js";import"./part-UJ6D6V2B.js";import"./part-ZTAI55UO.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
