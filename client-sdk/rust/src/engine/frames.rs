@@ -130,6 +130,7 @@ impl Engine {
                 if Some(id) == self.own_group() {
                     self.prepared.own.answer = None;
                     self.prepared.contacts.answer = None;
+                    self.prepared.keys = None;
                     let _ = self.contacts.send(Contacts::default());
                     self.own.missed();
                     self.tell_keys(KeyNews::Changed(id));
@@ -187,6 +188,9 @@ impl Engine {
             }
             Body::KeysChanged(push) => {
                 let group = group(&push.group)?;
+                if Some(group) == self.own_group() {
+                    self.prepared.keys = None;
+                }
                 self.follows.ask_if_waiting(group);
                 self.tell_keys(KeyNews::Changed(group));
             }

@@ -57,6 +57,7 @@ impl Engine {
                 ..GetContacts::default()
             }),
             me: false,
+            keys: has_keys,
         }
     }
 
@@ -110,6 +111,7 @@ impl Engine {
         self.output.edges = welcome.edges;
         self.prepared.own.answer = welcome.own.map(|own| Body::Own(*own));
         self.prepared.contacts.answer = welcome.contacts.map(|list| Body::Contacts(*list));
+        self.prepared.keys = welcome.keys.map(|keys| Body::OwnKeys(*keys));
         if let Some(changed) = welcome.changed {
             self.changed_since = changed.changed_since;
             if changed.whole {

@@ -33,6 +33,9 @@ impl Changes {
 pub(super) struct Prepared {
     pub(super) own: Changes,
     pub(super) contacts: Changes,
+    /// The keys in the Welcome, until they change. They answer only the call that begins a session:
+    /// a later one may know of a change whose push is still on its way.
+    pub(super) keys: Option<Body>,
 }
 
 impl Prepared {
@@ -50,6 +53,8 @@ impl Prepared {
         match request {
             Request::GetOwn(get) => return self.own.answer_to(get.since, &get.page),
             Request::GetContacts(get) => return self.contacts.answer_to(get.since, &get.page),
+            Request::GetOwnKeys(_) => return self.keys.take(),
+            Request::SetDevices(_) => self.keys = None,
             Request::UpdateOwn(_) => self.own.answer = None,
             Request::UpdateContact(_) => self.contacts.answer = None,
             _ => {}
@@ -68,5 +73,29 @@ impl Prepared {
             }
             _ => {}
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{GetOwnKeys, OwnKeys, SetDevices};
+
+    use super::*;
+
+    #[test]
+    fn the_keys_of_a_welcome_answer_one_call_and_none_after_a_write() {
+        let keys = Some(Body::OwnKeys(OwnKeys::default()));
+        let welcomed = || Prepared {
+            keys: keys.clone(),
+            ..Prepared::default()
+        };
+        let get = Request::GetOwnKeys(GetOwnKeys {});
+        let mut prepared = welcomed();
+        assert_eq!(prepared.answer(&get), keys);
+        assert_eq!(prepared.answer(&get), None);
+
+        let mut prepared = welcomed();
+        prepared.answer(&Request::SetDevices(SetDevices::default()));
+        assert_eq!(prepared.answer(&get), None);
     }
 }

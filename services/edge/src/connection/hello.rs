@@ -154,7 +154,7 @@ impl Session {
     /// the groups that the client activates.
     pub(super) async fn welcome(self: &Arc<Self>, greeting: Box<Greeting>) {
         let hello = &greeting.hello;
-        let (changed, opening::OwnData { own, contacts, me }) = tokio::join!(
+        let (changed, own_data) = tokio::join!(
             biased;
             groups::changed_since(self, &hello.changed_since),
             Box::pin(opening::own_data(self, hello)),
@@ -181,9 +181,10 @@ impl Session {
             encryption: self.encryption_mode() as i32,
             calls: self.calls.is_some()
                 && cluster_port.placement().state().apply_version >= version::APPLY_CALLS,
-            own,
-            contacts,
-            me,
+            own: own_data.own,
+            contacts: own_data.contacts,
+            me: own_data.me,
+            keys: own_data.keys,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;
@@ -217,14 +218,15 @@ impl Session {
 
     fn welcome_frame(&self, id: u64, mut welcome: Welcome) -> Bytes {
         if welcome.encoded_len() > limits::PAGE_BYTES {
-            (welcome.own, welcome.contacts) = (None, None);
+            (welcome.own, welcome.contacts, welcome.keys) = (None, None, None);
             for activated in &mut welcome.active {
                 activated.opening = None;
             }
         }
-        // The compressed size would tell a stranger about drafts and invitations.
+        // The compressed size would tell a stranger about drafts, invitations and devices.
         let has_secrets = welcome.own.iter().any(|own| !own.groups.is_empty())
-            || (welcome.contacts.iter()).any(|list| !list.contacts.is_empty());
+            || (welcome.contacts.iter()).any(|list| !list.contacts.is_empty())
+            || welcome.keys.iter().any(|keys| keys.devices.is_some());
         let mut welcome = server_frame::Body::Welcome(welcome);
         self.withhold(&mut welcome);
         match has_secrets {

@@ -199,7 +199,7 @@ pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
 }
 
 /// A device that learns of an ended one reads the list of groups next, which must not be older.
-async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
+pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
     let (port, user) = (&*session.core.cluster_port, session.user);
     let own = keys::own_keys(port, user).await?;
     if let Some(change) = own.devices.as_ref().map(|devices| devices.change) {

@@ -7,7 +7,7 @@ use folkmoot_wire::limits::room::{
 };
 use folkmoot_wire::proto::{
     Activated, Contacts, GetInbox, GetMembers, GetOpening, GetResponses, Hello, Member,
-    MemberOrder, Opening, OwnStates, Person, Resume, Role, row,
+    MemberOrder, Opening, OwnKeys, OwnStates, Person, Resume, Role, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -16,7 +16,7 @@ use prost::Message;
 use tokio::time::timeout;
 
 use super::arguments::group_id;
-use super::{contacts, groups, members, people, private, responses, threads};
+use super::{contacts, groups, keys, members, people, private, responses, threads};
 use crate::session::Session;
 
 /// Adds the openings for which the client has asked. The groups have to be live already: the session
@@ -124,11 +124,12 @@ pub(crate) struct OwnData {
     pub(crate) own: Option<Box<OwnStates>>,
     pub(crate) contacts: Option<Box<Contacts>>,
     pub(crate) me: Option<Box<Person>>,
+    pub(crate) keys: Option<Box<OwnKeys>>,
 }
 
 /// Reads those for which `Hello` asks.
 pub(crate) async fn own_data(session: &Session, hello: &Hello) -> OwnData {
-    let (own, contacts, me) = tokio::join!(
+    let (own, contacts, me, keys) = tokio::join!(
         biased;
         async {
             let request = hello.own.as_ref()?;
@@ -144,8 +145,18 @@ pub(crate) async fn own_data(session: &Session, hello: &Hello) -> OwnData {
             hello.me.then_some(())?;
             soon(people::own_details(session)).await
         },
+        async {
+            hello.keys.then_some(())?;
+            let keys = soon(after_following(session, keys::current_own_keys(session)));
+            keys.await.filter(|keys| keys.encoded_len() <= WELCOME_OWN_BYTES)
+        },
     );
-    OwnData { own, contacts, me }
+    OwnData {
+        own,
+        contacts,
+        me,
+        keys,
+    }
 }
 
 /// Reads after the node follows the user's self group, so that each later change is pushed.

@@ -384,6 +384,49 @@ async fn devices_reach_the_own_sessions_and_others_ask_for_them_by_page() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_welcome_has_the_own_keys_unless_they_are_large_or_late() {
+    let (world, mut ann, _, _) = with_group(EdgeOptions::default()).await;
+    let set = |replaces, bytes| {
+        let devices = DevicesValue {
+            signed: vec![1; bytes].into(),
+            devices: vec![KeyDevice {
+                device: 2,
+                ..KeyDevice::default()
+            }],
+            ..DevicesValue::default()
+        };
+        Request::SetDevices(SetDevices {
+            replaces,
+            devices: Some(devices),
+            own_keys: "own".into(),
+        })
+    };
+    let plain = |subject: &str| Hello {
+        keys: true,
+        ..hello_with_keys(subject)
+    };
+    let mut inflating = plain("ann");
+    inflating.features.push(version::DEFLATE.into());
+    // This client could not read a compressed Welcome.
+    let stored = ann.call(set(0, limits::DEFLATE_ABOVE)).await;
+    let (mut phone, welcome) = Client::hello(&world, inflating).await;
+    let keys = *welcome.keys.unwrap();
+    let change = keys.devices.as_ref().unwrap().change;
+    assert_eq!(stored, Body::OwnKeys(keys));
+
+    let (_, of_bob) = Client::hello(&world, plain("bob")).await;
+    assert_eq!(of_bob.keys.unwrap().devices, None);
+    world.only_at_home.lock().insert(RowKey::Devices);
+    assert_eq!(Client::hello(&world, plain("ann")).await.1.keys, None);
+    world.only_at_home.lock().clear();
+
+    ann.call(set(change, limits::room::WELCOME_OWN_BYTES)).await;
+    let own = ann.user.unwrap().self_group();
+    assert_eq!(phone.keys_changed().await, own.to_bytes());
+    assert_eq!(Client::hello(&world, plain("ann")).await.1.keys, None);
+}
+
+#[tokio::test(start_paused = true)]
 async fn no_conversation_begins_during_an_upgrade_or_with_encryption_off() {
     let world = World::with(EdgeOptions {
         encryption: EncryptionMode::Off,
