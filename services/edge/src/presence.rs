@@ -171,6 +171,18 @@ impl Presence {
         shown.collect()
     }
 
+    /// The users whom a session watches in each group, and whether it sees their presence.
+    pub(crate) fn watches_of(&self, session: SessionId) -> Vec<(GroupId, BTreeMap<UserId, bool>)> {
+        self.table.lock().watches_of(session)
+    }
+
+    /// Hides a watched user from a session, or shows the user again.
+    pub(crate) fn set_shown(&self, session: SessionId, group: GroupId, user: UserId, shows: bool) {
+        if self.change(|table| table.set_shown(session, group, user, shows)) {
+            self.missed(session, group);
+        }
+    }
+
     /// Ends all watches of a session in a group.
     pub(crate) fn unwatch(&self, session: SessionId, group: GroupId) {
         // An empty list never exceeds the limit.

@@ -10,7 +10,7 @@ pub(crate) mod pending_request;
 pub(crate) mod rights;
 pub(crate) mod send_queue;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -119,6 +119,8 @@ pub(crate) struct Session {
     pub(crate) activations: ActivationQueue,
     /// Keeps the node following the user's list of groups.
     pub(crate) own_list: OnceLock<GroupSubscription>,
+    /// Starts the task that checks the user's right to the watched presence.
+    pub(crate) watch_checks: Once,
     pub(crate) tasks: TaskTracker,
     pub(crate) cancel: CancellationToken,
 }
@@ -133,8 +135,7 @@ impl Session {
         connection: Arc<dyn Connection>,
     ) -> Self {
         let has = |feature: &str| greeting.features.iter().any(|f| f == feature);
-        let outbound = Outbound::new(core.options.queue, has(version::STREAMS))
-            .paced(connection.kind() == Carrier::Quic);
+        let outbound = Outbound::new(core.options.queue, has(version::STREAMS)).over(&connection);
         let recipient = Arc::new(Recipient {
             id: core.next_session(),
             user: greeting.user,
@@ -178,6 +179,7 @@ impl Session {
             quota: Arc::clone(&greeting.quota),
             activations: ActivationQueue::default(),
             own_list: OnceLock::new(),
+            watch_checks: Once::new(),
             tasks: TaskTracker::new(),
             cancel: CancellationToken::new(),
             recipient,

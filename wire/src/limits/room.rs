@@ -8,8 +8,8 @@ pub const OPENINGS: usize = 4;
 /// Maximum size of one `Opening`, in bytes. Beyond it the client asks for the responses itself, and
 /// then for all of it.
 pub const OPENING_BYTES: usize = 32 * 1024;
-/// Maximum size of the user's own states in `Welcome`, and of the contacts, in bytes. Beyond it the
-/// client asks for them.
+/// Maximum size of the user's own states in `Welcome`, of the contacts, and of the keys, in bytes.
+/// Beyond it the client asks for them.
 pub const WELCOME_OWN_BYTES: usize = 16 * 1024;
 /// How long an answer waits for what would only save the client a request.
 pub const OPENING_WAIT: Duration = Duration::from_secs(1);
@@ -22,5 +22,8 @@ pub const PROFILE_CACHE_BYTES: u64 = 32 * 1024 * 1024;
 pub const DEFLATED_CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// Maximum number of pages of members that an edge shares. Further pages are read for each request.
 pub const MEMBER_PAGES: usize = 128;
+/// How often an edge checks whether a session may still see the presence that it watches. Most
+/// watches end at once, by the entry or row that ends the right.
+pub const WATCH_CHECK: Duration = Duration::from_secs(300);
 /// How long an edge shares a page of members.
 pub const MEMBER_PAGE_AGE: Duration = Duration::from_secs(1);

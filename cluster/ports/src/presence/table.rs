@@ -266,6 +266,34 @@ impl Table {
         watched.is_some_and(|watched| watched.by.get(&(session, group)) == Some(&true))
     }
 
+    /// The users whom a session watches in each group, with the value of [`Table::is_shown_to`].
+    #[must_use]
+    pub fn watches_of(&self, session: Session) -> Vec<(GroupId, BTreeMap<UserId, bool>)> {
+        let mut all = Vec::new();
+        for (group, users) in self.sessions.get(&session).into_iter().flatten() {
+            let with_value = |user: &UserId| (*user, self.is_shown_to(session, *group, user));
+            all.push((*group, users.iter().map(with_value).collect()));
+        }
+        all
+    }
+
+    /// Changes that value, if the watch still exists. Returns whether the session sees a change.
+    pub fn set_shown(
+        &mut self,
+        session: Session,
+        group: GroupId,
+        user: UserId,
+        shows: bool,
+    ) -> bool {
+        let before = self.shows_online(session, group, user);
+        if let Some(watched) = self.watched.get_mut(&user)
+            && let Some(known) = watched.by.get_mut(&(session, group))
+        {
+            *known = shows;
+        }
+        before != self.shows_online(session, group, user)
+    }
+
     /// Makes the online state of a user visible in a group. Returns the changes
     /// for sessions.
     pub fn shows(&mut self, group: GroupId, user: UserId) -> Vec<Told> {

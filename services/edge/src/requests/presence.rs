@@ -1,11 +1,13 @@
 //! Handles requests about the presence of members: who is online, away or typing.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use folkmoot_ports::kinds::UserRight;
 use folkmoot_wire::proto::{Ok as Done, Presences, Typing, WatchPresence, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
+use tokio::time::sleep;
 
 use super::arguments::{group_id, invalid, user_id};
 use crate::session::{PendingRequest, Session};
@@ -25,7 +27,7 @@ fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
 }
 
 pub(super) async fn watch(
-    session: &Session,
+    session: &Arc<Session>,
     request: &WatchPresence,
 ) -> Result<server_frame::Body, Fault> {
     let own = session.user.self_group();
@@ -40,7 +42,11 @@ pub(super) async fn watch(
     }
     let users = request.users.iter().map(|user| user_id(user));
     let mut users: BTreeSet<UserId> = users.collect::<Result<_, _>>()?;
-    // The watch of a member ends when the member leaves, so only new ids need a check. Nothing
+    if !users.is_empty() {
+        let start = || session.spawn(check_watches(Arc::clone(session)));
+        session.watch_checks.call_once(start);
+    }
+    // The watch of a member ends when the member leaves, so only new ids need a check. No push
     // ends that of a colleague whom the user may no longer reach.
     let presence = &session.core.presence;
     let shown = match group == own {
@@ -68,6 +74,42 @@ pub(super) async fn watch(
         group: group.to_bytes(),
         users,
     }))
+}
+
+/// Hides the users whom the session may no longer see. No push tells of a block by a colleague or of
+/// a lost right, and the edge can miss the push about a member who leaves.
+async fn check_watches(session: Arc<Session>) {
+    let mut pause = limits::room::WATCH_CHECK;
+    loop {
+        sleep(pause).await;
+        pause = limits::room::WATCH_CHECK;
+        for (group, users) in session.core.presence.watches_of(session.recipient.id) {
+            // Boxed, because this task sleeps nearly all the time.
+            if Box::pin(check_group(&session, group, users)).await {
+                // The reason may be a home that did not answer.
+                pause = limits::PRESENCE_RENEW;
+            }
+        }
+    }
+}
+
+/// Returns whether it has hidden a user. The watch stays, so that a later check can undo that.
+async fn check_group(session: &Session, group: GroupId, users: BTreeMap<UserId, bool>) -> bool {
+    let (core, recipient) = (&session.core, &session.recipient);
+    let mut members = BTreeMap::new();
+    if group == session.user.self_group() || core.fanout.is_active(recipient, &group) {
+        let ids: BTreeSet<UserId> = users.keys().copied().collect();
+        members = members_among(session, group, ids).await.unwrap_or_default();
+    }
+    let mut has_hidden = false;
+    for (user, showed) in users {
+        let shows = members.get(&user) == Some(&true);
+        if shows != showed {
+            core.presence.set_shown(recipient.id, group, user, shows);
+            has_hidden |= showed;
+        }
+    }
+    has_hidden
 }
 
 /// The members among the users, each with whether it shows its presence in this group. A

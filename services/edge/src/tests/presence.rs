@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::kinds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -18,6 +19,7 @@ use tokio::time::{sleep, timeout};
 use super::client::{Client, error, hello};
 use super::receipts::raise_apply_version;
 use super::responses::chatting;
+use super::team::{give_kind, name, turn_on};
 use super::world::World;
 
 /// After this time, the answer of a home has arrived at all clients.
@@ -331,4 +333,52 @@ async fn a_watched_member_is_checked_again_only_after_leaving() {
     ann.ban(group, bob.user()).await;
     sleep(SOON).await;
     assert!(watch(&mut ann, group, &watched).await.is_empty());
+}
+
+/// Keeps both sessions alive until the watches were checked. Returns what the first was told.
+async fn after_a_check(watcher: &mut Client, other: &mut Client) -> Vec<bool> {
+    watcher.pushes.clear();
+    for _ in 0..=limits::room::WATCH_CHECK.as_secs() / SOON.as_secs() {
+        sleep(SOON).await;
+        watcher.call(Request::Ping(Ping {})).await;
+        other.call(Request::Ping(Ping {})).await;
+    }
+    let mut online = Vec::new();
+    for push in watcher.pushes.drain(..) {
+        if let Body::PresenceChanged(changed) = push {
+            online.extend(changed.users.iter().map(|user| user.online));
+        }
+    }
+    online
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_user_who_becomes_a_guest_stops_seeing_colleagues() {
+    let world = World::new();
+    let (group, mut ann, mut bob) = written_to(&world).await;
+    name(&world, "ann").await;
+    name(&world, "bob").await;
+    turn_on(&world, &[]);
+    let watched = [bob.user()];
+    for group in [group, ann.user.unwrap().self_group()] {
+        watch(&mut ann, group, &watched).await;
+        sleep(SOON).await;
+        assert_eq!(watch(&mut ann, group, &watched).await, watched);
+    }
+    give_kind(&world, "ann", kinds::GUEST, 0).await;
+    assert_eq!(after_a_check(&mut ann, &mut bob).await, [false, false]);
+    assert!(watch(&mut ann, group, &watched).await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_member_is_hidden_while_a_check_finds_no_row() {
+    let world = World::new();
+    let (group, mut ann, mut bob) = two(&world).await;
+    watch(&mut ann, group, &[bob.user()]).await;
+    assert!(next_change(&mut ann).await.online);
+    let row = RowKey::Member(bob.user.unwrap());
+    world.only_at_home.lock().insert(row);
+    assert_eq!(after_a_check(&mut ann, &mut bob).await, [false]);
+    world.only_at_home.lock().clear();
+    assert_eq!(after_a_check(&mut ann, &mut bob).await, [true]);
 }

@@ -32,7 +32,7 @@ pub(super) fn change_state(world: &World, change: impl FnOnce(&mut MetaState)) {
     *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
 }
 
-fn turn_on(world: &World, groups: &[GroupId]) {
+pub(super) fn turn_on(world: &World, groups: &[GroupId]) {
     let held = |group: &GroupId| TeamGroup {
         group: group.to_bytes(),
         provider_group: String::new(),
@@ -45,7 +45,7 @@ fn turn_on(world: &World, groups: &[GroupId]) {
     change_state(world, |state| state.team = Some(team));
 }
 
-async fn name(world: &World, subject: &str) -> GroupId {
+pub(super) async fn name(world: &World, subject: &str) -> GroupId {
     let own = world
         .resolve_user("app", subject)
         .await
@@ -64,7 +64,7 @@ async fn name(world: &World, subject: &str) -> GroupId {
     own
 }
 
-async fn give_kind(world: &World, subject: &str, kind: &str, until_ms: u64) {
+pub(super) async fn give_kind(world: &World, subject: &str, kind: &str, until_ms: u64) {
     let own = name(world, subject).await;
     let change = kinds::change(
         world,
