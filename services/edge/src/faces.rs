@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::person_of;
-use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY, SHOWN_FOR};
+use folkmoot_wire::limits::faces::{CACHED, FRAME_BYTES, KEPT, KEPT_BRIEFLY, SHOWN, SHOWN_FOR};
 use folkmoot_wire::proto::{People, Person, PersonValue, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId};
@@ -32,8 +32,6 @@ struct Slot {
     /// That of the row with this face. It grows with each change.
     hlc: u64,
     fresh_until: Option<Instant>,
-    /// When the face last went out with entries of the user.
-    shown: Option<Instant>,
     /// The result of the read that is under way.
     reading: Option<Arc<OnceCell<Option<Face>>>>,
 }
@@ -84,16 +82,47 @@ fn slot_of(slots: &mut HashMap<UserId, Slot>, user: UserId) -> &mut Slot {
         // Requests for invented ids must not displace real users.
         slots.retain(|_, slot| slot.is_complete() && slot.is_fresh());
         if slots.len() > CACHED - CACHED / 10 {
-            slots.clear();
+            // The newer half has the changed faces that wait for their push.
+            let mut ends: Vec<_> = slots.values().map(|slot| slot.fresh_until).collect();
+            let middle = *ends.select_nth_unstable(slots.len() / 2).1;
+            slots.retain(|_, slot| slot.fresh_until > middle);
         }
     }
     slots.entry(user).or_default()
 }
 
-/// The cache. No other lock is taken while its lock is held.
+/// The users whose faces went out with their entries. Clients keep a face longer than the cache does.
+#[derive(Default)]
+struct Shown {
+    /// When that last happened.
+    users: HashMap<UserId, Instant>,
+    /// When recent users were last dropped for lack of room.
+    overflow: Option<Instant>,
+}
+
+impl Shown {
+    fn add(&mut self, user: UserId, max: usize) {
+        if self.users.len() >= max && !self.users.contains_key(&user) {
+            self.users.retain(|_, at| at.elapsed() < SHOWN_FOR);
+            if self.users.len() >= max - max / 10 {
+                self.users.clear();
+                self.overflow = Some(Instant::now());
+            }
+        }
+        self.users.insert(user, Instant::now());
+    }
+
+    fn may_have(&self, user: UserId) -> bool {
+        let last = self.users.get(&user).copied().max(self.overflow);
+        last.is_some_and(|at| at.elapsed() < SHOWN_FOR)
+    }
+}
+
+/// The cache. No other lock is taken while one of its locks is held.
 pub(crate) struct Faces {
     cluster_port: Arc<dyn ClusterPort>,
     slots: Mutex<HashMap<UserId, Slot>>,
+    shown: Mutex<Shown>,
 }
 
 impl Faces {
@@ -101,6 +130,7 @@ impl Faces {
         Self {
             cluster_port,
             slots: Mutex::default(),
+            shown: Mutex::default(),
         }
     }
 
@@ -116,16 +146,13 @@ impl Faces {
 
     /// The same for a face that goes out with entries of the user.
     pub(crate) fn show(&self, user: UserId) -> Option<Face> {
-        let mut slots = self.slots.lock();
-        let slot = slots.get_mut(&user)?;
-        slot.shown = Some(Instant::now());
-        slot.face.clone()
+        self.shown.lock().add(user, SHOWN);
+        self.get(user)
     }
 
     /// Whether clients may still have a face from [`Faces::show`].
     pub(crate) fn was_shown(&self, user: UserId) -> bool {
-        let shown = self.slots.lock().get(&user).and_then(|slot| slot.shown);
-        shown.is_some_and(|at| at.elapsed() < SHOWN_FOR)
+        self.shown.lock().may_have(user)
     }
 
     /// Reads the face unless it is fresh.
@@ -219,4 +246,49 @@ pub(crate) fn faces_frame(faces: impl IntoIterator<Item = Face>) -> Option<Bytes
         return None;
     }
     Some(push(server_frame::Body::Faces(People { people })))
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::RegionId;
+    use tokio::time::advance;
+
+    use super::*;
+
+    fn user(number: usize) -> UserId {
+        let mut unique = [0; 11];
+        unique[..8].copy_from_slice(&(number as u64).to_be_bytes());
+        UserId::new(RegionId(1), folkmoot_wire::Slot(1), unique)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn no_recent_sender_is_forgotten_when_there_are_too_many() {
+        let mut shown = Shown::default();
+        for number in 0..10 {
+            shown.add(user(number), 10);
+        }
+        assert!(shown.may_have(user(0)) && !shown.may_have(user(99)));
+        shown.add(user(10), 10);
+        assert!(shown.may_have(user(0)) && shown.users.len() <= 10);
+        advance(SHOWN_FOR).await;
+        shown.add(user(11), 10);
+        assert!(shown.may_have(user(11)) && !shown.may_have(user(0)));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_full_cache_keeps_a_face_that_has_just_changed() {
+        let person = PersonValue {
+            name: "Ann".into(),
+            ..PersonValue::default()
+        };
+        let mut slots = HashMap::new();
+        for number in 0..CACHED {
+            slot_of(&mut slots, user(number)).set(user(number), &person);
+        }
+        advance(KEPT_BRIEFLY).await;
+        for changed in [user(0), user(CACHED)] {
+            slot_of(&mut slots, changed).set(changed, &person);
+        }
+        assert!(slots.contains_key(&user(0)) && slots.len() < CACHED / 2);
+    }
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-/// Maximum number of users in the cache of an edge. A full cache is cleared.
+/// Maximum number of users in the cache of an edge. A full cache drops its older half.
 pub const CACHED: usize = 50_000;
 /// How long a cached face may be outdated.
 pub const KEPT: Duration = Duration::from_secs(300);
@@ -11,6 +11,9 @@ pub const KEPT: Duration = Duration::from_secs(300);
 pub const KEPT_BRIEFLY: Duration = Duration::from_secs(2);
 /// How long a large group learns of the changed face of a sender. Then clients have to ask.
 pub const SHOWN_FOR: Duration = Duration::from_secs(3_600);
+/// Maximum number of such senders that an edge remembers. Beyond it large groups learn of the changed
+/// faces of all their members, for [`SHOWN_FOR`].
+pub const SHOWN: usize = 200_000;
 /// Maximum size of the faces in one push, in bytes. Further faces are left out.
 pub const FRAME_BYTES: usize = 128 * 1024;
 
