@@ -147,6 +147,7 @@ pub const FEATURES: &[&str] = &[
     MARK_PAUSES,
 ];
 /// The feature of clients that take the names and pictures of senders from pushes.
+/// With [`CHAT`], the session gets the content of a changed profile, but not its row.
 pub const FACES: &str = "faces";
 /// The feature of clients that send a read mark only when the edge would pass it on.
 pub const MARK_PAUSES: &str = "mark_pauses";

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_wire::keys::WAITING;
-use folkmoot_wire::proto::{Head, Kind, Row};
+use folkmoot_wire::proto::{Head, Kind, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
@@ -116,6 +116,8 @@ pub(super) struct Shared {
     faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
     rows: Option<(Vec<Row>, Vec<Bytes>)>,
+    /// The same without the profile document.
+    short_rows: Option<(Vec<Row>, Vec<Bytes>)>,
     reactions: Option<ChangedReactions>,
     /// `None` inside: the profile has not changed.
     profile: Option<Option<Bytes>>,
@@ -383,8 +385,16 @@ impl Subscriber {
         if gathered.rows.is_empty() {
             return;
         }
-        let (public, frames) = shared.rows.get_or_insert_with(|| {
-            let public = public_rows(gathered, small);
+        // The document has its history, and is up to four times as large as the announcement.
+        // These sessions get its content. Programs for older SDKs may read the row itself.
+        let is_short = self.recipient.chat && self.recipient.faces;
+        let rows = match is_short {
+            true => &mut shared.short_rows,
+            false => &mut shared.rows,
+        };
+        let (public, frames) = rows.get_or_insert_with(|| {
+            let mut public = public_rows(gathered, small);
+            public.retain(|one| !(is_short && matches!(one.value, Some(row::Value::Profile(_)))));
             let frames = rows_changed(group, &public);
             (public, frames)
         });

@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{ChangeSettings, GetSettings, Settings, SettingsChange};
-use folkmoot_wire::{Code, GroupId, RegionId, Slot};
+use folkmoot_wire::proto::{ChangeSettings, GetSettings, Ping, Settings, SettingsChange, row};
+use folkmoot_wire::{Code, GroupId, RegionId, Slot, version};
 
-use super::client::{Client, error};
+use super::client::{Client, error, hello};
 use super::responses::chatting;
 
 async fn settings(client: &mut Client, group: GroupId) -> Body {
@@ -65,5 +65,44 @@ async fn outsiders_learn_nothing_about_settings() {
         assert_eq!(error(refused).0, Code::NotFound);
         let refused = set(&mut eve, group, SettingsChange::default()).await;
         assert_eq!(error(refused).0, Code::NotFound);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_session_with_faces_gets_the_content_of_the_profile_without_its_document() {
+    let (world, mut ann, _, group, _) = chatting().await;
+    let mut viewers = Vec::new();
+    for has_faces in [false, true] {
+        let mut hello = hello("bob");
+        hello.features.push(version::CHAT.into());
+        if has_faces {
+            hello.features.push(version::FACES.into());
+        }
+        let (mut viewer, _) = Client::hello(&world, hello).await;
+        viewer.activate(group, 0, Bytes::new()).await;
+        viewers.push((viewer, usize::from(!has_faces)));
+    }
+    let change = SettingsChange {
+        announcement: Some("Tea at five".into()),
+        ..SettingsChange::default()
+    };
+    set(&mut ann, group, change).await;
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    for (mut viewer, wanted) in viewers {
+        viewer.call(Request::Ping(Ping {})).await;
+        let (mut contents, mut documents) = (0, 0);
+        for push in viewer.pushes.drain(..) {
+            match push {
+                Body::ProfileChanged(_) => contents += 1,
+                Body::RowsChanged(changed) => {
+                    let values = changed.rows.into_iter().filter_map(|one| one.value);
+                    documents += values
+                        .filter(|it| matches!(it, row::Value::Profile(_)))
+                        .count();
+                }
+                _ => {}
+            }
+        }
+        assert_eq!((contents, documents), (1, wanted));
     }
 }
