@@ -7,8 +7,7 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_ports::media::{FileBytes, MediaService};
-use folkmoot_wire::proto::{Attachment, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
 use futures_util::stream::{self, StreamExt};
 use serde::Deserialize;
@@ -18,12 +17,17 @@ use crate::answer::{Refusal, refuse};
 use crate::cdn::OFFER_TYPE;
 use crate::content::kind;
 use crate::objects::missing;
+use crate::user_pictures::PICTURE_BYTES;
 
 /// A file that a browser opens as a page may do nothing.
 const POLICY: &str =
     "default-src 'none'; style-src 'unsafe-inline'; media-src 'self'; img-src 'self'; sandbox";
 /// A file never changes. Browsers ask again after a day, because it may be recalled.
 const CACHING: &str = "private, max-age=86400, immutable";
+/// No client shows the picture of a user after it was replaced or removed, so none has to ask again.
+const USER_PICTURE_CACHING: &str = "private, max-age=31536000, immutable";
+/// Lets a browser find a cached picture although the key in its address has changed.
+const ANY_KEY: &str = r#"params=("key")"#;
 
 /// The wanted part of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -123,7 +127,10 @@ pub(crate) async fn download(
 ) -> Result<Response, Refusal> {
     let group: GroupId = group.parse().map_err(|_| missing())?;
     let file: ObjectId = file.parse().map_err(|_| missing())?;
-    if let Err(fault) = media.check_member(group, user).await
+    let is_of_other_user = group.self_user().is_some_and(|owner| owner != user);
+    let is_user_picture = is_of_other_user && media.is_user_picture(group, file).await;
+    if !is_user_picture
+        && let Err(fault) = media.check_member(group, user).await
         && !media.is_picture(group, file, user, &pass.invite).await
     {
         return Err(fault.into());
@@ -142,7 +149,7 @@ pub(crate) async fn download(
             return Ok((headers, offer.to_string()).into_response());
         }
     }
-    send(&media, file, &about, method, &request).await
+    send(&media, file, &about, is_user_picture, method, &request).await
 }
 
 /// The first wanted byte, if the reader takes an offer in place of the bytes.
@@ -168,7 +175,7 @@ pub(crate) async fn download_for_cdn(
     let (group, file, seconds) = cdn.check(uri.path(), media.cluster_port.wall_ms())?;
     let record = media.record_in(group, &file).await?;
     let about = record.attachment.clone().unwrap_or_default();
-    let mut response = send(&media, file, &about, method, &request).await?;
+    let mut response = send(&media, file, &about, false, method, &request).await?;
     let caching = format!("public, max-age={seconds}, must-revalidate, no-transform, immutable");
     if let Ok(value) = HeaderValue::from_str(&caching) {
         response.headers_mut().insert(header::CACHE_CONTROL, value);
@@ -181,10 +188,16 @@ async fn send(
     media: &Arc<Media>,
     file: ObjectId,
     about: &Attachment,
+    is_user_picture: bool,
     method: Method,
     request: &HeaderMap,
 ) -> Result<Response, Refusal> {
     let mut headers = headers_of(file, about);
+    if is_user_picture {
+        let caching = HeaderValue::from_static(USER_PICTURE_CACHING);
+        headers.insert(header::CACHE_CONTROL, caching);
+        headers.insert("no-vary-search", HeaderValue::from_static(ANY_KEY));
+    }
     let text = |name| {
         request
             .get(name)
@@ -222,6 +235,9 @@ async fn send(
     headers.insert(header::CONTENT_LENGTH, HeaderValue::from(end - from));
     let body = match method == Method::HEAD {
         true => Body::empty(),
+        false if is_user_picture && status == StatusCode::OK && size <= PICTURE_BYTES => {
+            Body::from(media.user_picture(file, size).await?)
+        }
         false => Body::from_stream(media.read(file, size, from, end).await?),
     };
     Ok((status, headers, body).into_response())
@@ -241,20 +257,10 @@ impl Media {
         Ok((headers, Body::from_stream(bytes)).into_response())
     }
 
-    /// The picture of the user whose self group this is.
-    async fn picture_of_user(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
-        let row = self.cluster_port.row_at_home(group, RowKey::Person).await?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Person(person)) => ObjectId::from_slice(&person.picture).ok(),
-            _ => None,
-        })
-    }
-
-    /// Whether the file is the picture of any user, or of a group that this user may join.
+    /// Whether the file is the picture of a group that this user may join.
     async fn is_picture(&self, group: GroupId, file: ObjectId, user: UserId, secret: &str) -> bool {
         if group.self_user().is_some() {
-            let picture = self.picture_of_user(group).await;
-            return picture.is_ok_and(|picture| picture == Some(file));
+            return false;
         }
         // A user whom a member has invited has no secret.
         let secret = id_text::decode::<{ limits::SECRET_LEN }>(secret);

@@ -48,6 +48,7 @@ impl Media {
             }
         }
         self.records.drop_orphaned_withdrawals().await?;
+        self.user_pictures.clear();
         let cleared = self.parts.clear().await;
         cleared.map_err(|error| failed(error.to_string()))
     }

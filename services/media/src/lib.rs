@@ -24,6 +24,7 @@ mod service;
 #[cfg(test)]
 mod tests;
 mod uploads;
+mod user_pictures;
 mod withdrawal;
 
 pub use answer::Refusal;
@@ -46,6 +47,7 @@ use log_check::LogAnswers;
 use objects::Records;
 use parts::Parts;
 use uploads::Uploads;
+use user_pictures::UserPictures;
 
 /// The time between two searches for files that nobody needs any longer.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
@@ -82,6 +84,7 @@ pub struct Media {
     records: Records,
     uploads: Uploads,
     parts: Parts,
+    user_pictures: UserPictures,
     cdn: Option<Cdn>,
     quota: DailyQuota,
     largest: u64,
@@ -119,6 +122,7 @@ impl Media {
             me: Weak::clone(me),
             uploads,
             parts,
+            user_pictures: UserPictures::new(),
             cdn: options.cdn,
             records: Records::new(options.objects, options.withdrawals),
             cluster_port,

@@ -2,6 +2,7 @@ mod archived;
 mod cluster;
 mod ending;
 mod node;
+mod user_pictures;
 
 use std::collections::BTreeSet;
 
