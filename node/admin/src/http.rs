@@ -88,10 +88,10 @@ fn spawn<A>(
 where
     A: Accept<TcpStream, Service, Service = Service> + Clone + Send + Sync + 'static,
     A::Future: Send,
-    A::Stream: AsyncRead + AsyncWrite + Unpin + Send,
+    A::Stream: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
     let handle = Handle::new();
-    let server = server.handle(handle.clone());
+    let server = server.map(ws::DirectAcceptor).handle(handle.clone());
     let service = routes.into_make_service_with_connect_info::<SocketAddr>();
     (handle, tokio::spawn(server.serve(service)))
 }

@@ -191,6 +191,11 @@ pub trait Connection: Send + Sync + std::fmt::Debug {
     async fn accept_one_way(&self) -> Result<Option<Box<dyn FrameRecv>>> {
         std::future::pending().await
     }
+    /// Sends small frames on the only stream of a WebSocket, without waiting. No other send may be
+    /// under way. False: none was sent, so use the stream.
+    fn try_send(&self, _frames: &[Bytes]) -> bool {
+        false
+    }
     /// Closes the connection and all streams at once. The peer receives the code and the
     /// reason. Frames of unfinished streams may be lost.
     fn close(&self, code: u32, reason: &str);

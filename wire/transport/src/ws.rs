@@ -10,6 +10,7 @@ mod byte_stream;
 mod client;
 mod close;
 mod connection;
+mod direct;
 mod server;
 mod shared;
 mod stream;
@@ -27,7 +28,8 @@ use crate::port::FrameLimits;
 pub use alive::{keep_alive, keep_dialled_alive};
 pub use byte_stream::{PING, accept_bytes, frame};
 pub use client::WsDialer;
-pub use server::{accept, configure};
+pub use direct::{DirectAcceptor, DirectWriter, SharedStream};
+pub use server::{accept, accept_direct, configure};
 
 /// Number of bytes that are collected before they are written.
 const WRITE_BUFFER: usize = 16 * 1024;

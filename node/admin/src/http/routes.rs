@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::{ConnectInfo, State};
-use axum::http::{StatusCode, header};
+use axum::http::{StatusCode, Version, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
-use axum::{Json, Router};
+use axum::{Extension, Json, Router};
 use folkmoot_cluster::environment::{Random, SystemRandom};
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
@@ -50,8 +50,11 @@ fn sessions(running: &Running) -> Router {
     let options = WsOptions::default();
     let websocket = move |State(node): State<Arc<Node>>,
                           ConnectInfo(remote): ConnectInfo<SocketAddr>,
+                          http: Version,
+                          writer: Option<Extension<ws::DirectWriter>>,
                           upgrade: WebSocketUpgrade| {
-        ready(websocket(node, remote, upgrade, options.clone()))
+        let writer = writer.filter(|_| http == Version::HTTP_11).map(|it| it.0);
+        ready(websocket(node, remote, writer, upgrade, options.clone()))
     };
     let steering = Arc::clone(&running.steering);
     let edges = move |ConnectInfo(remote)| ready(edges(&steering, remote));
@@ -66,11 +69,13 @@ fn sessions(running: &Running) -> Router {
 fn websocket(
     node: Arc<Node>,
     remote: SocketAddr,
+    writer: Option<ws::DirectWriter>,
     upgrade: WebSocketUpgrade,
     options: WsOptions,
 ) -> Response {
     ws::configure(upgrade, &options).on_upgrade(move |socket| async move {
-        node.edge.serve(ws::accept(socket, remote, &options));
+        let connection = ws::accept_direct(socket, writer, remote, &options);
+        node.edge.serve(connection);
     })
 }
 

@@ -5,9 +5,11 @@ use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, OnceLock, Weak};
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use tokio::sync::{Mutex, Notify};
 
 use super::close;
+use super::direct::{self, DirectWriter, WriteNow, Written};
 use super::shared::{InStream, OutSink, Shared};
 use super::stream::{WsRecv, WsSend};
 use crate::counters::{Counters, Label, Measured, Meter};
@@ -16,6 +18,8 @@ use crate::port::{Carrier, Connection, ConnectionStats, FramedStream, PeerKind};
 
 pub(super) struct WsConnection {
     shared: Arc<Shared>,
+    /// The stream below the WebSocket.
+    direct: Option<Arc<dyn WriteNow>>,
 }
 
 impl std::fmt::Debug for WsConnection {
@@ -51,7 +55,15 @@ impl WsConnection {
         });
         let source: Weak<Shared> = Arc::downgrade(&shared);
         let _ = shared.counted.set(shared.counters.register(label, source));
-        Self { shared }
+        Self {
+            shared,
+            direct: None,
+        }
+    }
+
+    pub(super) fn with_direct(mut self, writer: Option<DirectWriter>) -> Self {
+        self.direct = writer.and_then(|writer| writer.0.upgrade());
+        self
     }
 
     fn take_stream(&self) -> Option<FramedStream> {
@@ -107,6 +119,26 @@ impl Connection for WsConnection {
         }
         self.shared.ended().await;
         Ok(None)
+    }
+
+    fn try_send(&self, frames: &[Bytes]) -> bool {
+        let shared = &self.shared;
+        let Some(stream) = &self.direct else {
+            return false;
+        };
+        if shared.ended.get().is_some() || frames.iter().any(|frame| frame.len() > shared.max) {
+            return false;
+        }
+        match stream.write_now(&direct::messages(frames)) {
+            Written::Nothing => return false,
+            Written::Part => shared.flush_later(),
+            Written::All => {}
+        }
+        for frame in frames {
+            let header = Shared::header(frame.len(), false);
+            shared.meter.sent(frame.len(), header);
+        }
+        true
     }
 
     fn close(&self, code: u32, reason: &str) {

@@ -10,6 +10,7 @@ use tokio_tungstenite::tungstenite;
 
 use super::client::io_error;
 use super::connection::WsConnection;
+use super::direct::DirectWriter;
 use super::shared::{In, InStream, Out, OutSink};
 use super::{WRITE_BUFFER, WsOptions};
 use crate::error::TransportError;
@@ -33,13 +34,25 @@ pub fn configure<F>(upgrade: WebSocketUpgrade<F>, options: &WsOptions) -> WebSoc
 /// socket lives as long as the connection and its stream.
 #[must_use]
 pub fn accept(socket: WebSocket, remote: SocketAddr, options: &WsOptions) -> Arc<dyn Connection> {
-    Arc::new(WsConnection::new(
+    accept_direct(socket, None, remote, options)
+}
+
+/// Like [`accept`]. With the `writer` of its request, the connection supports [`Connection::try_send`].
+#[must_use]
+pub fn accept_direct(
+    socket: WebSocket,
+    writer: Option<DirectWriter>,
+    remote: SocketAddr,
+    options: &WsOptions,
+) -> Arc<dyn Connection> {
+    let connection = WsConnection::new(
         PeerKind::Client,
         remote,
         options.frames.client,
         options.counters.clone(),
         halves(socket),
-    ))
+    );
+    Arc::new(connection.with_direct(writer))
 }
 
 fn halves(socket: WebSocket) -> (OutSink, InStream) {

@@ -98,6 +98,19 @@ impl Shared {
         }
     }
 
+    /// Writes the rest of a direct write when there is room. After the deadline, the next ping or
+    /// frame does that. Whoever writes next notices errors.
+    pub(super) fn flush_later(self: &Arc<Self>) {
+        let shared = self.clone();
+        tokio::spawn(tokio::time::timeout(super::PING_AFTER, async move {
+            tokio::select! {
+                biased;
+                _ = shared.ended() => {}
+                _ = async { shared.sink.lock().await.flush().await } => {}
+            }
+        }));
+    }
+
     /// Sends a close frame in the background. Meanwhile reads and discards what arrives:
     /// closing a TCP socket with unread data would reset it, and the close frame could be
     /// lost.

@@ -2,11 +2,11 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Router;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::{ConnectInfo, State};
 use axum::response::Response;
 use axum::routing::any;
+use axum::{Extension, Router};
 use bytes::Bytes;
 use folkmoot_transport::{
     Connection, Dial, Fingerprint, TransportError, Trust, WsDialer, WsOptions, tls, ws,
@@ -38,10 +38,12 @@ impl Drop for Server {
 async fn upgrade(
     State((options, accepted)): State<(WsOptions, Accepted)>,
     ConnectInfo(remote): ConnectInfo<SocketAddr>,
+    writer: Option<Extension<ws::DirectWriter>>,
     upgrade: WebSocketUpgrade,
 ) -> Response {
     ws::configure(upgrade, &options).on_upgrade(async move |socket| {
-        let _ = accepted.send(ws::accept(socket, remote, &options)).await;
+        let connection = ws::accept_direct(socket, writer.map(|it| it.0), remote, &options);
+        let _ = accepted.send(connection).await;
     })
 }
 
@@ -58,7 +60,8 @@ fn serve(options: WsOptions, tls: bool) -> Server {
     let handle = axum_server::Handle::new();
     if tls {
         let acceptor = tls::TlsAcceptor::new(&edge, Duration::from_secs(60)).unwrap();
-        let server = axum_server::from_tcp(listener).unwrap().acceptor(acceptor);
+        let server = axum_server::from_tcp(listener).unwrap();
+        let server = server.acceptor(ws::DirectAcceptor(acceptor));
         tokio::spawn(server.handle(handle.clone()).serve(app));
     } else {
         let server = axum_server::from_tcp(listener).unwrap();
@@ -103,6 +106,39 @@ crate::conformance!(
     #[tokio::test]
     make
 );
+
+#[tokio::test]
+async fn direct_frames_arrive_whole_and_in_order_also_at_a_slow_client() {
+    let mut server = serve(WsOptions::default(), true);
+    let dialer = WsDialer::new(&Trust::Pinned(server.fingerprint), WsOptions::default()).unwrap();
+    let dialled = dialer.dial_client(server.addr, "localhost").await.unwrap();
+    let accepted = server.accepted.recv().await.unwrap();
+    let mut client = dialled.open().await.unwrap();
+    let mut stream = accepted.accept().await.unwrap().unwrap();
+    stream.tx.send("first".into()).await.unwrap();
+    assert_eq!(client.rx.recv().await.unwrap().unwrap(), "first");
+
+    // Each kind of length, until the socket is full.
+    let frame = |n: usize| Bytes::from(vec![n as u8; [125, 126, 65_535, 65_536][n % 4]]);
+    let mut sent = 0;
+    while accepted.try_send(&[frame(sent)]) {
+        sent += 1;
+        tokio::task::yield_now().await;
+    }
+    assert!(sent > 2, "{sent}");
+    // The rest of the last frame needs no further write.
+    for n in 0..sent {
+        assert_eq!(client.rx.recv().await.unwrap().unwrap(), frame(n));
+    }
+    stream.tx.send("queued".into()).await.unwrap();
+    assert!(accepted.try_send(&["direct".into(), "again".into()]));
+    for text in ["queued", "direct", "again"] {
+        assert_eq!(client.rx.recv().await.unwrap().unwrap(), text);
+    }
+    assert_eq!(accepted.stats().frames_sent, sent as u64 + 4);
+    accepted.close(0, "");
+    assert!(!accepted.try_send(&["late".into()]));
+}
 
 #[tokio::test]
 async fn a_client_with_another_websocket_library_works() {
