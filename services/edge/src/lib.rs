@@ -101,7 +101,7 @@ impl Edge {
             face_reads,
             turns,
         } = work;
-        edge.run(outbound::turns::wake_in_turns(turns));
+        edge.run(turns.run());
         if let Some(calls) = edge.calls.clone() {
             edge.run(calls.send_traffic());
         }

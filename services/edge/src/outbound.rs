@@ -16,10 +16,11 @@ pub(crate) mod recipient;
 mod tests;
 pub(crate) mod turns;
 
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
+use folkmoot_transport::{Carrier, Connection};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{Code, GroupId};
 use parking_lot::Mutex;
@@ -35,14 +36,19 @@ pub use queue::{OutboundQueue, Pushed};
 const BATCH_FRAMES: usize = 256;
 /// Most bytes in one write, unless a single frame is larger.
 const BATCH_BYTES: usize = 256 * 1024;
+/// With more queued bytes than these, a [`turns::Turn`] leaves the write to the writer.
+const DIRECT_BYTES: usize = 16 * 1024;
 
 /// The queue of one session, shared by the tasks that push, those that reply, and the writer.
 pub struct Outbound {
     queue: Mutex<OutboundQueue>,
     /// Wakes the writer: there may be frames, or the queue was closed.
     filled: Notify,
-    /// Whether the writer takes turns in a crowd.
-    is_paced: bool,
+    carrier: Carrier,
+    /// For turns.
+    connection: Option<Weak<dyn Connection>>,
+    /// The writer has written all that it took. Changes only under the lock of the queue.
+    is_idle: AtomicBool,
     /// The writer has a [`turns::Turn`].
     waits_for_turn: AtomicBool,
     /// Further replies may follow at this very moment.
@@ -62,7 +68,9 @@ impl Outbound {
         Self {
             queue: Mutex::new(OutboundQueue::new(limits, split)),
             filled: Notify::new(),
-            is_paced: false,
+            carrier: Carrier::Sim,
+            connection: None,
+            is_idle: AtomicBool::new(false),
             waits_for_turn: AtomicBool::new(false),
             more: AtomicBool::new(false),
             room: Notify::new(),
@@ -72,8 +80,9 @@ impl Outbound {
         }
     }
 
-    pub(crate) fn paced(mut self, is_paced: bool) -> Self {
-        self.is_paced = is_paced;
+    pub(crate) fn over(mut self, connection: &Arc<dyn Connection>) -> Self {
+        self.carrier = connection.kind();
+        self.connection = Some(Arc::downgrade(connection));
         self
     }
 
@@ -255,9 +264,34 @@ impl Outbound {
     /// The next write on one of the streams for which `free` returns true. A stream is free
     /// when everything that was taken for it is written.
     pub fn take(&self, free: impl Fn(u32) -> bool) -> Option<Batch> {
-        let batch = self.queue.lock().next(free, BATCH_FRAMES, BATCH_BYTES)?;
+        let mut queue = self.queue.lock();
+        let batch = queue.next(&free, BATCH_FRAMES, BATCH_BYTES);
+        let is_idle = batch.is_none() && free(0);
+        self.is_idle.store(is_idle, Ordering::Relaxed);
+        drop(queue);
+        batch.inspect(|_| self.room.notify_waiters())
+    }
+
+    /// Writes the queued frames of a WebSocket in place of its idle writer. Returns false if some
+    /// are left to the writer.
+    fn write_directly(&self) -> bool {
+        let Some(connection) = self.connection.as_ref().and_then(Weak::upgrade) else {
+            return false;
+        };
+        // The lock keeps the writer idle during the write.
+        let mut queue = self.queue.lock();
+        if !self.is_idle.load(Ordering::Relaxed) || queue.bytes() > DIRECT_BYTES {
+            return false;
+        }
+        let frames = queue.pop(BATCH_FRAMES, BATCH_BYTES);
+        if !frames.is_empty() && !connection.try_send(&frames) {
+            queue.put_back(frames);
+            return false;
+        }
+        let is_empty = queue.frames() == 0 && queue.pending() == 0 && !queue.is_closed();
+        drop(queue);
         self.room.notify_waiters();
-        Some(batch)
+        is_empty
     }
 
     /// Waits until there may be frames to take, or the queue is closed. Supports one waiting

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use super::{Fanout, HashMap};
 use crate::faces::faces_frame;
 use crate::outbound::recipient::SessionId;
-use crate::outbound::turns::{CROWD, Turn};
+use crate::outbound::turns::Turn;
 
 type Users = BTreeSet<UserId>;
 
@@ -81,7 +81,7 @@ impl Fanout {
             let Some(state) = stripe.groups.get(group) else {
                 continue;
             };
-            let is_crowd = state.active.len() > CROWD;
+            let sessions = state.active.len();
             let live = state.active.values().filter(|one| one.is_live());
             let mut recipients: Vec<_> = live.map(|one| &one.recipient).collect();
             // The list of groups shows a direct group with the face of the other user.
@@ -98,13 +98,11 @@ impl Fanout {
                 let Some(frame) = frame else {
                     continue;
                 };
-                let turn = is_crowd.then(|| Turn::of(&recipient.outbound));
+                let turn = Turn::among(sessions, &recipient.outbound);
                 if recipient.outbound.push_optional(group, frame) {
                     earlier.push(users);
                 }
-                if let Some(turn) = turn.flatten() {
-                    let _ = self.turns.send(turn);
-                }
+                self.turns.send(turn);
             }
         }
     }

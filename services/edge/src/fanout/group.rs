@@ -19,7 +19,7 @@ use super::window::Window;
 use crate::frames::keys_changed;
 use crate::options::WindowOptions;
 use crate::outbound::recipient::{Recipient, SessionId};
-use crate::outbound::turns::{CROWD, Turn};
+use crate::outbound::turns::Turn;
 
 /// The consequences of a push, which `Fanout` carries out.
 #[derive(Default)]
@@ -384,13 +384,10 @@ impl GroupState {
             group.is_encrypted() && gathered.rows.contains_key(&RowKey::GroupKeys.to_bytes());
         let new_keys = has_new_keys.then(|| keys_changed(&group));
         let mut revoked = Vec::new();
-        let is_crowd = self.active.len() > CROWD;
+        let sessions = self.active.len();
         for (id, subscriber) in &mut self.active {
-            if is_crowd {
-                effects
-                    .turns
-                    .extend(Turn::of(&subscriber.recipient.outbound));
-            }
+            let turn = Turn::among(sessions, &subscriber.recipient.outbound);
+            effects.turns.extend(turn);
             effects.delivered +=
                 subscriber.push_entries(&group, &gathered, revocations, &mut shared);
             if let Some(first) = subscriber.revocation(revocations) {

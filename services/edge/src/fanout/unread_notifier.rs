@@ -15,7 +15,7 @@ use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
 use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
-use crate::outbound::turns::{CROWD, Turn};
+use crate::outbound::turns::Turn;
 use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
@@ -213,12 +213,9 @@ impl Fanout {
         }
         // Only now, so that each client gets all its bumps in one write.
         for recipient in bumped.values() {
-            if bumped.len() > CROWD
-                && let Some(turn) = Turn::of(&recipient.outbound)
-            {
-                let _ = self.turns.send(turn);
-            }
+            let turn = Turn::among(bumped.len(), &recipient.outbound);
             recipient.outbound.wake();
+            self.turns.send(turn);
         }
         lookups
     }
@@ -277,13 +274,11 @@ impl Fanout {
             }
         } else {
             let mentioned = |passive: &&mut Passive| mentions.include(&passive.recipient.user);
-            let is_crowd = passive.len() > CROWD;
+            let sessions = passive.len();
             for passive in passive.values_mut().filter(mentioned) {
-                let turn = is_crowd.then(|| Turn::of(&passive.recipient.outbound));
+                let turn = Turn::among(sessions, &passive.recipient.outbound);
                 passive.mention(group, head);
-                if let Some(turn) = turn.flatten() {
-                    let _ = self.turns.send(turn);
-                }
+                self.turns.send(turn);
             }
         }
     }

@@ -1,101 +1,185 @@
-//! Paces the writers of a crowd over QUIC. If 100,000 wrote at once, the socket would drop their
-//! acknowledgements, and QUIC would send each packet several times.
+//! The sessions of a large group write in turns, instead of each waking its writer at once.
+//!
+//! - Over WebSocket, one task writes for many sessions, which saves much of the cost of a delivery.
+//! - Over QUIC, a crowd is paced by its acknowledgements. If 100,000 wrote at once, the socket would
+//!   drop these, and QUIC would send each packet several times.
 
-use std::sync::Arc;
+#[cfg(test)]
+mod tests;
+
+use std::collections::VecDeque;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use folkmoot_transport::{Carrier, Connection};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::task::yield_now;
+use tokio::time::{Instant, sleep};
 
 use super::Outbound;
 
-/// Up to this many writers wake at once: a socket's buffer holds about as many acknowledgements.
-pub(crate) const CROWD: usize = 10_000;
-/// Writers of one turn, for each thread. They and their acknowledgements take about half its time.
-const WRITERS: usize = 20;
-const TURN_EVERY: Duration = Duration::from_millis(2);
+/// Up to this many writers over QUIC wake at once: a socket's buffer holds about as many
+/// acknowledgements.
+const CROWD: usize = 10_000;
+/// Up to this many writers over WebSocket wake at once.
+const FEW: usize = 32;
+/// Sessions of one turn. Other tasks wait about a millisecond for it.
+const WRITERS: usize = 64;
+/// Most turns over QUIC without acknowledgement, for each thread.
+const UNACKNOWLEDGED: usize = 64;
+/// The longest wait for the acknowledgement of a turn, whose clients may be gone.
+const ACKNOWLEDGED_WITHIN: Duration = Duration::from_millis(400);
+/// Time between two looks at a turn: QUIC has no event for an acknowledgement.
+const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// While it exists, pushes do not wake this writer; replies do. Dropping it wakes the writer.
-pub(crate) struct Turn(Arc<Outbound>);
+pub(crate) struct Turn {
+    outbound: Arc<Outbound>,
+    is_written: bool,
+}
 
 impl Turn {
-    /// `None`: the writer has one already, or is not paced.
-    pub(crate) fn of(outbound: &Arc<Outbound>) -> Option<Self> {
-        let is_new = outbound.is_paced && !outbound.waits_for_turn.swap(true, Ordering::SeqCst);
-        is_new.then(|| Self(Arc::clone(outbound)))
+    /// For one of so many `sessions` that get a push. `None`: the writer has a turn already, or needs
+    /// none.
+    pub(crate) fn among(sessions: usize, outbound: &Arc<Outbound>) -> Option<Self> {
+        let needs_turn = match outbound.carrier {
+            Carrier::Quic => sessions > CROWD,
+            Carrier::WebSocket => sessions > FEW,
+            Carrier::Sim => false,
+        };
+        let is_new = needs_turn && !outbound.waits_for_turn.swap(true, Ordering::SeqCst);
+        is_new.then(|| Self {
+            outbound: Arc::clone(outbound),
+            is_written: false,
+        })
+    }
+
+    fn write(mut self) {
+        // First, so that a push during the write wakes the writer.
+        self.outbound.waits_for_turn.store(false, Ordering::SeqCst);
+        self.is_written = self.outbound.write_directly();
     }
 }
 
 impl Drop for Turn {
     fn drop(&mut self) {
-        self.0.waits_for_turn.store(false, Ordering::SeqCst);
-        self.0.wake();
+        if !self.is_written {
+            self.outbound.waits_for_turn.store(false, Ordering::SeqCst);
+            self.outbound.wake();
+        }
     }
 }
 
-/// Runs until the sender is dropped.
-pub(crate) async fn wake_in_turns(mut turns: mpsc::UnboundedReceiver<Turn>) {
-    let at_once = WRITERS * Handle::current().metrics().num_workers();
-    let (mut next, mut ticks) = (Vec::new(), interval(TURN_EVERY));
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    while turns.recv_many(&mut next, at_once).await > 0 {
-        ticks.tick().await;
+/// Takes at most one turn for each session.
+pub(crate) struct TurnSender {
+    quic: mpsc::UnboundedSender<Turn>,
+    websocket: mpsc::UnboundedSender<Turn>,
+}
+
+/// The turns that wait.
+pub(crate) struct TurnReceiver {
+    quic: mpsc::UnboundedReceiver<Turn>,
+    websocket: mpsc::UnboundedReceiver<Turn>,
+}
+
+pub(crate) fn channel() -> (TurnSender, TurnReceiver) {
+    let (quic, websocket) = (mpsc::unbounded_channel(), mpsc::unbounded_channel());
+    let sender = TurnSender {
+        quic: quic.0,
+        websocket: websocket.0,
+    };
+    let receiver = TurnReceiver {
+        quic: quic.1,
+        websocket: websocket.1,
+    };
+    (sender, receiver)
+}
+
+impl TurnSender {
+    /// Queues turns. One that cannot be queued wakes its writer at once.
+    pub(crate) fn send(&self, turns: impl IntoIterator<Item = Turn>) {
+        for turn in turns {
+            let queue = match turn.outbound.carrier {
+                Carrier::Quic => &self.quic,
+                Carrier::WebSocket | Carrier::Sim => &self.websocket,
+            };
+            let _ = queue.send(turn);
+        }
+    }
+}
+
+impl TurnReceiver {
+    /// Runs until the sender is dropped.
+    pub(crate) async fn run(self) {
+        tokio::join!(biased; write_directly(self.websocket), pace(self.quic));
+    }
+}
+
+async fn write_directly(mut turns: mpsc::UnboundedReceiver<Turn>) {
+    let mut next = Vec::new();
+    while turns.recv_many(&mut next, WRITERS).await > 0 {
+        let turn = std::mem::take(&mut next);
+        // In a task, so that all threads write.
+        tokio::spawn(async move { turn.into_iter().for_each(Turn::write) });
+    }
+}
+
+async fn pace(mut turns: mpsc::UnboundedReceiver<Turn>) {
+    let threads = Handle::current().metrics().num_workers();
+    let (mut next, mut sent) = (Vec::new(), VecDeque::<SentTurn>::new());
+    while turns.recv_many(&mut next, WRITERS * threads).await > 0 {
+        if sent.len() == UNACKNOWLEDGED
+            && let Some(oldest) = sent.pop_front()
+        {
+            oldest.acknowledged().await;
+        }
+        sent.push_back(SentTurn::of(&next));
         next.clear();
+        // The writers run, and the socket is read, before the next turn.
+        yield_now().await;
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use std::pin::pin;
+/// A turn whose writers were woken.
+struct SentTurn {
+    /// Some of its connections, with the bytes that each had received before.
+    samples: Vec<(Weak<dyn Connection>, u64)>,
+    deadline: Instant,
+}
 
-    use bytes::Bytes;
-    use folkmoot_wire::proto::Head;
-    use folkmoot_wire::{GroupId, RegionId, Slot};
-    use futures_util::{FutureExt, poll};
+impl SentTurn {
+    /// Asking all connections would add to the cost of each delivery.
+    const SAMPLES: usize = 8;
 
-    use super::*;
-    use crate::outbound::Limits;
-
-    fn push(outbound: &Outbound) {
-        let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
-        outbound.push(group, &Head::default(), Bytes::from_static(b"entries"));
-    }
-
-    fn is_woken(outbound: &Outbound) -> bool {
-        outbound.filled().now_or_never().is_some()
-    }
-
-    #[test]
-    fn a_writer_over_tcp_takes_no_turn() {
-        let outbound = Arc::new(Outbound::new(Limits::default(), false));
-        assert!(Turn::of(&outbound).is_none());
-        push(&outbound);
-        assert!(is_woken(&outbound));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn pushes_wait_for_their_turn_and_replies_do_not() {
-        let (sender, turns) = mpsc::unbounded_channel();
-        let new = |_| Arc::new(Outbound::new(Limits::default(), false).paced(true));
-        let crowd: Vec<_> = (0..=WRITERS).map(new).collect();
-        for outbound in &crowd {
-            assert!(sender.send(Turn::of(outbound).unwrap()).is_ok());
-            assert!(Turn::of(outbound).is_none());
-            push(outbound);
-            assert!(!is_woken(outbound));
+    fn of(turns: &[Turn]) -> Self {
+        let sample = |turn: &Turn| {
+            let connection = turn.outbound.connection.as_ref()?;
+            Some((Weak::clone(connection), received(connection)?))
+        };
+        let samples = turns.iter().rev().filter_map(sample).take(Self::SAMPLES);
+        Self {
+            samples: samples.collect(),
+            deadline: Instant::now() + ACKNOWLEDGED_WITHIN,
         }
-        crowd[0].reply(Bytes::from_static(b"pong")).await;
-        assert!(is_woken(&crowd[0]));
-
-        let mut task = pin!(wake_in_turns(turns));
-        for woken in [WRITERS, 1, 0] {
-            assert!(poll!(task.as_mut()).is_pending());
-            assert_eq!(crowd.iter().filter(|one| is_woken(one)).count(), woken);
-            tokio::time::advance(TURN_EVERY).await;
-        }
-        push(&crowd[0]);
-        assert!(is_woken(&crowd[0]));
     }
+
+    /// Waits until half of the clients have sent a packet. Single ones may be gone, or may have sent
+    /// something else.
+    async fn acknowledged(mut self) {
+        let half = self.samples.len() / 2;
+        while Instant::now() < self.deadline {
+            self.samples
+                .retain(|(connection, before)| received(connection) == Some(*before));
+            if self.samples.len() <= half {
+                return;
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+}
+
+fn received(connection: &Weak<dyn Connection>) -> Option<u64> {
+    Some(connection.upgrade()?.stats().wire_received)
 }
