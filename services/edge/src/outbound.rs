@@ -280,7 +280,9 @@ impl Outbound {
         };
         // The lock keeps the writer idle during the write.
         let mut queue = self.queue.lock();
-        if !self.is_idle.load(Ordering::Relaxed) || queue.bytes() > DIRECT_BYTES {
+        // Once the queue is closed, the WebSocket's close frame may have been written.
+        let may_write = self.is_idle.load(Ordering::Relaxed) && !queue.is_closed();
+        if !may_write || queue.bytes() > DIRECT_BYTES {
             return false;
         }
         let frames = queue.pop(BATCH_FRAMES, BATCH_BYTES);
@@ -288,7 +290,7 @@ impl Outbound {
             queue.put_back(frames);
             return false;
         }
-        let is_empty = queue.frames() == 0 && queue.pending() == 0 && !queue.is_closed();
+        let is_empty = queue.frames() == 0 && queue.pending() == 0;
         drop(queue);
         self.room.notify_waiters();
         is_empty

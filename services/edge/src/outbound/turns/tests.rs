@@ -147,6 +147,16 @@ fn a_turn_writes_for_an_idle_writer_and_never_overtakes_a_busy_one() {
     assert_eq!(client.outbound.bytes(), 0);
 }
 
+#[test]
+fn a_turn_writes_nothing_once_the_queue_is_closed() {
+    let client = Client::over(Carrier::WebSocket);
+    let turn = client.push(FEW + 1, "one").unwrap();
+    client.outbound.close();
+    turn.write();
+    assert!(client.link.written.lock().is_empty());
+    assert_eq!(client.take(), ["one"]);
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_crowd_goes_on_when_it_acknowledges_or_has_waited_too_long() {
     let (sender, receiver) = channel();
