@@ -33,8 +33,8 @@ enum What {
     /// Split a shard under load: measure the pause of its groups, and count lost and
     /// duplicated messages
     Split(split::Options),
-    /// Measure the cost of sending one user's messages to many listeners; beside Redis
-    /// and NATS, and beside bare loops that write the same bytes
+    /// Measure the cost of sending one user's messages to many listeners; beside Redis,
+    /// NATS and Bun, and beside bare loops that write the same bytes
     Fanout(fanout::Options),
     /// Measure the cost of a delivery to 100,000 listeners in one group; beside 1,000
     Listeners(growth::Options),

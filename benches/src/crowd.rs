@@ -1,6 +1,7 @@
 //! The port for servers with many connections: a room with one speaker and many
 //! listeners.
 
+mod bun;
 mod floor;
 mod folkmoot;
 mod hosts;

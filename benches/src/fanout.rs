@@ -23,7 +23,7 @@ pub(crate) use report::Report;
 pub(crate) use table::print;
 
 /// The systems that can be measured.
-const HOSTS: [Which; 10] = [
+const HOSTS: [Which; 11] = [
     Which::Websocket,
     Which::WebsocketNoWindow,
     Which::Quic,
@@ -31,6 +31,7 @@ const HOSTS: [Which; 10] = [
     Which::RedisTls,
     Which::Nats,
     Which::NatsTls,
+    Which::Bun,
     Which::FloorTcp,
     Which::FloorTls,
     Which::FloorQuic,
@@ -213,7 +214,9 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
             let mut all = Vec::new();
             let failed = stage.all(&plans, says, &mut all).await.err();
             for (plan, heard) in plans.iter().zip(&all) {
-                report.add(Cell::new(&**host, version, size, *plan, heard));
+                let cell = Cell::new(&**host, version, size, *plan, heard);
+                progress.note(&cell.line());
+                report.add(cell);
             }
             // The other hosts took minutes: print their figures all the same.
             report.failed.extend(failed.map(|error| Failed {

@@ -19,6 +19,11 @@ impl Progress {
         self.0.tick();
     }
 
+    /// Prints a result at once, also without a terminal: a long run may be interrupted.
+    pub(crate) fn note(&self, result: &str) {
+        self.0.suspend(|| eprintln!("{result}"));
+    }
+
     /// This many steps are done.
     pub(crate) fn at(&self, done: u64) {
         self.0.set_position(done);

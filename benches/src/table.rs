@@ -39,6 +39,13 @@ pub(crate) fn thousands(figure: f64) -> String {
     text
 }
 
+/// A figure beside the most that it may be. It is judged as printed.
+pub(crate) fn at_most(figure: f64, target: f64) -> String {
+    let figure = (figure * 100.0).round() / 100.0;
+    let mark = if figure <= target { "" } else { " ✗" };
+    format!("{figure:.2}{mark} (target: at most {target})")
+}
+
 /// Bytes of memory, as MiB.
 pub(crate) fn mib(bytes: u64) -> String {
     format!("{:.0} MiB", bytes as f64 / (1024.0 * 1024.0))

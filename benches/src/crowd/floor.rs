@@ -13,9 +13,7 @@ use anyhow::Context;
 use async_trait::async_trait;
 use clap::ValueEnum;
 use folkmoot_demo::ports;
-use folkmoot_transport::{
-    Connection, Dial, FrameRecv, FramedStream, QuicConfig, QuicEndpoint, Trust,
-};
+use folkmoot_transport::{Connection, Dial, FramedStream, QuicConfig, QuicEndpoint, Trust};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::net::TcpStream;
 
@@ -32,7 +30,7 @@ use crate::process::{self, Server};
 /// The part of a Folkmoot entry that is not payload, in a frame of ten: header, salt,
 /// chain, their keys and lengths, and its share of the frame's own bytes. The test
 /// builds such a frame.
-const SEAL: &[u8] = &[b'.'; 159];
+pub(super) const SEAL: &[u8] = &[b'.'; 159];
 /// Bytes of a message in a frame.
 const RECORD: usize = PAYLOAD + SEAL.len();
 
@@ -131,20 +129,15 @@ impl Running {
     }
 
     async fn ear(&self, endpoint: Option<&QuicEndpoint>) -> anyhow::Result<Box<dyn Listener>> {
-        let form = Arc::new(form());
         if let Some(endpoint) = endpoint {
             let connection = endpoint.dial_client(self.listen, "127.0.0.1").await?;
-            let FramedStream { mut tx, rx } = connection.open().await?;
-            tx.send("?".into()).await?;
-            return Ok(Box::new(Frames {
-                _connection: connection,
-                rx,
-                form,
-            }));
+            let mut stream = connection.open().await?;
+            stream.tx.send("?".into()).await?;
+            return Ok(Box::new(Frames::over(connection, stream)));
         }
         let trust = (self.floor == Floor::Tls).then_some(&self.trust);
         let line = dial(self.listen, trust).await?;
-        Ok(Box::new(Records::over(line, form)))
+        Ok(Box::new(Records::over(line, Arc::new(form()))))
     }
 }
 
@@ -199,18 +192,30 @@ impl Room for Running {
     }
 }
 
-/// A QUIC connection.
-struct Frames {
+/// A connection over QUIC or WebSocket, whose frames have whole messages.
+pub(super) struct Frames {
     /// Keeps the connection open.
     _connection: Arc<dyn Connection>,
-    rx: Box<dyn FrameRecv>,
-    form: Arc<Form>,
+    /// With its sending half, because dropping that closes a WebSocket.
+    stream: FramedStream,
+    form: Form,
+}
+
+impl Frames {
+    pub(super) fn over(connection: Arc<dyn Connection>, stream: FramedStream) -> Self {
+        Self {
+            _connection: connection,
+            stream,
+            form: form(),
+        }
+    }
 }
 
 #[async_trait]
 impl Listener for Frames {
     async fn hear(&mut self, heard: &mut Vec<Tag>) -> anyhow::Result<()> {
-        let frame = self.rx.recv().await?.context("the server has ended")?;
+        let frame = self.stream.rx.recv().await?;
+        let frame = frame.context("the server has ended")?;
         self.form.all(&frame, heard)
     }
 }

@@ -3,6 +3,7 @@
 use anyhow::bail;
 use clap::ValueEnum;
 
+use super::bun::Bun;
 use super::nats::Nats;
 use super::redis::Redis;
 use super::{Floor, Folkmoot, Host, Over};
@@ -18,6 +19,7 @@ pub(crate) enum Which {
     RedisTls,
     Nats,
     NatsTls,
+    Bun,
     FloorTcp,
     FloorTls,
     FloorQuic,
@@ -87,6 +89,7 @@ impl Hosts {
                 let program = self.nats.nats_server.clone();
                 Box::new(Nats::new(program, which == Which::NatsTls))
             }
+            Which::Bun => Box::new(Bun),
             Which::FloorTcp => Box::new(Floor::Tcp),
             Which::FloorTls => Box::new(Floor::Tls),
             Which::FloorQuic => Box::new(Floor::Quic),

@@ -14,12 +14,14 @@ use crate::flags::Common;
 use crate::machine::{Cores, Limit, Machine};
 use crate::progress::Progress;
 use crate::run::{self, Clean};
-use crate::table::{align, mib, thousands, titled};
+use crate::table::{align, at_most, mib, thousands, titled};
 
 /// The size to compare with.
 const SMALL: u32 = 1_000;
 /// The highest ratio of the two costs.
 const TARGET: f64 = 2.0;
+/// The longest wait of the last listener, over the server's processor time for one message.
+const WAIT_TARGET: f64 = 1.5;
 /// Readers of all groups together, and writers. Both sizes have the same connections.
 const PAIRS: usize = 200;
 
@@ -53,6 +55,41 @@ struct Report {
     rows: Vec<Row>,
     /// The cost of a delivery in the second row, divided by that in the first.
     ratio: f64,
+    /// Of the second row, for listeners.
+    last_listener: Option<LastListener>,
+}
+
+/// One message to all listeners. Processor times include the heartbeats between two messages.
+#[derive(Debug, Serialize)]
+struct LastListener {
+    /// The longest of all measured messages.
+    wait_ms: f64,
+    server_ms: f64,
+    generator_ms: f64,
+    /// `wait_ms` over `server_ms`.
+    ratio: f64,
+}
+
+impl LastListener {
+    fn of(cell: &Cell) -> Self {
+        let server_ms = cell.cost() * cell.size.listeners as f64 / 1_000.0;
+        Self {
+            wait_ms: cell.delay_ms.most,
+            server_ms,
+            generator_ms: server_ms * cell.usage.generator / cell.usage.server,
+            ratio: cell.delay_ms.most / server_ms,
+        }
+    }
+
+    fn print(&self) {
+        let [wait, server, generator] =
+            [self.wait_ms, self.server_ms, self.generator_ms].map(thousands);
+        println!(
+            "The last listener waits {wait} ms. A message takes the server {server} ms of processor time, and the generator {generator} ms."
+        );
+        let ratio = at_most(self.ratio, WAIT_TARGET);
+        println!("The wait over the server's time: {ratio}");
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -114,6 +151,9 @@ fn print(many: Many, report: &Report) {
     let ratio = report.ratio;
     let mark = if ratio <= TARGET { "" } else { " ✗" };
     println!("A {unit} costs {ratio:.2} times as much{mark} (target: at most {TARGET})");
+    if let Some(last) = &report.last_listener {
+        last.print();
+    }
     if matches!(report.rows[0].cell.limit, Limit::Server | Limit::Both) {
         println!("The first row fills the core, so this ratio means nothing: lower --rate");
     }
@@ -153,6 +193,7 @@ async fn measure(many: Many, options: &Options, cores: Cores) -> anyhow::Result<
         let heard = load::run(&mut crowd, plan, room.pids(), cores).await;
         room.must_run()?;
         let cell = Cell::new(&host, &version, Size { listeners, slow: 0 }, plan, &heard?);
+        progress.note(&cell.line());
         rows.push(Row {
             count,
             setup_seconds,
@@ -162,6 +203,7 @@ async fn measure(many: Many, options: &Options, cores: Cores) -> anyhow::Result<
     Ok(Report {
         machine: Machine::here(&cores, folder.path()),
         ratio: rows[1].cell.cost() / rows[0].cell.cost(),
+        last_listener: matches!(many, Many::Listeners).then(|| LastListener::of(&rows[1].cell)),
         rows,
     })
 }

@@ -124,6 +124,20 @@ impl Cell {
         self.cpu_seconds_per_million
     }
 
+    /// The main figures, for the time before the table.
+    pub(super) fn line(&self) -> String {
+        format!(
+            "{}, {}, {:.0} deliveries/s: {:.2} µs each, p99 {:.1} ms, the last after {:.1} ms, {} lost",
+            self.host,
+            self.size,
+            self.deliveries_per_second,
+            self.cost(),
+            self.delay_ms.p99,
+            self.delay_ms.most,
+            self.lost
+        )
+    }
+
     /// Whether both cells have the same load.
     pub(super) fn is_beside(&self, other: &Self) -> bool {
         self.size == other.size && self.rate == other.rate
@@ -155,6 +169,13 @@ impl Report {
     pub(super) fn floor(&self, of: &Cell) -> Option<&Cell> {
         let floor = of.floor?;
         self.beside(of).find(|cell| cell.host == floor)
+    }
+
+    /// The cost over that of the bare loop with TLS under the same load.
+    pub(super) fn over_tls_floor(&self, of: &Cell) -> Option<f64> {
+        let mut cells = self.beside(of);
+        let floor = cells.find(|cell| cell.host == Floor::Tls.title())?;
+        Some(of.cost() / floor.cost())
     }
 
     fn beside(&self, of: &Cell) -> impl Iterator<Item = &Cell> {

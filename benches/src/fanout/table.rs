@@ -5,14 +5,20 @@ use comfy_table::{Cell as TableCell, Color, Table};
 use super::load::Pace;
 use super::report::{Cell, Failed, Report};
 use crate::crowd::Kind;
-use crate::table::{NOISE, align, mib, thousands, titled};
+use crate::table::{NOISE, align, at_most, mib, thousands, titled};
 
-const TITLES: [&str; 12] = [
+/// The host and the rate that have a target, and their highest cost over the floor with TLS.
+const TARGET_HOST: &str = "folkmoot websocket";
+const TARGET_RATE: f64 = 10.0;
+const TARGET: f64 = 1.4;
+
+const TITLES: [&str; 13] = [
     "host",
     "deliveries/s",
     "CPU s/million",
     "to best peer",
     "to its floor",
+    "to floor, tls",
     "p50 ms",
     "p99 ms",
     "server",
@@ -32,6 +38,12 @@ pub(crate) fn print(report: &Report) {
     for load in loads(report) {
         let pace = load.rate.map_or(Pace::Most, Pace::Rate).name();
         println!("\n{}, {pace}\n{}", load.size, table(report, load));
+        if let Some(ratio) = ratio_with_target(report, load) {
+            println!(
+                "WebSocket to the floor with TLS: {}",
+                at_most(ratio, TARGET)
+            );
+        }
     }
     println!();
     for Failed { host, size, error } in &report.failed {
@@ -44,6 +56,12 @@ pub(crate) fn print(report: &Report) {
             println!("{} {}: {}", cell.host, cell.version, cell.notes);
         }
     }
+}
+
+fn ratio_with_target(report: &Report, load: &Cell) -> Option<f64> {
+    let mut cells = report.cells.iter().filter(|cell| cell.is_beside(load));
+    let ours = cells.find(|cell| cell.host == TARGET_HOST && cell.rate == Some(TARGET_RATE))?;
+    report.over_tls_floor(ours)
 }
 
 /// One cell of each load.
@@ -73,6 +91,7 @@ fn row(report: &Report, cell: &Cell) -> Vec<TableCell> {
         _ => String::new(),
     };
     let floor = report.floor(cell);
+    let over_tls = report.over_tls_floor(cell);
     let name = TableCell::new(&cell.host);
     let mut row = vec![
         if ours { name.fg(Color::Green) } else { name },
@@ -80,6 +99,7 @@ fn row(report: &Report, cell: &Cell) -> Vec<TableCell> {
         TableCell::new(format!("{:.2}", cell.cpu_seconds_per_million)),
         TableCell::new(ratio(report.best_peer(cell))),
         TableCell::new(ratio(floor)),
+        TableCell::new(over_tls.map_or_else(String::new, |ratio| format!("{ratio:.2}"))),
         TableCell::new(format!("{:.1}", cell.delay_ms.p50)),
         TableCell::new(format!("{:.1}", cell.delay_ms.p99)),
         TableCell::new(format!("{:.0} %", cell.usage.server)),

@@ -54,6 +54,7 @@ fn the_best_peer_and_the_floor_are_those_under_the_same_load() {
     ]);
     assert_eq!(report.best_peer(&ours).unwrap().host, "fast");
     assert_eq!(report.floor(&ours).unwrap().cpu_seconds_per_million, 2.0);
+    assert_eq!(report.over_tls_floor(&report.cells[2]), Some(3.0));
     let alone = cell("ours", Kind::Ours, Some(1.0), 5.0);
     assert!(report.best_peer(&alone).is_none() && report.floor(&alone).is_none());
 }
