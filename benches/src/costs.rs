@@ -3,7 +3,7 @@
 //!
 //! A round sends one message to each of many groups, as the users of direct chats do: nodes cannot
 //! gather the news of one group. The cost of a part is what a round with it costs more than one
-//! without it.
+//! without it. The viewers of `room` then add what the app asks for.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -18,6 +18,7 @@ use crate::flags::Common;
 use crate::machine::{Cores, Machine, Meter};
 use crate::peer::{self, Cluster, Peer};
 use crate::progress::Progress;
+use crate::room::costs::{self as viewers, Viewing};
 use crate::run::{self, Clean};
 use crate::stats::Spread;
 use crate::table::{align, thousands, titled};
@@ -61,6 +62,17 @@ pub(crate) struct Costs {
     pub(crate) read_mark: f64,
     /// A user connects to such a node for the first time, and reads the list of groups.
     pub(crate) sign_in: f64,
+    /// Missing in the files of older versions.
+    pub(crate) app: Option<App>,
+}
+
+/// Viewers that send the requests of the app.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+pub(crate) struct App {
+    /// Among 10.
+    pub(crate) small: Viewing,
+    /// Among 2,500, where each message gets one read mark and no other request.
+    pub(crate) large: Viewing,
 }
 
 /// Measures and prints.
@@ -85,12 +97,28 @@ fn print(report: &Report) {
     }
     align(&mut table);
     println!("{table}");
+    let App { small, large } = costs.app.unwrap_or_default();
+    let mut table = titled(&[
+        "viewer like the app",
+        "µs in a small group",
+        "in a large one",
+    ]);
+    for (part, small, large) in [
+        ("delivery with its requests", small.delivery, large.delivery),
+        ("these requests alone", small.requests, large.requests),
+        ("arrival", small.arrival, large.arrival),
+        ("return", small.reconnect, large.reconnect),
+    ] {
+        table.add_row([part.to_owned(), thousands(small), thousands(large)]);
+    }
+    align(&mut table);
+    println!("{table}");
 }
 
 async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     let folder = run::folder(options.common.data.as_deref())?;
     let data = folder.path().join("servers");
-    let progress = Progress::show(2);
+    let progress = Progress::show(4);
     progress.step("three voters");
     let commit = {
         let _clean = Clean(&data);
@@ -101,11 +129,30 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
         bench.cluster.stop().await?;
         commit
     };
+    progress.note(&format!("commit: {commit:.0} µs"));
     progress.step("a voter and an edge");
-    let _clean = Clean(&data);
-    let bench = Bench::start(options, &data, cores, 2, 1).await?;
-    let micros = bench.parts(commit).await?;
-    bench.cluster.stop().await?;
+    let mut micros = {
+        let _clean = Clean(&data);
+        let bench = Bench::start(options, &data, cores, 2, 1).await?;
+        let micros = bench.parts(commit).await?;
+        bench.cluster.stop().await?;
+        micros
+    };
+    progress.note(&format!("µs: {}", serde_json::to_string(&micros)?));
+    let product = peer::Folkmoot::new(options.common.folkmoot.clone())?;
+    let (small_groups, many, seconds) = match options.quick {
+        true => (2, 250, 1),
+        false => (50, 2_500, 8),
+    };
+    progress.step("the app in small groups");
+    let small = viewers::measure(&product, &data, cores, (small_groups, 10), seconds).await?;
+    progress.note(&format!(
+        "µs in small groups: {}",
+        serde_json::to_string(&small)?
+    ));
+    progress.step("the app in a large group");
+    let large = viewers::measure(&product, &data, cores, (1, many), seconds).await?;
+    micros.app = Some(App { small, large });
     let machine = Machine::here(&cores, folder.path());
     Ok(Report { machine, micros })
 }
@@ -246,6 +293,7 @@ impl Bench {
             delivery: (delivered - alone).max(0.0),
             read_mark,
             sign_in: self.sign_ins().await?,
+            app: None,
         })
     }
 

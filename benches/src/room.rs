@@ -1,9 +1,11 @@
 //! `folkmoot-bench room`: what a large group costs one node if its viewers do what the web app does.
 //!
 //! A [`viewer`] decides what to send, according to its [`mix`], and a [`seat`] connects it to the
-//! node of the [`venue`]. [`phases`] leads all viewers through a run.
+//! node of the [`venue`]. [`phases`] leads all viewers through a run. [`costs`] measures the same
+//! viewers for the plan of a cluster.
 
 mod agenda;
+pub(crate) mod costs;
 mod mix;
 mod phases;
 mod report;
@@ -12,8 +14,6 @@ mod timeline;
 mod venue;
 mod viewer;
 mod writers;
-
-use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
 use clap::ValueEnum;
@@ -24,9 +24,9 @@ use crate::machine::{Cores, Machine};
 use crate::peer::{self, Peer};
 use crate::progress::Progress;
 use crate::run::{self, Clean};
-use mix::{Mix, Script};
-use phases::Room;
-use report::{Phase, Report};
+use mix::Mix;
+use phases::{Room, Shape};
+use report::{Phase, Report, TARGET_VIEWERS};
 use venue::Venue;
 
 /// Flags of `folkmoot-bench room`.
@@ -38,29 +38,22 @@ pub(crate) struct Options {
     /// The client that the viewers imitate
     #[arg(long, value_enum, default_value_t = Mix::App)]
     mix: Mix,
-    /// Seconds of each chat
-    #[arg(long, default_value_t = 10)]
-    seconds: u32,
-    /// How often the announcement is rewritten
-    #[arg(long, default_value_t = 10)]
-    rewrites: u32,
-    /// Percent of the viewers that read nothing during a chat, and catch up after it
-    #[arg(long, default_value_t = 0)]
-    slow: usize,
-    /// At one message a second, hold the next one back until all viewers have their answers. If a
-    /// node cannot keep up, viewers otherwise ask once for several messages
-    #[arg(long)]
-    patient: bool,
-    /// End after this phase
-    #[arg(long, value_enum, default_value_t = Phase::Restart)]
-    last: Phase,
+    /// Only these phases, after the arrival and after those that they need [default: all]
+    #[arg(long, value_enum, value_delimiter = ',')]
+    phases: Vec<Phase>,
+    /// Only what has a target, except the restart: arrivals of 1000, 3000 and 10000, and the chats
+    /// and the return of 10000
+    #[arg(long, conflicts_with_all = ["viewers", "phases", "mix"])]
+    targets: bool,
+    #[command(flatten)]
+    shape: Shape,
     #[command(flatten)]
     common: Common,
 }
 
 impl Options {
     fn check(&self) -> anyhow::Result<()> {
-        for viewers in &self.viewers {
+        for (viewers, _) in &self.runs() {
             ensure!(
                 (200..=20_000).contains(viewers),
                 "--viewers must be between 200 and 20000: in smaller groups, apps send other requests"
@@ -68,21 +61,43 @@ impl Options {
             check_open_files(*viewers)?;
         }
         ensure!(
-            (1..=60).contains(&self.seconds),
+            (1..=60).contains(&self.shape.seconds),
             "--seconds must be between 1 and 60"
         );
         ensure!(
-            (1..=1_000).contains(&self.rewrites),
-            "--rewrites must be between 1 and 1000"
+            self.shape.rewrites <= 1_000,
+            "--rewrites must be at most 1000"
         );
-        ensure!(self.slow <= 90, "--slow must be at most 90 percent");
+        ensure!(self.shape.slow <= 90, "--slow must be at most 90 percent");
         Ok(())
     }
 
-    fn phases(&self) -> Vec<Phase> {
-        let all = Phase::value_variants().iter().copied();
-        all.filter(|phase| *phase <= self.last).collect()
+    /// Each number of viewers with its phases.
+    fn runs(&self) -> Vec<(usize, Vec<Phase>)> {
+        if self.targets {
+            let [few, some, many] = TARGET_VIEWERS;
+            let chats = [Phase::Listen, Phase::Chat, Phase::Announcement];
+            return vec![
+                (few, with_needed(&[])),
+                (some, with_needed(&[])),
+                (many, with_needed(&chats)),
+            ];
+        }
+        let phases = match self.phases.is_empty() {
+            true => Phase::value_variants().to_vec(),
+            false => with_needed(&self.phases),
+        };
+        let viewers = self.viewers.iter();
+        viewers.map(|viewers| (*viewers, phases.clone())).collect()
     }
+}
+
+/// These phases and those that they need, in their order.
+fn with_needed(wanted: &[Phase]) -> Vec<Phase> {
+    let is_needed = |phase: Phase| wanted.iter().any(|one| one.needs() == Some(phase));
+    let all = Phase::value_variants().iter().copied();
+    all.filter(|phase| *phase == Phase::Arrive || wanted.contains(phase) || is_needed(*phase))
+        .collect()
 }
 
 /// Measures and prints.
@@ -97,24 +112,25 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
 
 async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     options.check()?;
-    let script = Arc::new(Script::of(options.mix)?);
+    let runs = options.runs();
     let mut product = peer::Folkmoot::new(options.common.folkmoot.clone())?;
     let version = product.prepare().await?;
     let folder = run::folder(options.common.data.as_deref())?;
     let setup = peer::Setup::of_one(folder.path().join("server"), cores.server);
     let mut report = Report::new(Machine::here(&cores, folder.path()), version, options.mix);
-    let progress = Progress::show(options.viewers.len() * options.phases().len());
+    let progress = Progress::show(runs.iter().map(|(_, phases)| phases.len()).sum());
     let all = async {
-        for &viewers in &options.viewers {
+        for (viewers, phases) in runs {
             std::fs::create_dir(&setup.folder)?;
             let _clean = Clean(&setup.folder);
             progress.says(&format!("{viewers} users join"));
-            let venue = gathered(Venue::open(&product, &setup, viewers)).await?;
-            let mut room = Room::new(options, cores, venue, &script, viewers)?;
-            for phase in options.phases() {
+            let venue = gathered(Venue::open(&product, &setup, viewers, 1)).await?;
+            let mut room = Room::new(options.shape, cores, venue, options.mix, viewers)?;
+            for phase in phases {
                 let name = format!("{viewers} viewers, {}", phase.name());
                 progress.step(&name);
-                report.add(room.play(phase).await.context(name)?);
+                let row = room.play(phase).await.context(name)?;
+                progress.note(&report.add(row));
             }
             room.close().await?;
         }

@@ -27,6 +27,7 @@ use rand::seq::SliceRandom;
 use serde::Serialize;
 
 use crate::progress::Progress;
+use crate::room::costs::Viewing;
 use clients::Shares;
 use follow::{PACES, Room};
 use topology::Topology;
@@ -53,7 +54,7 @@ pub(crate) struct Options {
     #[arg(long, requires = "plan", value_parser = clap::value_parser!(u32).range(1..))]
     sessions: Option<u32>,
     /// The output of `costs --json` on your own machines [default: benches/costs.json]
-    #[arg(long, value_name = "FILE", requires = "plan")]
+    #[arg(long, value_name = "FILE")]
     costs: Option<PathBuf>,
     /// Simulate only a chat of two, with and without named heads
     #[arg(long, conflicts_with_all = ["plan", "plots"])]
@@ -166,6 +167,8 @@ struct Largest {
 fn measure(options: &Options) -> anyhow::Result<Report> {
     let sizes = options.sizes();
     ensure!(sizes.is_sorted(), "--nodes must rise");
+    let costs = plan::read_costs(options.costs.as_deref())?;
+    let app = costs.app.map(|app| app.large);
     let progress = Progress::show(3 * sizes.len() + 1);
     let shares = Shares {
         online: options.online / 100.0,
@@ -208,14 +211,14 @@ fn measure(options: &Options) -> anyhow::Result<Report> {
         quiet: growth::quiet()?,
     };
     let mut computed = Computed {
-        rooms: rooms(&simulated, shares),
+        rooms: rooms(&simulated, shares, app),
         clusters,
         head_in_memory_bytes: growth::head_in_memory(),
         rows_of_largest_room_bytes: MEMBERS[MEMBERS.len() - 1] as f64
             * (simulated.rows.member_bytes + simulated.rows.cursor_bytes),
         limits: Vec::new(),
     };
-    computed.limits = limits::find(&simulated, &computed, shares);
+    computed.limits = limits::find(&simulated, &computed, shares, app);
     Ok(Report {
         seed: options.seed,
         quick: options.quick,
@@ -270,7 +273,7 @@ fn wanting(topology: &Topology, seed: u64, active: f64) -> BTreeSet<NodeId> {
     nodes.into_iter().collect()
 }
 
-fn rooms(simulated: &Simulated, shares: Shares) -> Vec<clients::Room> {
+fn rooms(simulated: &Simulated, shares: Shares, app: Option<Viewing>) -> Vec<clients::Room> {
     let got = |per_s: u32| simulated.clients.iter().find(|got| got.per_s == per_s);
     let of = |run: &RoomRun, followed: &follow::Figures| {
         let got = got(followed.per_s)?;
@@ -280,6 +283,7 @@ fn rooms(simulated: &Simulated, shares: Shares) -> Vec<clients::Room> {
             followed,
             &run.cursors,
             got,
+            app,
         ))
     };
     let by_members = simulated

@@ -60,6 +60,10 @@ fn the_parts_of_a_message_are_measured() {
     for part in ["commit", "read_mark", "sign_in"] {
         assert!(report["micros"][part].as_f64() > Some(0.0), "{report}");
     }
+    for size in ["small", "large"] {
+        let arrival = &report["micros"]["app"][size]["arrival"];
+        assert!(arrival.as_f64() > Some(0.0), "{report}");
+    }
 }
 
 #[test]
@@ -120,14 +124,14 @@ fn viewers_like_the_app_go_through_all_phases_of_a_room() {
     let size = ["--viewers=250", "--seconds=1", "--rewrites=2", "--slow=10"];
     let app = report(&[&["room"], &size[..]].concat());
     let rows = app["rows"].as_array().expect("rows");
-    assert_eq!(rows.len(), 10, "{app}");
+    assert_eq!(rows.len(), 12, "{app}");
     assert!(rows[1]["requests"]["MarkRead"].is_null(), "{app}");
     assert!(
         rows[2]["requests"]["MarkRead"].as_f64() > Some(0.0),
         "{app}"
     );
-    let released = report(&[&["room", "--mix=351b374", "--last=chat"], &size[..]].concat());
-    let lists = released["rows"][2]["requests"]["ListGroups"].as_f64();
+    let released = report(&[&["room", "--mix=351b374", "--phases=chat"], &size[..]].concat());
+    let lists = released["rows"][1]["requests"]["ListGroups"].as_f64();
     assert!(lists > Some(0.0), "{released}");
 }
 

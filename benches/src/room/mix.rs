@@ -1,10 +1,10 @@
 //! The kinds of requests, and those that a viewer sends in each new session.
 
 use std::collections::BTreeMap;
-use std::iter::repeat_n;
 
 use anyhow::Context;
 use clap::ValueEnum;
+use folkmoot_wire::limits;
 use folkmoot_wire::version::{FACES, MARK_PAUSES};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -90,26 +90,38 @@ impl Mix {
     }
 }
 
-/// What the app's own tests allow it in a large group: at its `arrival`, for 20 `messages`, or at
-/// its `return`.
-pub(super) fn allowed(step: &str) -> anyhow::Result<Counts> {
+/// What the app's own tests allow it among about this many members: at its `arrival`, for 20
+/// `messages`, or at its `return`.
+pub(super) fn allowed(members: u32, step: &str) -> anyhow::Result<Counts> {
+    let size = if members <= limits::SMALL_GROUP {
+        "10"
+    } else if members <= limits::LARGE_GROUP {
+        "300"
+    } else {
+        "2500"
+    };
     let file: Value = serde_json::from_str(include_str!("../../../tests/room_requests.json"))?;
-    serde_json::from_value(file["app"]["2500"][step].clone())
+    serde_json::from_value(file["app"][size][step].clone())
         .with_context(|| format!("the viewers cannot send the {step} of tests/room_requests.json"))
 }
 
 /// The requests of a new session, apart from those that follow from the frames of the node.
 pub(super) struct Script {
     pub(super) mix: Mix,
+    /// In a small group, the app reads all members, and asks for its row after each message.
+    pub(super) is_small: bool,
     at_arrival: Vec<Ask>,
     at_return: Vec<Ask>,
 }
 
 impl Script {
-    pub(super) fn of(mix: Mix) -> anyhow::Result<Self> {
+    pub(super) fn of(mix: Mix, members: u32) -> anyhow::Result<Self> {
         let released = |more: &[Ask]| [&RELEASED_REQUESTS[..], more].concat();
         let (at_arrival, at_return) = match mix {
-            Mix::App => (scripted(allowed("arrival")?), scripted(allowed("return")?)),
+            Mix::App => (
+                scripted(allowed(members, "arrival")?),
+                scripted(allowed(members, "return")?),
+            ),
             Mix::Released => (
                 released(&[Ask::Activate, Ask::GetScheduled]),
                 released(&[Ask::WatchPresence, Ask::WatchFriends]),
@@ -117,6 +129,7 @@ impl Script {
         };
         Ok(Self {
             mix,
+            is_small: members <= limits::SMALL_GROUP,
             at_arrival,
             at_return,
         })
@@ -133,7 +146,12 @@ impl Script {
 
 fn scripted(counts: Counts) -> Vec<Ask> {
     let all = counts.into_iter();
-    all.flat_map(|(ask, count)| repeat_n(ask, count))
+    // The app watches people in the group, and the same people as possible friends.
+    let nth = |ask: Ask, number: usize| match (ask, number % 2) {
+        (Ask::WatchPresence, 1) => Ask::WatchFriends,
+        _ => ask,
+    };
+    all.flat_map(|(ask, count)| (0..count).map(move |number| nth(ask, number)))
         .filter(|ask| !matches!(ask, Ask::Hello | Ask::History | Ask::MarkRead))
         .collect()
 }

@@ -9,11 +9,10 @@ use folkmoot_wire::proto::{ReactTo, TakeShare, VoteIn};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::Options;
-use super::mix::{Ask, Script};
+use super::mix::{Ask, Mix, Script};
 use super::report::{Phase, Row};
 use super::seat::Seat;
-use super::timeline::numbered_text;
+use super::timeline::{FIRST_PAGE, numbered_text};
 use super::venue::{EARLY_WRITERS, POLL_OPTIONS, SHARES, Venue, message, subject};
 use super::viewer::{Stance, Tally, Viewer};
 use crate::machine::{Cores, Memory, Meter};
@@ -28,44 +27,73 @@ const RUSH: Duration = Duration::from_secs(3);
 /// Messages just before the node stops, and messages that their senders keep until it is back.
 const BEFORE_RESTART: usize = 2;
 const DURING_RESTART: usize = 6;
+/// Messages during an absence without rewrites, as in the app's own test.
+const MISSED: u32 = 3;
+/// Viewers that begin to connect before the generator serves the others again.
+const WAVE: usize = 100;
+
+/// Flags of the phases.
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub(super) struct Shape {
+    /// Seconds of each chat
+    #[arg(long, default_value_t = 10)]
+    pub(super) seconds: u32,
+    /// How often the announcement is rewritten: before `return`, and in `rewrite`
+    #[arg(long, default_value_t = 10)]
+    pub(super) rewrites: u32,
+    /// Percent of the viewers that read nothing during a chat, and catch up after it
+    #[arg(long, default_value_t = 0)]
+    pub(super) slow: usize,
+    /// At one message a second, hold the next one back until all viewers have their answers. If a
+    /// node cannot keep up, viewers otherwise ask once for several messages
+    #[arg(long)]
+    pub(super) patient: bool,
+}
 
 /// A node and its viewers.
-pub(super) struct Room<'a> {
-    options: &'a Options,
+pub(super) struct Room {
+    shape: Shape,
     cores: Cores,
     venue: Venue,
     seats: Vec<Arc<Seat>>,
     tasks: JoinSet<()>,
     /// The first viewers, up to this number, are not slow.
     quick: usize,
-    /// The messages of the viewers so far.
+    /// The messages of the viewers in each group so far.
     said: usize,
 }
 
-impl<'a> Room<'a> {
+impl Room {
     /// The viewers are still away.
     pub(super) fn new(
-        options: &'a Options,
+        shape: Shape,
         cores: Cores,
         venue: Venue,
-        script: &Arc<Script>,
+        mix: Mix,
         viewers: usize,
     ) -> anyhow::Result<Self> {
+        // With the founder.
+        let members = u32::try_from(viewers / venue.groups.len() + 1)?;
+        let script = Arc::new(Script::of(mix, members)?);
         let (mut seats, mut tasks) = (Vec::new(), JoinSet::new());
         for number in 0..viewers {
             let token = venue.token(&subject(number))?;
-            let viewer = Viewer::new(Arc::clone(script), venue.group.to_bytes(), token);
+            let viewer = Viewer::new(
+                Arc::clone(&script),
+                venue.group_of(number).to_bytes(),
+                token,
+            );
             let seat = Arc::new(Seat::new(viewer));
             tasks.spawn(Arc::clone(&seat).run(Arc::clone(&venue.dial), venue.addr));
             seats.push(seat);
         }
         Ok(Self {
-            options,
+            shape,
             cores,
             venue,
             seats,
             tasks,
-            quick: viewers - viewers * options.slow / 100,
+            quick: viewers - viewers * shape.slow / 100,
             said: 0,
         })
     }
@@ -75,7 +103,7 @@ impl<'a> Room<'a> {
         self.venue.cluster.stop().await
     }
 
-    /// Measures a phase. It needs all phases before it.
+    /// Measures a phase. The first must be the arrival.
     pub(super) async fn play(&mut self, phase: Phase) -> anyhow::Result<Row> {
         let prepared = timeout(2 * WAIT, self.prepare(phase)).await;
         let seq = prepared.context("the node did not answer the founder")??;
@@ -88,11 +116,14 @@ impl<'a> Room<'a> {
         let pids = self.venue.cluster.pids();
         let (meter, metered) = (Meter::start(pids.clone(), self.cores)?, Instant::now());
         match phase {
-            Phase::Arrive | Phase::Return | Phase::Restart => self.come().await?,
+            Phase::Arrive | Phase::Return | Phase::LateArrive | Phase::Restart => {
+                self.come().await?
+            }
             Phase::Listen => self.chat(Stance::Listens, 1).await?,
             Phase::Chat | Phase::Announcement => self.chat(Stance::Reads, 1).await?,
             Phase::FastChat => self.chat(Stance::Reads, 20).await?,
             Phase::React | Phase::Vote | Phase::Packet => self.rush(phase, seq).await?,
+            Phase::Rewrite => self.rewrite().await?,
         }
         let time = began.elapsed();
         // A chat ends as it began, between two messages, so its figures are those of an endless one.
@@ -100,11 +131,11 @@ impl<'a> Room<'a> {
             sleep(SETTLE).await;
         }
         let usage = meter.stop()?;
-        let node_time = metered.elapsed().mul_f64(usage.server / 100.0);
+        let metered = metered.elapsed();
         let size = (self.seats.len(), self.said - said);
         let (tally, memory) = (self.take_tally(), Memory::of(&pids)?.server);
         self.verify().await?;
-        Ok(Row::new(phase, size, time, node_time, usage, tally, memory))
+        Ok(Row::new(phase, size, time, metered, usage, tally, memory))
     }
 
     /// Does what precedes the measurement. Returns the seq of the message to respond to, or 0.
@@ -117,14 +148,23 @@ impl<'a> Room<'a> {
         };
         match phase {
             Phase::Arrive => {}
-            // Each rewrite would otherwise send the announcement twice to each viewer.
+            Phase::Return if self.shape.rewrites == 0 => {
+                self.leave().await?;
+                self.venue.post_everywhere(MISSED).await?;
+            }
+            // A page of messages follows the rewrites, so viewers need not read their entries.
             Phase::Return => {
-                self.tell(Stance::Away);
-                self.until(|viewer, _| !viewer.is_active()).await?;
-                let times = self.options.rewrites;
-                self.venue.rewrite_announcement(times).await?;
+                self.leave().await?;
+                self.venue.rewrite_announcement(self.shape.rewrites).await?;
+                self.venue.post_everywhere(FIRST_PAGE).await?;
                 for seat in &self.seats {
                     seat.viewer.lock().timeline.begin_again();
+                }
+            }
+            Phase::LateArrive => {
+                self.leave().await?;
+                for seat in &self.seats {
+                    seat.viewer.lock().forget();
                 }
             }
             _ => {
@@ -134,6 +174,17 @@ impl<'a> Room<'a> {
         }
         sleep(SETTLE).await;
         Ok(seq)
+    }
+
+    async fn leave(&mut self) -> anyhow::Result<()> {
+        self.tell(Stance::Away);
+        self.until(|viewer, _| !viewer.is_active()).await
+    }
+
+    async fn rewrite(&mut self) -> anyhow::Result<()> {
+        let seq = self.venue.rewrite_announcement(self.shape.rewrites).await?;
+        self.until(|viewer, now| viewer.timeline.last >= seq && viewer.is_done(now))
+            .await
     }
 
     async fn restart(&mut self) -> anyhow::Result<()> {
@@ -152,7 +203,15 @@ impl<'a> Room<'a> {
     /// All viewers connect at once, as soon as the node is ready.
     async fn come(&mut self) -> anyhow::Result<()> {
         self.venue.cluster.wait_whole().await?;
-        self.tell(Stance::Reads);
+        // One thread would otherwise open all sockets before it begins a handshake. Devices do not,
+        // and a node closes silent sockets beyond a limit.
+        for wave in self.seats.chunks(WAVE) {
+            for seat in wave {
+                seat.change(|viewer| viewer.stance = Stance::Reads);
+            }
+            // A new task runs after all that are ready.
+            tokio::spawn(async {}).await?;
+        }
         self.until_done().await
     }
 
@@ -162,10 +221,10 @@ impl<'a> Room<'a> {
             seat.change(|viewer| viewer.stance = Stance::Deaf);
         }
         let mut due = Instant::now();
-        for _ in 0..self.options.seconds * per_second {
+        for _ in 0..self.shape.seconds * per_second {
             self.say();
             due += Duration::from_secs(1) / per_second;
-            if self.options.patient && per_second == 1 {
+            if self.shape.patient && per_second == 1 {
                 self.until_done().await?;
                 due = due.max(Instant::now());
             }
@@ -174,14 +233,17 @@ impl<'a> Room<'a> {
         self.until_done().await
     }
 
-    /// The next viewer that has not written yet sends a message.
+    /// In each group, the next viewer sends a message. In a large one, it has not written yet.
     fn say(&mut self) {
-        let (group, number) = (self.venue.group, self.said);
-        self.seats[(EARLY_WRITERS + number) % self.quick].change(|viewer| {
-            let id = viewer.message_id(number);
-            let request = message(group, id, numbered_text(number), None);
-            viewer.act(Ask::Send, request, Instant::now());
-        });
+        let (groups, number) = (&self.venue.groups, self.said);
+        for (place, group) in groups.iter().enumerate() {
+            let writer = ((EARLY_WRITERS + number) * groups.len() + place) % self.quick;
+            self.seats[writer].change(|viewer| {
+                let id = viewer.message_id(number);
+                let request = message(*group, id, numbered_text(number), None);
+                viewer.act(Ask::Send, request, Instant::now());
+            });
+        }
         self.said += 1;
     }
 
@@ -189,7 +251,7 @@ impl<'a> Room<'a> {
     async fn rush(&mut self, phase: Phase, seq: u64) -> anyhow::Result<()> {
         let (began, viewers) = (Instant::now(), self.seats.len() as u32);
         for (number, seat) in (0..viewers).zip(&self.seats) {
-            let group = self.venue.group.to_bytes();
+            let group = self.venue.groups[0].to_bytes();
             let (ask, request) = match phase {
                 Phase::React => {
                     let reaction = ReactTo {
@@ -225,14 +287,17 @@ impl<'a> Room<'a> {
     async fn verify(&mut self) -> anyhow::Result<()> {
         self.tell(Stance::Reads);
         self.until_done().await?;
-        let order = self.seats[0].viewer.lock().timeline.numbers.clone();
-        let mut sorted = order.clone();
-        sorted.sort_unstable();
-        let is_complete = sorted.into_iter().eq(0..self.said as u32);
-        ensure!(is_complete, "the log has a message twice: {order:?}");
-        for (number, seat) in self.seats.iter().enumerate() {
-            let is_same = seat.viewer.lock().timeline.numbers == order;
-            ensure!(is_same, "viewer {number} has other messages than the first");
+        let groups = self.venue.groups.len();
+        for (place, first) in self.seats.iter().enumerate().take(groups) {
+            let order = first.viewer.lock().timeline.numbers.clone();
+            let mut sorted = order.clone();
+            sorted.sort_unstable();
+            let is_complete = sorted.into_iter().eq(0..self.said as u32);
+            ensure!(is_complete, "the log has a message twice: {order:?}");
+            for (number, seat) in self.seats.iter().enumerate().skip(place).step_by(groups) {
+                let is_same = seat.viewer.lock().timeline.numbers == order;
+                ensure!(is_same, "viewer {number} has other messages than the first");
+            }
         }
         Ok(())
     }

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_transport::{Dial, FramedStream, TransportError};
@@ -14,6 +15,9 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::timeline::Frame;
 use super::viewer::{Stance, Viewer};
 use crate::crowd::Known;
+
+/// From the start of a connection to its `Welcome`, as in the TypeScript SDK with one carrier.
+pub(super) const CONNECT_DEADLINE: Duration = Duration::from_secs(10);
 
 thread_local! {
     static FRAMES: RefCell<Known<Arc<Frame>>> = const { RefCell::new(Known::new()) };
@@ -55,21 +59,22 @@ impl Seat {
             }
             let end = self.session(&*dial, addr).await;
             let why = end.err().map_or("closed", |error| error.code().name());
-            let pause = self.viewer.lock().disconnected(why);
+            let pause = self.viewer.lock().disconnected(why, Instant::now());
             sleep(pause).await;
         }
     }
 
     async fn session(&self, dial: &dyn Dial, addr: SocketAddr) -> Result<(), TransportError> {
+        let deadline = Instant::now() + CONNECT_DEADLINE;
         let connection = dial.dial_client(addr, "127.0.0.1").await?;
         let FramedStream { mut tx, mut rx } = connection.open().await?;
         self.viewer.lock().connected(Instant::now());
         loop {
             let now = Instant::now();
-            let (frames, due, stance) = {
+            let (frames, due, stance, is_welcomed) = {
                 let mut viewer = self.viewer.lock();
                 let frames = viewer.requests(now);
-                (frames, viewer.due(), viewer.stance)
+                (frames, viewer.due(), viewer.stance, viewer.is_welcomed())
             };
             if stance == Stance::Away {
                 return Ok(());
@@ -83,6 +88,12 @@ impl Seat {
                     Some(bytes) => self.take(bytes),
                     None => return Ok(()),
                 },
+                () = sleep_until(deadline), if !is_welcomed => {
+                    return Err(TransportError::Deadline {
+                        what: "waiting for Welcome",
+                        after: CONNECT_DEADLINE,
+                    });
+                }
                 () = sleep_until(due.unwrap_or(now + limits::HEARTBEAT)) => {}
                 () = self.changed.notified() => {}
             }

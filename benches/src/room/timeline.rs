@@ -90,6 +90,8 @@ pub(super) struct Timeline {
     pub(super) newest: u64,
     /// The numbers of the messages, in the order of their arrival.
     pub(super) numbers: Vec<u32>,
+    /// The highest seq that it ever had. `numbers` has the messages up to it.
+    counted: u64,
     /// Pushes must begin after this seq.
     pushed: u64,
     ahead: Vec<Arc<Frame>>,
@@ -156,7 +158,10 @@ impl Timeline {
                 line.seq
             );
             (self.last, self.chain) = (line.seq, line.chain.clone());
-            self.numbers.extend(line.number);
+            if line.seq > self.counted {
+                self.counted = line.seq;
+                self.numbers.extend(line.number);
+            }
             if let Some(sender) = line.sender {
                 writers.add(sender);
             }

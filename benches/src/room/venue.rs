@@ -1,8 +1,8 @@
-//! The node, its group with all viewers as members, and what the founder writes there.
+//! The node, its groups with the viewers as members, and what the founder writes there.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use prost::Message;
 use rand::distr::{Alphanumeric, SampleString};
 
+use super::seat::CONNECT_DEADLINE;
 use super::timeline::{FIRST_PAGE, WORDS};
 use crate::crowd::{AT_ONCE, Session, make_group};
 use crate::peer::{self, Cluster};
@@ -30,8 +31,6 @@ const FLAGS: [&str; 5] = [
 ];
 /// The user of the first publisher.
 const FOUNDER: &str = "publisher-0";
-/// As in the TypeScript SDK.
-const CONNECT_DEADLINE: Duration = Duration::from_secs(10);
 const TOKEN_MS: u64 = 24 * 3_600_000;
 /// The first viewers have written the page that all see at their arrival.
 pub(super) const EARLY_WRITERS: usize = FIRST_PAGE as usize;
@@ -64,10 +63,11 @@ pub(super) fn message(
     })
 }
 
-/// A running node with one group.
+/// A running cluster. The viewers connect to its last node.
 pub(super) struct Venue {
     pub(super) cluster: Cluster,
-    pub(super) group: GroupId,
+    /// The viewers join them in turns. Polls, packets and announcements are in the first.
+    pub(super) groups: Vec<GroupId>,
     pub(super) dial: Arc<dyn Dial>,
     pub(super) addr: SocketAddr,
     /// Signs the tokens, as an application does. Those of the admin API have no names.
@@ -76,19 +76,24 @@ pub(super) struct Venue {
 
 impl Venue {
     /// Starts the node, and lets the viewers join. None of them stays connected.
+    /// Their number must be a multiple of that of the groups.
     pub(super) async fn open(
         product: &peer::Folkmoot,
         setup: &peer::Setup,
         viewers: usize,
+        group_count: usize,
     ) -> anyhow::Result<Self> {
         let secret = Alphanumeric.sample_string(&mut rand::rng(), 64);
         let mut flags = Vec::from(FLAGS.map(str::to_owned));
         flags.push(format!("--jwt-secret={secret}"));
         let cluster = Cluster::start(product, setup, flags).await?;
-        let node = &cluster.nodes[0];
-        let founder = peer::publisher(&[node], 0).await?;
-        let group = make_group(&founder).await?;
+        let founder = peer::publisher(&[&cluster.nodes[0]], 0).await?;
+        let mut groups = Vec::new();
+        for _ in 0..group_count {
+            groups.push(make_group(&founder).await?);
+        }
         founder.close().await;
+        let node = cluster.nodes.last().context("the cluster has no node")?;
         let (addr, fingerprint) = (node.listen, node.fingerprint.parse::<Fingerprint>()?);
         let options = WsOptions {
             dial_deadline: CONNECT_DEADLINE,
@@ -97,7 +102,7 @@ impl Venue {
         };
         let venue = Self {
             cluster,
-            group,
+            groups,
             dial: Arc::new(WsDialer::new(&Trust::Pinned(fingerprint), options)?),
             addr,
             key: SigningKey::Hs256(secret.into_bytes()),
@@ -107,10 +112,25 @@ impl Venue {
             .buffer_unordered(AT_ONCE)
             .try_collect::<()>()
             .await?;
-        for number in 0..EARLY_WRITERS {
-            venue.post(&subject(number), None).await?;
-        }
+        stream::iter(0..group_count)
+            .map(|place| venue.write_first_page(place, viewers))
+            .buffer_unordered(AT_ONCE)
+            .try_collect::<()>()
+            .await?;
         Ok(venue)
+    }
+
+    pub(super) fn group_of(&self, viewer: usize) -> GroupId {
+        self.groups[viewer % self.groups.len()]
+    }
+
+    async fn write_first_page(&self, place: usize, viewers: usize) -> anyhow::Result<()> {
+        let members = (place..viewers).step_by(self.groups.len());
+        for number in members.cycle().take(EARLY_WRITERS) {
+            self.post(&subject(number), self.groups[place], None)
+                .await?;
+        }
+        Ok(())
     }
 
     pub(super) fn token(&self, subject: &str) -> anyhow::Result<String> {
@@ -136,18 +156,18 @@ impl Venue {
     async fn join(&self, number: usize) -> anyhow::Result<()> {
         let subject = subject(number);
         let mut session = self.session(&subject).await?;
-        session.join(self.group, &subject).await?;
+        session.join(self.group_of(number), &subject).await?;
         Ok(())
     }
 
-    async fn post(&self, subject: &str, poll: Option<Poll>) -> anyhow::Result<u64> {
-        let request = |id| message(self.group, id, WORDS.to_owned(), poll);
+    async fn post(&self, subject: &str, group: GroupId, poll: Option<Poll>) -> anyhow::Result<u64> {
+        let request = |id| message(group, id, WORDS.to_owned(), poll);
         self.session(subject).await?.write(request).await
     }
 
     /// This and the next two return the seq of the founder's message.
     pub(super) async fn post_text(&self) -> anyhow::Result<u64> {
-        self.post(FOUNDER, None).await
+        self.post(FOUNDER, self.groups[0], None).await
     }
 
     pub(super) async fn post_poll(&self) -> anyhow::Result<u64> {
@@ -156,13 +176,13 @@ impl Venue {
             options: (0..POLL_OPTIONS).map(|it| format!("option {it}")).collect(),
             ..Poll::default()
         };
-        self.post(FOUNDER, Some(poll)).await
+        self.post(FOUNDER, self.groups[0], Some(poll)).await
     }
 
     pub(super) async fn post_packet(&self) -> anyhow::Result<u64> {
         let request = |client_msg_id| {
             Request::SendPacket(SendPacket {
-                group: self.group.to_bytes(),
+                group: self.groups[0].to_bytes(),
                 client_msg_id,
                 cents: limits::OPENING_CENTS / 2,
                 shares: SHARES,
@@ -172,15 +192,15 @@ impl Venue {
         self.session(FOUNDER).await?.write(request).await
     }
 
-    /// Replaces an announcement of the largest size this many times. Each entry contains the whole
-    /// text, so a page of messages follows, and viewers need not read these entries.
-    pub(super) async fn rewrite_announcement(&self, times: u32) -> anyhow::Result<()> {
+    /// Replaces an announcement of the largest size this many times. Returns the last seq.
+    pub(super) async fn rewrite_announcement(&self, times: u32) -> anyhow::Result<u64> {
         let mut session = self.session(FOUNDER).await?;
+        let mut seq = 0;
         for _ in 0..times {
             let text = Alphanumeric.sample_string(&mut rand::rng(), limits::ANNOUNCEMENT_MAX);
             let request = |client_msg_id| {
                 Request::ChangeSettings(ChangeSettings {
-                    group: self.group.to_bytes(),
+                    group: self.groups[0].to_bytes(),
                     client_msg_id,
                     change: Some(SettingsChange {
                         announcement: Some(text),
@@ -188,11 +208,19 @@ impl Venue {
                     }),
                 })
             };
-            session.write(request).await?;
+            seq = session.write(request).await?;
         }
-        for _ in 0..FIRST_PAGE {
-            let request = |id| message(self.group, id, WORDS.to_owned(), None);
-            session.write(request).await?;
+        Ok(seq)
+    }
+
+    /// The founder sends this many messages to each group.
+    pub(super) async fn post_everywhere(&self, messages: u32) -> anyhow::Result<()> {
+        let mut session = self.session(FOUNDER).await?;
+        for group in &self.groups {
+            for _ in 0..messages {
+                let request = |id| message(*group, id, WORDS.to_owned(), None);
+                session.write(request).await?;
+            }
         }
         Ok(())
     }

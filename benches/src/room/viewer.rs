@@ -30,6 +30,9 @@ const PRESENCE_AFTER: Duration = Duration::from_millis(250);
 const LIST_PAUSE: Duration = Duration::from_secs(1);
 const BACKOFF: Duration = Duration::from_millis(250);
 const BACKOFF_MAX: Duration = Duration::from_secs(10);
+const RETRY_AFTER_MAX: Duration = Duration::from_mins(1);
+/// After a session of this length, the pauses between connections begin anew.
+const SETTLED: Duration = Duration::from_secs(5);
 /// The SDK of 351b374 reads up to 2,000 members.
 const MEMBER_PAGES: u32 = 4;
 
@@ -68,6 +71,7 @@ pub(super) struct Tally {
 #[derive(Default)]
 struct Session {
     agenda: Agenda,
+    welcomed_at: Option<Instant>,
     is_active: bool,
     has_list: bool,
     member_pages: u32,
@@ -98,8 +102,17 @@ pub(super) struct Viewer {
     profile_version: Bytes,
     read: u64,
     has_arrived: bool,
-    /// Errors since the last good answer.
+    /// Refused requests since the last good answer.
     failures: u32,
+    /// Lost connections since the last settled session.
+    attempts: u32,
+}
+
+/// Counts a failure. Returns the pause before another attempt.
+fn back_off(failures: &mut u32) -> Duration {
+    let longest = (BACKOFF * 2_u32.pow((*failures).min(6))).min(BACKOFF_MAX);
+    *failures += 1;
+    longest.mul_f64(rand::random())
 }
 
 impl Viewer {
@@ -122,7 +135,20 @@ impl Viewer {
             read: 0,
             has_arrived: false,
             failures: 0,
+            attempts: 0,
         }
+    }
+
+    /// Forgets the group, as on a new device. The numbers of its messages stay.
+    pub(super) fn forget(&mut self) {
+        self.timeline.begin_again();
+        self.writers = Writers::default();
+        (self.changed_since, self.profile_version) = (Bytes::new(), Bytes::new());
+        self.has_arrived = false;
+    }
+
+    pub(super) fn is_welcomed(&self) -> bool {
+        self.session.welcomed_at.is_some()
     }
 
     pub(super) fn is_active(&self) -> bool {
@@ -161,20 +187,29 @@ impl Viewer {
     }
 
     /// Ends the session. Returns the pause before the next one.
-    pub(super) fn disconnected(&mut self, why: &str) -> Duration {
+    pub(super) fn disconnected(&mut self, why: &str, now: Instant) -> Duration {
         let session = std::mem::take(&mut self.session);
-        match self.stance.connects() {
-            true => session.retry_after + self.failed(format!("connection {why}")),
-            false => Duration::ZERO,
+        if session.welcomed_at.is_some_and(|at| now >= at + SETTLED) {
+            self.attempts = 0;
         }
+        if !self.stance.connects() {
+            return Duration::ZERO;
+        }
+        self.count_error(format!("connection {why}"));
+        session.retry_after.min(RETRY_AFTER_MAX) + back_off(&mut self.attempts)
     }
 
-    /// Counts an error. Returns the pause before another attempt.
-    fn failed(&mut self, what: String) -> Duration {
+    fn count_error(&mut self, what: String) {
         *self.tally.errors.entry(what).or_default() += 1;
-        let longest = (BACKOFF * 2_u32.pow(self.failures.min(6))).min(BACKOFF_MAX);
-        self.failures += 1;
-        longest.mul_f64(rand::random())
+    }
+
+    /// Whether `Hello` asks for the answer to this request. Otherwise the script has the request.
+    fn is_in_hello(&self, ask: Ask) -> bool {
+        self.script.mix == Mix::App && !self.script.requests(self.has_arrived).contains(&ask)
+    }
+
+    fn reads_all_members(&self) -> bool {
+        self.script.mix == Mix::Released || self.script.is_small
     }
 
     fn plan(&mut self, ask: Ask, at: Instant) {
@@ -206,11 +241,12 @@ impl Viewer {
             }
             Body::People(people) | Body::Faces(people) => {
                 self.writers.add_names(&people.people);
-                if self.writers.nameless.is_empty() {
+                // In a small group, the script has these requests.
+                if self.writers.nameless.is_empty() && !self.script.is_small {
                     self.session.agenda.cancel(Ask::GetDetails);
                 }
             }
-            Body::Members(page) if self.script.mix == Mix::Released => {
+            Body::Members(page) if self.reads_all_members() => {
                 self.writers.add_members(&page.members);
                 self.session.member_pages += 1;
                 self.session.next_members = page.next.clone();
@@ -219,6 +255,7 @@ impl Viewer {
                 }
             }
             Body::Responses(all) | Body::ResponsesChanged(all) => self.count(all),
+            Body::ProfileChanged(profile) => self.profile_version = profile.version.clone(),
             Body::Closing(closing) => {
                 self.session.retry_after = Duration::from_millis(closing.retry_after_ms);
             }
@@ -232,7 +269,8 @@ impl Viewer {
         let may_retry = error.temporary || ask.is_none();
         let ask = ask.unwrap_or(Ask::Hello);
         let retry_after = Duration::from_millis(error.retry_after_ms);
-        let pause = self.failed(format!("{ask:?} {}", error.name));
+        self.count_error(format!("{ask:?} {}", error.name));
+        let pause = back_off(&mut self.failures);
         match ask {
             // The node closes the connection.
             Ask::Hello if may_retry => self.session.retry_after = retry_after,
@@ -277,14 +315,17 @@ impl Viewer {
     fn welcomed(&mut self, welcome: &Welcome, now: Instant) -> anyhow::Result<()> {
         self.user = Some(UserId::from_slice(&welcome.user)?);
         self.stamp = welcome.stamp;
+        self.session.welcomed_at = Some(now);
         if let Some(changed) = &welcome.changed {
             self.changed_since = changed.changed_since.clone();
         }
         // Otherwise the heartbeats of all viewers would fall into one phase.
         self.plan(Ask::Ping, now + limits::HEARTBEAT.mul_f64(rand::random()));
+        let part = |ask: Ask, is_missing: bool| (ask, is_missing && self.is_in_hello(ask));
         let parts = [
-            (Ask::GetOwn, welcome.own.is_none()),
-            (Ask::GetContacts, welcome.contacts.is_none()),
+            part(Ask::GetOwn, welcome.own.is_none()),
+            part(Ask::GetOwnKeys, welcome.keys.is_none()),
+            part(Ask::GetContacts, welcome.contacts.is_none()),
             (Ask::GetDetails, welcome.me.is_none()),
         ];
         match self.script.mix {
@@ -349,13 +390,14 @@ impl Viewer {
         self.timeline.take(frame, &mut self.writers)?;
         self.follow(now);
         let has_new_writer = std::mem::take(&mut self.writers.has_new);
-        if self.script.mix == Mix::App || self.stance == Stance::Listens {
+        if self.stance == Stance::Listens {
             return Ok(());
         }
-        if self.timeline.last > before {
+        let is_released = self.script.mix == Mix::Released;
+        if self.timeline.last > before && (is_released || self.script.is_small) {
             self.plan(Ask::ListGroups, now);
         }
-        if has_new_writer {
+        if has_new_writer && is_released {
             for ask in [Ask::WatchPresence, Ask::WatchFriends] {
                 self.session.agenda.cancel(ask);
                 self.plan(ask, now + PRESENCE_AFTER);

@@ -52,8 +52,11 @@ impl Writers {
 
     pub(super) fn add_members(&mut self, members: &[Member]) {
         let users = members.iter().map(|one| UserId::from_slice(&one.user));
-        let places = WATCHED - self.members.len();
-        self.members.extend(users.flatten().take(places));
+        for user in users.flatten() {
+            if self.members.len() < WATCHED && !self.members.contains(&user) {
+                self.members.push(user);
+            }
+        }
     }
 
     pub(super) fn watched(&self, count: usize) -> Vec<Bytes> {

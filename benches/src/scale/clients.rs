@@ -7,6 +7,7 @@ use folkmoot_wire::limits;
 use serde::Serialize;
 
 use super::{edge, follow};
+use crate::room::costs::Viewing;
 
 /// Server CPU of one frame to one client, in microseconds: from the fan-out table of
 /// docs/benchmarks.md, at 10 messages per second, where nearly every message is a frame
@@ -60,6 +61,8 @@ pub(super) struct Room {
     pub(super) edge_bytes: f64,
     /// Estimated for all nodes together, in CPU milliseconds.
     pub(super) cpu_ms: Carrier,
+    /// The same for the requests with which the app answers: its read marks.
+    pub(super) requests_cpu_ms: Option<f64>,
 }
 
 /// Seconds between two read marks of a reader with one connected device.
@@ -74,20 +77,20 @@ pub(super) fn room(
     followed: &follow::Figures,
     cursors: &follow::Cursors,
     got: &edge::Figures,
+    app: Option<Viewing>,
 ) -> Room {
     let (active, passive) = shares.of(members);
     let frames = active * got.active_frames + passive * got.bump_frames;
     let bytes = active * got.active_bytes + passive * got.bump_bytes;
     let edges = f64::from(followed.nodes);
+    let marks = active / f64::from(followed.per_s.max(1)) / mark_pause_s(members);
     Room {
         members,
         nodes: followed.nodes,
         per_s: followed.per_s,
         wanting: followed.wanting,
         between_nodes_bytes: followed.inside.bytes + followed.between.bytes,
-        cursor_bytes: active * (cursors.inside.bytes + cursors.between.bytes)
-            / f64::from(followed.per_s.max(1))
-            / mark_pause_s(members),
+        cursor_bytes: marks * (cursors.inside.bytes + cursors.between.bytes),
         client_frames: frames,
         client_bytes: bytes,
         edge_frames: frames / edges,
@@ -96,5 +99,6 @@ pub(super) fn room(
             websocket: frames * FRAME_US.websocket / 1_000.0,
             quic: frames * FRAME_US.quic / 1_000.0,
         },
+        requests_cpu_ms: app.map(|app| marks * app.requests / 1_000.0),
     }
 }

@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::clients::{FRAME_US, Shares, mark_pause_s};
 use super::plan::{NODES_PER_REGION, SESSIONS};
 use super::{Computed, ROOM_PACE, Simulated};
+use crate::room::costs::Viewing;
 
 /// The uplink of a node, in bytes per second: 1 Gbit/s.
 pub(super) const UPLINK: f64 = 125_000_000.0;
@@ -17,6 +18,9 @@ pub(super) const UPLINK: f64 = 125_000_000.0;
 const GOSSIP_SHARE: f64 = 0.01;
 /// Maximum time until all nodes have a change of the cluster's state, in seconds.
 const META_S: f64 = 10.0;
+
+/// The time in which all readers of a group should be back after an outage, in seconds.
+const RETURN_S: f64 = 30.0;
 
 /// A limit, and where the cluster reaches it.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -39,11 +43,39 @@ fn line(points: impl Iterator<Item = (f64, f64)>) -> Option<(f64, f64)> {
 }
 
 /// The limits that can be computed, in the order of the parts.
-pub(super) fn find(simulated: &Simulated, computed: &Computed, shares: Shares) -> Vec<Limit> {
+pub(super) fn find(
+    simulated: &Simulated,
+    computed: &Computed,
+    shares: Shares,
+    app: Option<Viewing>,
+) -> Vec<Limit> {
     let mut found = of_nodes(simulated, computed);
     found.extend(of_rates(simulated));
     found.extend(of_members(simulated, shares));
+    if let (Some(app), Some(last)) = (app, simulated.cursors.last()) {
+        found.extend(of_app(f64::from(last.nodes), app));
+    }
     found
+}
+
+/// The maximum number of readers that send the requests of the app, in the largest group.
+fn of_app(nodes: f64, app: Viewing) -> [Limit; 3] {
+    let marks = app.requests / mark_pause_s(limits::MEMBER_CAP_MAX.into());
+    [
+        (
+            "readers like the app, 1 message/s",
+            FRAME_US.websocket + marks,
+        ),
+        ("readers who arrive within 30 s", app.arrival / RETURN_S),
+        ("readers who return within 30 s", app.reconnect / RETURN_S),
+    ]
+    .map(|(what, micros_per_s)| Limit {
+        what,
+        bound: "one core of each node",
+        at: (nodes * 1e6 / micros_per_s).floor(),
+        unit: "readers",
+        hard: false,
+    })
 }
 
 /// The smallest number of nodes at which something fails.

@@ -18,6 +18,8 @@ use crate::table::{align, thousands, titled};
 const MESSAGES_PER_USER_S: f64 = 0.018;
 const ONLINE_SHARE: f64 = 0.27;
 const SESSION_S: f64 = 600.0;
+/// Lost connections in a session.
+const RETURNS: f64 = 1.0;
 const GROUPS_PER_USER: f64 = 23.0;
 const MESSAGES_PER_USER_DAY: f64 = 50.0;
 const DAYS_KEPT: f64 = 30.0;
@@ -92,13 +94,19 @@ fn plan(messages_per_s: f64, sessions: u32, costs: &Costs) -> Plan {
     let users = messages_per_s / MESSAGES_PER_USER_S;
     let online = users * ONLINE_SHARE;
     let sign_ins = online / SESSION_S / messages_per_s;
+    let app = costs.app.unwrap_or_default().small;
+    // The app's requests include a read mark, but an edge gathers those of one group, which it
+    // cannot in direct chats.
+    let requests = app.requests.max(costs.read_mark);
+    // The sign-in has the list of 20 groups, and the arrival opens one. Both have a handshake.
+    let session = costs.sign_in + app.arrival + RETURNS * app.reconnect;
     let micros_per_message = costs.commit
         + costs.hop
         + costs.delivery
-        + costs.read_mark
+        + requests
         + NOTICES * costs.notice
         + PUSHES * PUSH_MICROS
-        + sign_ins * costs.sign_in;
+        + sign_ins * session;
     let all_cores = messages_per_s * micros_per_message / 1e6 / CORE_LOAD;
     let sessions_max = f64::from(sessions);
 
@@ -162,13 +170,16 @@ fn plan(messages_per_s: f64, sessions: u32, costs: &Costs) -> Plan {
     }
 }
 
-fn read_costs(file: Option<&Path>) -> anyhow::Result<Costs> {
+pub(super) fn read_costs(file: Option<&Path>) -> anyhow::Result<Costs> {
     let text = match file {
         Some(file) => std::fs::read_to_string(file).with_context(|| file.display().to_string())?,
         None => include_str!("../../costs.json").to_owned(),
     };
     let report: costs::Report = serde_json::from_str(&text)
         .context("--costs needs the output of `folkmoot-bench costs --json`")?;
+    if report.micros.app.is_none() {
+        eprintln!("These costs lack the app's requests: run `folkmoot-bench costs` again.");
+    }
     Ok(report.micros)
 }
 

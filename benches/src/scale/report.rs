@@ -225,6 +225,7 @@ fn rooms(computed: &Computed) {
         "an edge: frames",
         "bytes",
         "CPU ms: WebSocket, QUIC",
+        "and for requests",
     ]);
     for found in &computed.rooms {
         table.add_row([
@@ -243,6 +244,7 @@ fn rooms(computed: &Computed) {
                 short(found.cpu_ms.websocket),
                 short(found.cpu_ms.quic)
             ),
+            found.requests_cpu_ms.map_or("-".into(), short),
         ]);
     }
     show(

@@ -127,9 +127,12 @@ impl Viewer {
             client: "folkmoot-bench".into(),
             changed_since: self.changed_since.clone(),
             active: Vec::from_iter(names_group.then(|| self.resume())),
-            own: is_app.then(GetOwn::default),
-            contacts: is_app.then(GetContacts::default),
+            own: self.is_in_hello(Ask::GetOwn).then(GetOwn::default),
+            contacts: self
+                .is_in_hello(Ask::GetContacts)
+                .then(GetContacts::default),
             me: is_app,
+            keys: self.is_in_hello(Ask::GetOwnKeys),
             ..Hello::default()
         }
     }
@@ -160,14 +163,14 @@ impl Viewer {
             limit: limits::PAGE_ROWS,
             ..GetMembers::default()
         };
-        match self.script.mix {
-            Mix::App => GetMembers {
+        match self.reads_all_members() {
+            false => GetMembers {
                 limit: limits::room::OPENING_ADMINS,
                 order: MemberOrder::Role as i32,
                 role: Role::Admin as i32,
                 ..all
             },
-            Mix::Released => all,
+            true => all,
         }
     }
 }

@@ -12,7 +12,7 @@ use folkmoot_wire::{RegionId, Slot, UserId, limits};
 use prost::Message;
 use tokio::time::Instant;
 
-use super::Viewer;
+use super::{BACKOFF, Stance, Viewer};
 use crate::room::mix::{Ask, Counts, Mix, Script, allowed};
 use crate::room::timeline::Frame;
 
@@ -56,7 +56,7 @@ fn people(users: impl Iterator<Item = Bytes>) -> People {
 
 impl Pair {
     fn new(mix: Mix, members: u32, is_new: bool) -> Self {
-        let script = Arc::new(Script::of(mix).unwrap());
+        let script = Arc::new(Script::of(mix, members).unwrap());
         Self {
             viewer: Viewer::new(script, Bytes::from_static(b"group"), String::new()),
             now: Instant::now(),
@@ -104,6 +104,7 @@ impl Pair {
                 own: (self.is_new && hello.own.is_some()).then(Box::default),
                 contacts: (self.is_new && hello.contacts.is_some()).then(Box::default),
                 me: (self.is_new && hello.me).then(Box::default),
+                keys: (self.is_new && hello.keys).then(Default::default),
                 ..Welcome::default()
             }),
             Request::Activate(activate) => Body::Activated(self.activated(&activate.groups[0])),
@@ -112,9 +113,12 @@ impl Pair {
                 ..LogSlice::default()
             }),
             Request::GetDetails(asked) => Body::People(people(asked.users.into_iter())),
-            Request::MarkRead(_) if self.is_new => Body::Marked(Marked {
-                pause_ms: limits::read_mark_pause(self.members).unwrap().as_millis() as u32,
-            }),
+            Request::MarkRead(_) if self.is_new => match limits::read_mark_pause(self.members) {
+                Some(pause) => Body::Marked(Marked {
+                    pause_ms: pause.as_millis() as u32,
+                }),
+                None => Body::Ok(Done {}),
+            },
             _ => Body::Ok(Done {}),
         }
     }
@@ -146,6 +150,13 @@ impl Pair {
         std::mem::take(&mut self.viewer.tally.requests)
     }
 
+    /// Returns after one missed message.
+    fn reconnect(&mut self) -> Counts {
+        self.viewer.disconnected("lost", self.now);
+        self.head += 1;
+        self.connect()
+    }
+
     fn twenty_messages(&mut self) -> Counts {
         for _ in 0..20 {
             self.head += 1;
@@ -159,11 +170,40 @@ impl Pair {
 #[test]
 fn the_mix_of_the_app_is_what_its_tests_allow() {
     let mut pair = Pair::new(Mix::App, 2_500, true);
-    assert_eq!(pair.connect(), allowed("arrival").unwrap());
-    assert_eq!(pair.twenty_messages(), allowed("messages").unwrap());
-    pair.viewer.disconnected("lost");
-    pair.head += 1;
-    assert_eq!(pair.connect(), allowed("return").unwrap());
+    let allowed = |step| allowed(2_500, step).unwrap();
+    assert_eq!(pair.connect(), allowed("arrival"));
+    assert_eq!(pair.twenty_messages(), allowed("messages"));
+    assert_eq!(pair.reconnect(), allowed("return"));
+}
+
+/// These numbers have room for the timing of a browser.
+#[test]
+fn in_a_small_group_a_viewer_sends_each_kind_that_the_app_may_send() {
+    let mut pair = Pair::new(Mix::App, 10, true);
+    for (step, sent) in [
+        ("arrival", pair.connect()),
+        ("messages", pair.twenty_messages()),
+        ("return", pair.reconnect()),
+    ] {
+        let allowed = allowed(10, step).unwrap();
+        assert!(sent.keys().eq(allowed.keys()), "{step}: {sent:?}");
+        let is_within = sent.iter().all(|(ask, count)| *count <= allowed[ask]);
+        assert!(is_within, "{step}: {sent:?}");
+    }
+}
+
+#[test]
+fn only_a_settled_session_shortens_the_pauses_between_connections() {
+    let mut pair = Pair::new(Mix::App, 2_500, true);
+    pair.viewer.stance = Stance::Reads;
+    for _ in 0..3 {
+        pair.viewer.connected(pair.now);
+        pair.pass(1);
+        pair.viewer.disconnected("lost", pair.now);
+    }
+    assert_eq!(pair.viewer.attempts, 3);
+    pair.connect();
+    assert!(pair.viewer.disconnected("lost", pair.now) <= BACKOFF);
 }
 
 #[test]
@@ -181,6 +221,7 @@ fn a_viewer_asks_for_what_the_node_leaves_out() {
         assert!(arrival.contains_key(&ask), "{arrival:?}");
     }
     assert!(pair.twenty_messages().contains_key(&Ask::GetDetails));
+    assert!(pair.reconnect().contains_key(&Ask::GetOwnKeys));
 }
 
 #[test]

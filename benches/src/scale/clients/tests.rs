@@ -1,4 +1,5 @@
 use super::{FRAME_US, Shares, room};
+use crate::room::costs::Viewing;
 use crate::scale::edge;
 use crate::scale::follow::{Cursors, Figures, Out};
 
@@ -55,7 +56,11 @@ fn a_message_costs_what_its_frames_cost() {
             bytes: 100.0,
         },
     };
-    let found = room(1_000, shares, &followed(), &cursors, &got);
+    let app = Viewing {
+        requests: 50.0,
+        ..Viewing::default()
+    };
+    let found = room(1_000, shares, &followed(), &cursors, &got, Some(app));
     // Twenty members have it open, eighty do not.
     assert!((found.client_frames - 28.0).abs() < 1e-9);
     assert!((found.client_bytes - 10_800.0).abs() < 1e-9);
@@ -63,5 +68,6 @@ fn a_message_costs_what_its_frames_cost() {
     assert!((found.cpu_ms.websocket - 28.0 * FRAME_US.websocket / 1_000.0).abs() < 1e-9);
     // Ten messages per second, and each of the twenty sends one read mark.
     assert!((found.cursor_bytes - 2_000.0).abs() < 1e-9);
+    assert!((found.requests_cpu_ms.unwrap() - 0.1).abs() < 1e-9);
     assert!((found.between_nodes_bytes - 42_000.0).abs() < 1e-9);
 }

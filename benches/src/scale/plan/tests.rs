@@ -1,4 +1,5 @@
 use super::{Costs, NODES_MAX, SESSIONS, plan, read_costs};
+use crate::costs::App;
 
 #[test]
 fn the_machines_carry_the_plan_until_a_cluster_has_too_few_nodes() {
@@ -22,6 +23,20 @@ fn a_dearer_commit_needs_more_cores() {
     let [cheap, dear] =
         [costs, Costs { commit, ..costs }].map(|costs| plan(240_000.0, SESSIONS, &costs));
     assert!(dear.cores > cheap.cores, "{cheap:?} {dear:?}");
+}
+
+#[test]
+fn the_requests_of_the_app_count_if_the_costs_have_them() {
+    let old = r#"{"commit":260,"hop":10,"notice":0,"delivery":60,"read_mark":120,"sign_in":4800}"#;
+    let old: Costs = serde_json::from_str(old).expect("costs without the app");
+    let mut app = App::default();
+    app.small.requests = 320.0;
+    (app.small.arrival, app.small.reconnect) = (3_000.0, 1_000.0);
+    let app = Some(app);
+    let [without, with] =
+        [old, Costs { app, ..old }].map(|costs| plan(1.0, SESSIONS, &costs).micros_per_message);
+    // A session begins for every fortieth message.
+    assert!((with - without - 200.0 - 100.0).abs() < 1e-6);
 }
 
 #[test]
