@@ -9,10 +9,15 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use async_trait::async_trait;
 use folkmoot_gossip::{Datagrams, UdpDatagrams};
+use tokio::net::TcpSocket;
 use tokio::time::sleep;
 
 use crate::config::Config;
 use folkmoot_cluster::join::Names;
+
+/// Connections that may wait to be accepted. The usual 128 are too few when all clients return after
+/// a restart: the system drops the others, which then wait seconds to try again.
+const BACKLOG: u32 = 4_096;
 
 /// Number of attempts to find a port that is free for UDP and for TCP, if port 0 is configured.
 const TRIES: usize = 16;
@@ -240,10 +245,16 @@ fn dns(addr: SocketAddr) -> anyhow::Result<(tokio::net::UdpSocket, tokio::net::T
 }
 
 fn tcp(what: &str, addr: SocketAddr) -> anyhow::Result<TcpListener> {
-    let listener = TcpListener::bind(addr)
-        .map_err(|error| anyhow::anyhow!("{what} cannot listen on {addr}/tcp: {error}"))?;
-    listener.set_nonblocking(true)?;
-    Ok(listener)
+    let listen = || {
+        let socket = match addr {
+            SocketAddr::V4(_) => TcpSocket::new_v4()?,
+            SocketAddr::V6(_) => TcpSocket::new_v6()?,
+        };
+        socket.set_reuseaddr(true)?;
+        socket.bind(addr)?;
+        socket.listen(BACKLOG)?.into_std()
+    };
+    listen().map_err(|error| anyhow::anyhow!("{what} cannot listen on {addr}/tcp: {error}"))
 }
 
 /// Resolves names with the resolver of this machine.
