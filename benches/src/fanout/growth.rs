@@ -85,7 +85,7 @@ impl LastListener {
         let [wait, server, generator] =
             [self.wait_ms, self.server_ms, self.generator_ms].map(thousands);
         println!(
-            "The last listener waits {wait} ms. A message takes the server {server} ms of processor time, and the generator {generator} ms."
+            "The last listener waits {wait} ms. With the heartbeats until the next one, a message takes the server {server} ms of processor time, and the generator {generator} ms."
         );
         let ratio = at_most(self.ratio, WAIT_TARGET);
         println!("The wait over the server's time: {ratio}");

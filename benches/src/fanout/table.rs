@@ -3,12 +3,16 @@
 use comfy_table::{Cell as TableCell, Color, Table};
 
 use super::load::Pace;
-use super::report::{Cell, Failed, Report};
+use super::report::{Cell, Failed, Report, Size};
 use crate::crowd::Kind;
 use crate::table::{NOISE, align, at_most, mib, thousands, titled};
 
-/// The host and the rate that have a target, and their highest cost over the floor with TLS.
+/// The host and the load that have a target, and their highest cost over the floor with TLS.
 const TARGET_HOST: &str = "folkmoot websocket";
+const TARGET_SIZE: Size = Size {
+    listeners: 1_000,
+    slow: 0,
+};
 const TARGET_RATE: f64 = 10.0;
 const TARGET: f64 = 1.4;
 
@@ -59,8 +63,11 @@ pub(crate) fn print(report: &Report) {
 }
 
 fn ratio_with_target(report: &Report, load: &Cell) -> Option<f64> {
+    if load.size != TARGET_SIZE || load.rate != Some(TARGET_RATE) {
+        return None;
+    }
     let mut cells = report.cells.iter().filter(|cell| cell.is_beside(load));
-    let ours = cells.find(|cell| cell.host == TARGET_HOST && cell.rate == Some(TARGET_RATE))?;
+    let ours = cells.find(|cell| cell.host == TARGET_HOST)?;
     report.over_tls_floor(ours)
 }
 

@@ -48,6 +48,7 @@ pub(crate) async fn measure(
         rewrites: 0,
         slow: 0,
         patient: true,
+        settles: true,
     };
     let viewers = groups * each;
     let venue = gathered(Venue::open(&product, &setup, viewers, groups)).await?;

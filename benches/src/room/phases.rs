@@ -48,6 +48,10 @@ pub(super) struct Shape {
     /// node cannot keep up, viewers otherwise ask once for several messages
     #[arg(long)]
     pub(super) patient: bool,
+    /// Whether a chat includes the work that follows its last read marks. That adds idle time,
+    /// which cancels out in a difference of two chats, but not in their ratio.
+    #[arg(skip)]
+    pub(super) settles: bool,
 }
 
 /// A node and its viewers.
@@ -126,8 +130,7 @@ impl Room {
             Phase::Rewrite => self.rewrite().await?,
         }
         let time = began.elapsed();
-        // A chat ends as it began, between two messages, so its figures are those of an endless one.
-        if !phase.is_chat() {
+        if !phase.is_chat() || self.shape.settles {
             sleep(SETTLE).await;
         }
         let usage = meter.stop()?;

@@ -58,14 +58,13 @@ pub(super) fn find(
     found
 }
 
-/// The maximum number of readers that send the requests of the app, in the largest group.
+/// The maximum number of readers that send the requests of the app, in the largest group. It
+/// assumes that all nodes share the work, also the part that was measured at the voter.
 fn of_app(nodes: f64, app: Viewing) -> [Limit; 3] {
+    let listening = app.delivery - app.requests;
     let marks = app.requests / mark_pause_s(limits::MEMBER_CAP_MAX.into());
     [
-        (
-            "readers like the app, 1 message/s",
-            FRAME_US.websocket + marks,
-        ),
+        ("readers like the app, 1 message/s", listening + marks),
         ("readers who arrive within 30 s", app.arrival / RETURN_S),
         ("readers who return within 30 s", app.reconnect / RETURN_S),
     ]
