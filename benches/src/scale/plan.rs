@@ -26,8 +26,8 @@ const DAYS_KEPT: f64 = 30.0;
 // For each message: one receiver reads it at once, and the others learn of it in these ways.
 const NOTICES: f64 = 0.6;
 const PUSHES: f64 = 0.6;
-/// The apps that have the chat open, and answer the message with requests: reader and sender.
-const VIEWERS: f64 = 2.0;
+/// The apps that ask for the row of the chat in their list: reader, sender, and those with a notice.
+const ASKERS: f64 = 2.0 + NOTICES;
 
 /// Processor time of a push notification, from `folkmoot-bench push`.
 const PUSH_MICROS: f64 = 271.0;
@@ -99,7 +99,7 @@ fn plan(messages_per_s: f64, sessions: u32, costs: &Costs) -> Plan {
     let app = costs.app.unwrap_or_default().small;
     // The app's requests include only a share of a read mark: an edge gathers those of one group,
     // which it cannot in direct chats.
-    let requests = VIEWERS * app.requests + costs.read_mark;
+    let requests = ASKERS * app.requests + costs.read_mark;
     // The sign-in has the list of 20 groups, and the arrival opens one. Both have a handshake.
     let session = costs.sign_in + app.arrival + RETURNS * app.reconnect;
     let micros_per_message = costs.commit

@@ -35,8 +35,8 @@ fn the_requests_of_the_app_count_if_the_costs_have_them() {
     let app = Some(app);
     let [without, with] =
         [old, Costs { app, ..old }].map(|costs| plan(1.0, SESSIONS, &costs).micros_per_message);
-    // Reader and sender ask, and a session begins for every fortieth message.
-    assert!((with - without - 2.0 * 320.0 - 100.0).abs() < 1e-6);
+    // Reader, sender and 0.6 others ask, and a session begins for every fortieth message.
+    assert!((with - without - 2.6 * 320.0 - 100.0).abs() < 1e-6);
 }
 
 #[test]
