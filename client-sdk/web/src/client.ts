@@ -542,6 +542,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#faces.known.clear();
     return helloOf(this.#options, this.#edges.follows, resumePoints(this.#groups.values(), this.#used), {
       token, device: this.#device, changedSince: this.#changedSince, away: this.#isSessionAway(), own: this.#kept.asking(), contacts: this.people.contacts.asking(),
+      keys: this.#gate?.asksForKeys() ?? false,
     });
   }
 

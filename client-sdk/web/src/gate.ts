@@ -16,6 +16,7 @@ const WAITING_PUSHES = 2_000;
 export class Gate implements SessionGate {
   readonly #host: EncryptionHost;
   #engine: Promise<Engine> | undefined;
+  #loaded: Engine | undefined;
   /** The last waiting push of each group. */
   readonly #pushes = new Map<string, Promise<void>>();
   #waitingPushes = 0;
@@ -29,7 +30,7 @@ export class Gate implements SessionGate {
 
   engine(): Promise<Engine> {
     this.#engine ??= import("./encryption/engine.ts").then(
-      ({ Engine }) => new Engine(this.#host),
+      ({ Engine }) => (this.#loaded = new Engine(this.#host)),
       (error) => {
         this.#engine = undefined;
         throw encryptionError("not_loaded", `cannot load the encryption: ${asError(error).message}`, true);
@@ -43,6 +44,12 @@ export class Gate implements SessionGate {
     return this.engine()
       .then((engine) => engine.storedDevice())
       .catch(() => undefined);
+  }
+
+  /** Whether the Hello that leaves now asks for the user's keys. They could be old by the time that the engine has loaded. */
+  asksForKeys(): boolean {
+    this.#loaded?.askingForKeys();
+    return this.#loaded !== undefined;
   }
 
   /** Passes news on, in the order of the calls. */

@@ -10,7 +10,7 @@ import { HELLO_GROUPS, HELLO_OPENINGS, VERSION_MAX, VERSION_MIN } from "./limits
 const FEATURES = ["rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks", "faces", "mark_pauses"];
 
 type Since = { since: bigint } | undefined;
-type Fields = Pick<Hello, "token" | "device" | "changedSince" | "away"> & { own: Since; contacts: Since };
+type Fields = Pick<Hello, "token" | "device" | "changedSince" | "away" | "keys"> & { own: Since; contacts: Since };
 
 /** `used`: the open groups, the one that the application has asked for last at the end. */
 export function resumePoints(open: Iterable<Group>, used: Iterable<Group>): Resume[] {

@@ -192,7 +192,7 @@ export class Tabs {
           // The other tab activates its groups itself, and stays with this session's node.
           const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           // These are as old as this session, so the other tab asks for them.
-          for (const field of ["changed", "edges", "own", "contacts", "me"] as const) delete welcome[field];
+          for (const field of ["changed", "edges", "own", "contacts", "me", "keys"] as const) delete welcome[field];
           return this.#answer(tab, id, { case: "welcome", value: welcome });
         }
         case "goodbye":

@@ -12,10 +12,12 @@ import { Vault } from "../src/encryption/vault.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
 import { ClientFrameSchema, SentSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { SealedEntrySchema } from "../src/gen/folkmoot/v1/entry_pb.ts";
-import { groupIdBytes } from "../src/ids.ts";
+import { KeysChangedSchema } from "../src/gen/folkmoot/v1/keys_pb.ts";
+import { groupIdBytes, selfGroupBytes, userIdBytes } from "../src/ids.ts";
 import { Outbox } from "../src/outbox.ts";
 import type { Request } from "../src/session.ts";
-import { GROUP, until, world } from "./support/harness.ts";
+import { encryption, MemoryKeys } from "./support/devices.ts";
+import { ANN, eventually, GROUP, until, world } from "./support/harness.ts";
 
 const bytesOf = async (file: Blob): Promise<Buffer> => Buffer.from(await file.arrayBuffer());
 const latin = (text: string): Blob => new Blob([Buffer.from(text, "latin1")]);
@@ -117,6 +119,29 @@ test("without the option, no request for an encrypted conversation leaves", asyn
   await assert.rejects(client.createGroup({ name: "a", nick: "a", encrypted: true }), { name: "no_encryption" });
   assert.throws(() => w.connect({ encryption: () => Promise.reject() }), /needs a `store` or `keys`/);
   w.close();
+});
+
+test("the keys in Welcome save a request, unless they have changed or the node is older", async (t) => {
+  const { edge, network, connect, close } = world();
+  t.after(close);
+  const keys = await connect({ encryption, keys: new MemoryKeys() }).encryption();
+  /** The requests for the keys until the device has compared them again. */
+  const askedAfter = async (act: () => void): Promise<number> => {
+    let isCompared = false;
+    const stop = keys.on("change", () => {
+      isCompared = true;
+    });
+    act();
+    await eventually(() => isCompared, "the comparison");
+    stop();
+    return edge.requests.splice(0).filter((request) => request === "getOwnKeys").length;
+  };
+  await eventually(() => keys.state === "none", "the first comparison");
+  assert.equal(await askedAfter(() => network.cut()), 0);
+  const value = create(KeysChangedSchema, { group: selfGroupBytes(userIdBytes(ANN)) });
+  assert.equal(await askedAfter(() => network.push({ case: "keysChanged", value })), 1);
+  edge.isOlder = true;
+  assert.equal(await askedAfter(() => network.cut()), 1);
 });
 
 test("messages that a cut-off region had accepted are sent again, in order, if their key is refused", async () => {

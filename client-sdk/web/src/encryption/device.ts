@@ -54,6 +54,8 @@ export class Device {
   #loading: Promise<void> | undefined;
   #refreshed: { readonly session: Session; readonly done: Promise<unknown> } | undefined;
   #isTiedToSession = false;
+  /** Since the last Hello, this device has neither read nor written the rows, and has heard of no change. */
+  #isWelcomeCurrent = false;
 
   constructor(context: Context, changed: (before: EncryptionState) => void) {
     this.#context = context;
@@ -155,6 +157,21 @@ export class Device {
     });
   }
 
+  /** A Hello asks for the rows. */
+  asking(): void {
+    this.#isWelcomeCurrent = true;
+  }
+
+  /** Compares the keys with the rows in Welcome. It does so at once, before a tab that shares the session can get newer ones. */
+  attach(): void {
+    const session = this.#context.host.session();
+    const keys = session?.welcome.keys;
+    if (session === undefined || keys === undefined) return;
+    const done = this.#withRows(() => this.#readRows(keys));
+    done.catch(() => {}); // `refreshOnce` reports it
+    this.#refreshed = { session, done };
+  }
+
   /** Compares the keys with the node's rows. */
   refresh(): Promise<Rows> {
     return this.#withRows(async () => rowsOf(await this.#readRows()));
@@ -172,6 +189,7 @@ export class Device {
 
   doubt(): void {
     this.#refreshed = undefined;
+    this.#isWelcomeCurrent = false;
   }
 
   /** Changes the user's devices. `make` runs again if another device was first. */
@@ -255,6 +273,8 @@ export class Device {
           return await work();
         } catch (error) {
           if (asError(error).code !== Code.Conflict) throw error;
+        } finally {
+          this.#isWelcomeCurrent = false;
         }
         await backOff(attempt);
       }
@@ -262,10 +282,11 @@ export class Device {
     });
   }
 
-  #readRows(): Promise<OwnKeys> {
+  #readRows(fromWelcome?: OwnKeys): Promise<OwnKeys> {
     return this.#watched(async () => {
       await this.#checkOwner();
-      let answer = await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
+      let answer = this.#isWelcomeCurrent ? fromWelcome : undefined;
+      answer ??= await ask(this.#context, { case: "getOwnKeys", value: create(GetOwnKeysSchema) }, "ownKeys");
       const repair = await this.#take(answer);
       if (repair !== undefined) {
         answer = await this.#send(repair, answer);

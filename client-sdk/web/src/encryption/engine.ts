@@ -89,8 +89,13 @@ export class Engine {
     return this.#device.storedId();
   }
 
+  askingForKeys(): void {
+    this.#device.asking();
+  }
+
   /** A session has begun. */
   attach(): void {
+    this.#device.attach();
     this.#refreshAfter(0);
     this.#opener.retryAll();
   }

@@ -13,6 +13,7 @@ import {
   SettingsSchema,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { ContactState, ContactsSchema } from "../../src/gen/folkmoot/v1/contacts_pb.ts";
+import { OwnKeysSchema } from "../../src/gen/folkmoot/v1/keys_pb.ts";
 import { OwnStatesSchema } from "../../src/gen/folkmoot/v1/own_pb.ts";
 import { ScheduledValueSchema } from "../../src/gen/folkmoot/v1/scheduled_pb.ts";
 import { InboxSchema } from "../../src/gen/folkmoot/v1/threads_pb.ts";
@@ -75,6 +76,7 @@ export const welcomeParts = (hello: Hello, context: Context) => ({
   ...(hello.own && { own: ownOf(context) }),
   ...(hello.contacts && { contacts: contactsOf(context) }),
   ...(hello.me && { me: personOf(context, context.user) }),
+  ...(hello.keys && { keys: create(OwnKeysSchema) }),
 });
 
 /** Undefined for other requests. */
@@ -94,6 +96,8 @@ export function answerSingly(
       return { case: "scheduled", value: create(ScheduledValueSchema) };
     case "getOwn":
       return { case: "own", value: ownOf(context) };
+    case "getOwnKeys":
+      return { case: "ownKeys", value: create(OwnKeysSchema) };
     case "getContacts":
       return { case: "contacts", value: contactsOf(context) };
     case "getDetails": {
