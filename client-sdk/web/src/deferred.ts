@@ -2,7 +2,7 @@
  * What the user has decided, and what waits for a connection however long that takes: reactions, and the recalls of
  * cancelled messages. With a store they survive a reload, and they leave even if their group is not open. Tabs share the
  * store, which thus has the user's last decision: a tab looks there before it sends a reaction. The read marks of
- * closed groups wait here too, but only in memory.
+ * closed groups and of earlier visits wait here too. An open group sends its own, and only stores it here.
  */
 import { create } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
@@ -64,11 +64,15 @@ const keyOf = (change: Change): string =>
   change.kind === "recall"
     ? recallKey(change.group, change.clientMsgId)
     : `${change.group} ${change.seq} ${change.kind === "mark" ? "" : change.emoji}`;
+const markText = (group: string, seq: number): string => JSON.stringify({ kind: "mark", group, seq } satisfies Mark);
+const furtherMark = (one: string, other: string): string => (JSON.parse(one).seq > JSON.parse(other).seq ? one : other);
 
 export class Deferred {
   readonly #store: Store | undefined;
   readonly #hooks: DeferredHooks;
   readonly #items = new Map<string, Item>();
+  /** The read positions that this client has stored, by group. */
+  readonly #keptMarks = new Map<string, number>();
   #session: Session | undefined;
   #sending: Promise<void> | undefined;
   #failures = 0;
@@ -82,7 +86,9 @@ export class Deferred {
 
   /** Takes over what earlier visits have left. */
   async restore(): Promise<void> {
-    for (const text of (await this.#store?.waiting("deferred")) ?? []) {
+    // Marks have keys of their own, because an older client with the same store would take them for reactions.
+    const kept = await Promise.all([this.#store?.waiting("deferred"), this.#store?.waiting("mark")]);
+    for (const text of kept.flatMap((texts) => texts ?? [])) {
       const change = JSON.parse(text) as Change;
       if (!this.#items.has(keyOf(change))) void this.#add(change, true);
     }
@@ -97,6 +103,25 @@ export class Deferred {
   /** Resolves when a server has accepted this read position. */
   markRead(group: string, seq: number): Promise<void> {
     return this.#add({ kind: "mark", group, seq });
+  }
+
+  /** Stores a read position for the next visit, unless another tab has stored a further one. */
+  keepMark(group: string, seq: number): void {
+    const text = markText(group, seq);
+    this.#keptMarks.set(group, seq);
+    void this.#store?.keepWaiting("mark", group, text, { added: text, merge: furtherMark });
+  }
+
+  /** Deletes it from the store, unless a further one waits there. */
+  forgetMark(group: string, seq: number): void {
+    if (this.#keptMarks.get(group) === seq) this.#keptMarks.delete(group);
+    void this.#store?.deleteWaiting("mark", group, markText(group, seq));
+  }
+
+  /** The furthest read position that waits here; otherwise 0. */
+  waitingMark(group: string): number {
+    const seqOf = ({ change }: Item): number => (change.kind === "mark" && change.group === group ? change.seq : 0);
+    return Math.max(0, ...[...this.#items.values()].map(seqOf));
   }
 
   /** The reactions that wait in a group. */
@@ -156,6 +181,7 @@ export class Deferred {
   /** Gives up what this client has added: the store is another user's. */
   discardNew(why: FolkmootError): void {
     for (const [key, { isRestored }] of this.#items) if (!isRestored) this.#end(key, why);
+    for (const [group, seq] of this.#keptMarks) this.forgetMark(group, seq);
   }
 
   /** Fails the open calls, and all further ones. The store keeps what waits for the next client. */
@@ -191,7 +217,7 @@ export class Deferred {
     } else {
       replaced?.settle();
       this.#items.set(key, { change, isRestored, done, settle });
-      // An older client with the same store would take a mark for a reaction.
+      // Its group has stored a mark.
       if (!isRestored && change.kind !== "mark") void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
       if (change.kind === "reaction") this.#hooks.reacted(change, done);
       this.#kick();
@@ -204,7 +230,9 @@ export class Deferred {
     if (item === undefined) return;
     item.settle(error);
     this.#items.delete(key);
-    void this.#store?.deleteWaiting("deferred", key, JSON.stringify(item.change));
+    const { change } = item;
+    if (change.kind === "mark") this.forgetMark(change.group, change.seq);
+    else void this.#store?.deleteWaiting("deferred", key, JSON.stringify(change));
   }
 
   /** Follows what other tabs have done with a reaction. It takes over a later one, because that tab may be closed. */

@@ -160,7 +160,7 @@ export class Group extends Emitter<GroupEvents> {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
-    this.#reading = new Reading(bytes, options.random, options.markLeft);
+    this.#reading = new Reading(bytes, options.random, options.deferred, options.markLeft);
     this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
       me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
     });
@@ -180,6 +180,7 @@ export class Group extends Emitter<GroupEvents> {
       const own = cursors.get(this.me ?? "");
       if (own !== undefined) options.read(own);
     });
+    this.on("members", () => this.#rows.readIfShrunk());
     this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {});
   }
 
@@ -506,7 +507,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /**
    * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
-   * even if the client has to reconnect first.
+   * even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
     return this.#position.read(seq);
@@ -657,9 +658,9 @@ export class Group extends Emitter<GroupEvents> {
     if (this.#sync.waitsForKeys) this.#changed(); // no entry tells the list of this group
     this.presence.attach(session);
     this.opening.take(session, this.#head.seq, opening);
-    const me = this.me;
-    if (me !== undefined) this.#roster.cursor(me, answer.cursor);
+    if (this.me !== undefined) this.#roster.cursor(this.me, answer.cursor);
     this.#position.isKnown = true;
+    this.markSeen(this.#deferred.waitingMark(this.id)); // the answer is older than a mark from before the opening
     const read = this.#rows.activated(opening?.info, opening?.admins ?? [], started);
     this.emit("cursors", this.#roster.cursors);
     this.#outbox.kick();

@@ -21,6 +21,8 @@ export class GroupRows {
   readonly #roster: Roster;
   readonly #wantsAllMembers: boolean;
   readonly #hooks: RowsHooks;
+  /** At the last activation, the group was too large for its cursors to be read. */
+  #wasLarge = false;
 
   /** `Group` makes it. */
   constructor(group: Uint8Array, roster: Roster, wantsAllMembers: boolean, hooks: RowsHooks) {
@@ -36,11 +38,13 @@ export class GroupRows {
    */
   async activated(info: GroupInfo | undefined, admins: readonly Member[], hasAllEntries: boolean): Promise<void> {
     const roster = this.#roster;
+    this.#wasLarge = false;
     const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= Role.ADMIN));
     if (info === undefined) await this.info().catch(() => {});
     else this.#take(info);
     if (roster.count === undefined) return;
     const isSmall = roster.count <= SMALL_GROUP;
+    this.#wasLarge = !isSmall;
     const readAdmins = async (): Promise<void> => {
       const byRole = (role: Role) => readRole(this.#hooks.session(), this.#group, role);
       const rows = info ? admins : (await Promise.all([Role.OWNER, Role.ADMIN].map(byRole))).flat();
@@ -52,6 +56,13 @@ export class GroupRows {
       isSmall || this.#wantsAllMembers ? this.members() : readAdmins(),
       isSmall && this.cursors([]),
     ]);
+  }
+
+  /** Reads what applications expect of a small group, once a large one has become small. */
+  readIfShrunk(): void {
+    if (!this.#wasLarge || (this.#roster.count ?? Infinity) > SMALL_GROUP) return;
+    this.#wasLarge = false;
+    void Promise.allSettled([this.#wantsAllMembers || this.members(), this.cursors([])]);
   }
 
   async info(): Promise<GroupInfo> {

@@ -100,7 +100,8 @@ function memberPage(answer: Members): MemberPage {
 /** Reads up to MEMBERS_MAX members into the roster. */
 export async function readMembers(session: Session, group: Uint8Array, roster: Roster): Promise<void> {
   const before = new Map(roster.members);
-  const listed = new Set<string>();
+  // A page of a large group can be older than the join of this user.
+  const listed = new Set([userIdText(session.welcome.user)]);
   let page: Uint8Array = new Uint8Array();
   for (let read = 0; read < MEMBERS_MAX; ) {
     const value = create(GetMembersSchema, { group, page, limit: 500 });

@@ -62,6 +62,7 @@ export class GroupOpening {
   doubt(): void {
     this.#arrivedAt = -Infinity;
     this.#settings.current = {};
+    this.#responses.forgetOpening();
   }
 
   outdate(part: Part): void {

@@ -1,12 +1,14 @@
 /**
  * Sends the read position of the user in one group until a server accepts it. It sends one request at a time, and only
  * the latest position. It repeats a request if the server is busy or the session ends. In a large group, the server names a
- * pause in which it would pass on no further position.
+ * pause in which it would pass on no further position. The store has the position meanwhile, for the next visit.
  */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
+import type { Deferred } from "./deferred.ts";
 import { asError, type FolkmootError } from "./errors.ts";
 import { MarkReadSchema, type Marked, type Ok } from "./gen/folkmoot/v1/client_pb.ts";
+import { groupIdText } from "./ids.ts";
 import { MARK_PAUSE_MAX_MS } from "./limits.ts";
 import type { Session } from "./session.ts";
 
@@ -26,7 +28,9 @@ function pending(): Pending {
 
 export class Reading {
   readonly #group: Uint8Array;
+  readonly #id: string;
   readonly #random: () => number;
+  readonly #deferred: Deferred;
   /** Takes over the unconfirmed position after `close`. */
   readonly #left: (seq: number) => void;
   #session: Session | undefined;
@@ -44,16 +48,18 @@ export class Reading {
   #closed: FolkmootError | undefined;
 
   /** `Group` makes it. */
-  constructor(group: Uint8Array, random: () => number, left: (seq: number) => void) {
+  constructor(group: Uint8Array, random: () => number, deferred: Deferred, left: (seq: number) => void) {
     this.#group = group;
+    this.#id = groupIdText(group);
     this.#random = random;
+    this.#deferred = deferred;
     this.#left = left;
   }
 
   /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
   async upTo(seq: number, canWait: boolean): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
-    this.#seq = this.#pending === undefined ? seq : Math.max(this.#seq, seq);
+    if (this.#pending === undefined || seq > this.#seq) this.#deferred.keepMark(this.#id, (this.#seq = seq));
     const { done } = (this.#pending ??= pending());
     if (canWait) this.unconfirmed = this.#seq;
     else this.#isUrgent = true;
@@ -87,7 +93,7 @@ export class Reading {
   /** Gives up the position that waits: in another history, its seq names another entry. */
   discard(): void {
     this.unconfirmed = 0;
-    this.#settle();
+    this.#end();
   }
 
   /** Fails the open request, and all further ones. */
@@ -101,6 +107,12 @@ export class Reading {
     if (this.#closed === undefined || this.#sent > 0 || this.unconfirmed === 0) return;
     this.#left(this.unconfirmed);
     this.unconfirmed = 0;
+  }
+
+  /** The position needs no further request, also not after a reload. */
+  #end(error?: FolkmootError): void {
+    this.#deferred.forgetMark(this.#id, this.#seq);
+    this.#settle(error);
   }
 
   #settle(error?: FolkmootError): void {
@@ -133,13 +145,13 @@ export class Reading {
       if ("pauseMs" in answer) pauseMs = answer.pauseMs;
       this.#attempt = 0;
       if (this.unconfirmed <= seq) this.unconfirmed = 0;
-      if (this.#seq === seq) this.#settle();
+      if (this.#seq === seq) this.#end();
     } catch (thrown) {
       const error = asError(thrown);
       if (session.alive && error.temporary) {
         pauseMs = Math.max(1, error.retryAfterMs, fullJitter(this.#attempt++, this.#random));
       } else if (session.alive) {
-        this.#settle(error);
+        this.#end(error);
       }
     }
     if (this.#sent === seq) this.#sent = 0;

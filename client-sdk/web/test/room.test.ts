@@ -295,6 +295,45 @@ for (const end of ["offline", "lost on the way", "refused"]) {
   });
 }
 
+for (const isOpened of [true, false]) {
+  test(`the next visit sends a mark that has waited, ${isOpened ? "with" : "without"} its group`, async (t) => {
+    const { log, edge, network, connect, pass, arrive } = room(t);
+    const phone = new Phone();
+    t.after(() => phone.remove());
+    const store = new SqliteStore(() => phone.expoSqlite("marks.db"));
+    const { client, group } = await arrive({ store });
+    await until(() => group.tip?.seq === 312, "the page");
+    edge.refuse = { hello: [Code.Busy] };
+    network.cut();
+    await until(() => client.state !== "online", "the end of the session");
+    group.markSeen();
+    await store.written;
+    client.close();
+    assert.deepEqual([log.cursors.get(ANN), (await store.waiting("deferred")).length], [undefined, 0]);
+
+    edge.refuse = {};
+    const next = connect({ store, saveRequests: true });
+    const opened = isOpened ? next.group(GROUP) : undefined;
+    const shown = new Set<number | undefined>();
+    opened?.on("cursors", () => shown.add(opened.readTo));
+    await until(() => log.cursors.get(ANN) === 312, "the mark");
+    await pass(0);
+    await store.written;
+    assert.deepEqual([await store.waiting("mark"), shown.has(0)], [[], false]);
+  });
+}
+
+test("a group that has become small gets its members and their cursors", async (t) => {
+  const { log, pass, asked, arrive } = room(t);
+  const { group } = await arrive();
+  asked();
+  for (const number of range(1, 53)) {
+    log.append({ kind: Kind.LEAVE, sender: userOf(number), nick: `${number}` });
+    await pass(0);
+  }
+  assert.deepEqual([asked(), group.memberCount, group.hasAllMembers], ["getCursors getMembers", 199, true]);
+});
+
 test("a user who is away waits neither for a repetition nor for the pause", async (t) => {
   const { log, edge, say, pass, arrive } = room(t);
   const window = new EventTarget();

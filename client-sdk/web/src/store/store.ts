@@ -36,7 +36,7 @@ const RESPONSES = "responses ";
 /** The same for notes. */
 const NOTE = "note ";
 /** The same for changes that wait for a server, and that any tab may send. */
-const WAITING = { threadMark: "thread mark ", deferred: "deferred " };
+const WAITING = { threadMark: "thread mark ", deferred: "deferred ", mark: "read mark " };
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
 
