@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
+import { sdkModule } from "./bundle.mjs";
 import { hears, SMALL_CAMERA, watches, withCamera } from "./calls/media.mjs";
 import { size } from "./size.mjs";
 import { fullSizeStep, office, step, User, WRITE } from "./user.mjs";
 
+const { userIdText } = await sdkModule("ids.ts");
 const WithCamera = withCamera(Browser, size({ ...SMALL_CAMERA, width: 320, height: 180 }, SMALL_CAMERA));
 
 const portsOf = (user, side) =>
@@ -22,7 +24,8 @@ async function isOut(user) {
 }
 
 test("people call each other", { timeout: 300_000 }, async (t) => {
-  const { server, api, group, post } = await office(t, { cem: "Cem" });
+  const flags = ["--adds-daily=10000", "--sends-burst=10000"];
+  const { server, api, group, post } = await office(t, { cem: "Cem" }, flags);
   const { id: direct } = await api("POST", "direct-chats", { members: ["sub:ann", "sub:bob"] });
   // A call rings only those who have written in the conversation, friends and colleagues.
   await post("Call me", {}, direct);
@@ -183,6 +186,26 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await ann.sees(`document.querySelector('.conversation-head [aria-label="Voice call"]')`, "the button");
     await api("PATCH", `groups/${group}`, { callers: "admins" });
     await ann.lacks('.conversation-head [aria-label="Voice call"]');
+  });
+
+  await fullSizeStep("among 202 members, Bob finds Ann to ring her, and the banner names him", async () => {
+    const owner = await server.node.connect("bob");
+    const { moderation } = owner.group(group);
+    const madeUp = (n) => userIdText(Uint8Array.of(...owner.welcome.user.subarray(0, -3), 255, 0, n));
+    for (let n = 0; n < 200; n++) await moderation.add(madeUp(n), `member ${n}`);
+    owner.close();
+    await bob.reload();
+    await bob.press("Call", ".conversation-head");
+    await bob.reads("0 chosen", "dialog");
+    await bob.write("ann", ".call-whom input[type=search]");
+    await bob.choose(".known-person", "Ann");
+    await bob.reads("1 chosen", "dialog");
+    await bob.press("Start the call", "dialog");
+    await ann.reads("Bob is calling in Office", ".incoming");
+    await ann.browser.press("Escape");
+    await ann.reads("Call started by Bob", ".call-banner");
+    await bob.press("Hang up", ".call");
+    await ann.lacks(".call-banner");
   });
 
   await step("Ann tests calls", async () => {

@@ -5,9 +5,11 @@ import { useConversation } from "../chat.ts";
 import { useContact } from "../friends/contacts.ts";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
+import { useMessage } from "../group/messages.ts";
 import { useMute } from "../group/muted.ts";
 import { isLarge } from "../group/size.ts";
 import { PHONE, useMedia } from "../hooks.ts";
+import { useSenderNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
 import { type Group, Role } from "../sdk.ts";
@@ -74,8 +76,12 @@ export function CallBanner({ group }: { group: Group }) {
   const running = useCallIn(group);
   const isShown = useHasCalls() && group.lost === undefined && phone.current?.group.id !== group.id;
   // Not all viewers of a large group shall ask who is in its call: the preview shows that.
-  const text = useWhoIsIn(group, useRunningCall(group, isShown && !isLarge(group) ? running?.seq : undefined));
+  const seq = isShown ? running?.seq : undefined;
+  const whoIsIn = useWhoIsIn(group, useRunningCall(group, isLarge(group) ? undefined : seq));
+  const start = useMessage(group, isLarge(group) ? seq : undefined);
+  const senderName = useSenderNames(group);
   if (!isShown || running === undefined) return null;
+  const text = start === undefined || start.recalled ? whoIsIn : words().startedBy(senderName(start));
   return (
     <div className="above call-banner">
       <CallIcon name={running.camera ? "video" : "phone"} size={18} />

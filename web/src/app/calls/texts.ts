@@ -11,6 +11,7 @@ const en = {
     return `Call: ${all.length > 1 ? `${all.slice(0, -1).join(", ")} and ${all.at(-1)}` : all.join("")}`;
   },
   isRunning: "A call is going on",
+  startedBy: (name: string) => `Call started by ${name}`,
   join: "Join",
   joinToListen: "Join and listen",
   callBack: "Call back",
@@ -133,6 +134,7 @@ const zh: typeof en = {
   callWith: (name) => `通话：${name}`,
   inCall: (names, more) => `通话中：${names.join("、")}${more > 0 ? ` 和另外 ${more} 人` : ""}`,
   isRunning: "通话正在进行",
+  startedBy: (name) => `${name} 发起的通话`,
   join: "加入",
   joinToListen: "加入并收听",
   callBack: "回拨",

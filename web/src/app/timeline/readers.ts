@@ -28,7 +28,7 @@ export function useReaders(group: Group, me: string | undefined, seq: number): n
   const hadReceipts = useRef(hasReceipts);
   useEffect(() => {
     // The server has kept the cursors of others back.
-    if (hasReceipts && !hadReceipts.current) group.refreshCursors().catch(() => {});
+    if (hasReceipts && !hadReceipts.current && !isLarge(group)) group.refreshCursors().catch(() => {});
     hadReceipts.current = hasReceipts;
   }, [group, hasReceipts]);
   const isAsking = useLooking(useChat().client) && hasReceipts && isLarge(group);
