@@ -162,17 +162,17 @@ test("a refused or cancelled upload holds up nothing, and the user can let a tex
 test("a message whose emoji still load shows at once, keeps its place, and can be cancelled", async () => {
   const { uploads, group, posted, send } = queue();
   let finish;
-  const final = new Promise((resolve) => {
+  const finalText = new Promise((resolve) => {
     finish = resolve;
   });
-  for (const text of [":tea:", ":wrong:"]) uploads.send(group, { text }, [], { final });
+  for (const text of [":tea:", ":wrong:"]) uploads.send(group, { text }, [], { finalText });
   await send("after");
   assert.deepEqual(
     uploads.waiting(group).map(({ post }) => post.text),
     [":tea:", ":wrong:", "after"],
   );
   uploads.discard(uploads.waiting(group)[1]);
-  finish({ text: "🍵" });
+  finish("🍵");
   await turn();
   assert.deepEqual(posted, ["🍵", "after"]);
 });
@@ -208,15 +208,15 @@ test("a page that closes while a message goes to the outbox neither loses nor re
   Object.defineProperty(globalThis, "navigator", { value: { locks }, configurable: true });
   context.after(() => delete globalThis.navigator);
   /** Opens a page whose outbox never confirms a write. */
-  const page = (name, taken) => {
+  const page = (name, taken, findMentions) => {
     const posted = [];
     const group = { id: "g", post: (post) => posted.push(post) };
     const store = { written: new Promise(() => {}), hasTaken: async (id) => taken.includes(id) };
-    return { posted, group, uploads: new Uploads(name, () => group, store) };
+    return { posted, group, uploads: new Uploads(name, () => group, store, findMentions) };
   };
   const first = page("bob", []);
   for (const text of ["in the outbox", "not yet"]) {
-    first.uploads.send(first.group, { text }, [], { final: Promise.resolve({ text }) });
+    first.uploads.send(first.group, { text }, [], { finalText: Promise.resolve(text) });
   }
   const waiting = first.uploads.waiting(first.group);
   while (!waiting.every(({ isKept }) => isKept)) await turn();
@@ -225,4 +225,13 @@ test("a page that closes while a message goes to the outbox neither loses nor re
   await next.uploads.restore();
   for (let turns = 0; next.posted.length === 0 && turns < 1_000; turns++) await turn();
   assert.deepEqual(next.posted, [first.posted[1]]);
+
+  // A name that the closed page could not look up.
+  const offline = page("cem", [], () => new Promise(() => {}));
+  offline.uploads.send(offline.group, { text: "@Yann" }, [], { unchosen: { text: "@Yann" } });
+  while (!offline.uploads.waiting(offline.group)[0].isKept) await turn();
+  const online = page("cem", [], async (_, { text }) => ({ mentions: [text] }));
+  await online.uploads.restore();
+  for (let turns = 0; online.posted.length === 0 && turns < 1_000; turns++) await turn();
+  assert.deepEqual([offline.posted, online.posted[0].mentions], [[], ["@Yann"]]);
 });

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, firstWords, hasUnknownName, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
-const { findTypedNames, possibleNames } = await appModule("composer/typed_names.ts");
+const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
+const { findMentions, possibleNames } = await appModule("composer/typed_names.ts");
 const { findMembers, knownMembers, mayBeMember } = await appModule("group/members.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
@@ -23,11 +23,22 @@ test("a typed name means the members who have all of it", () => {
   ]) assert.deepEqual(mentionedIn(text, members, []), users, text);
 });
 
-test("a search that fails says so, and only an unknown name needs it", async () => {
-  const offline = { head: { seq: 1 }, findMembers: () => Promise.reject(new Error("offline")) };
-  assert.equal(await findTypedNames(offline, "@Yann", [0]), false);
-  assert.ok(hasUnknownName("@Ann and @Yann Silent", members));
-  assert.ok(!hasUnknownName("@Ann Lee @all me@mail.org @ noon", members));
+test("a typed name waits for a connection and for an answer, but not after a refusal", async () => {
+  const listeners = new Set();
+  const client = { state: "waiting", on: (_, listener) => (listeners.add(listener), () => listeners.delete(listener)) };
+  const failures = [{ temporary: true }];
+  const group = {
+    id: "g", head: { seq: 1 }, entries: [], members: new Map(),
+    findMembers: async () => (failures.length > 0 ? Promise.reject(failures.pop()) : { members: [{ user: "yann", nick: "Yann Silent" }] }),
+  };
+  const find = async (text) => (await findMentions({ client, names: { known() {} } }, () => group, { text, picked: [] })).mentions;
+  const found = find("Ask @Yann Silent");
+  assert.equal(failures.length, 1);
+  client.state = "online";
+  for (const listener of listeners) listener();
+  assert.deepEqual([await found, listeners.size], [["yann"], 0]);
+  failures.push({ temporary: false });
+  assert.deepEqual(await find("@Zelda"), []);
 });
 
 test("of a search and an entry about leaving, the later one counts", async () => {

@@ -32,7 +32,10 @@ const range = (length, make) => Array.from({ length }, (_, at) => make(at));
 /** Half of them have written before the viewers arrive. */
 const WRITERS = range(2 * MESSAGES, (n) => ({ sub: `writer${n}`, name: `Writer ${n} Smith` }));
 /** They never write. */
-const SILENT = ["Zelda Quiet", "Yann Silent"].map((name) => ({ sub: name.split(" ")[0].toLowerCase(), name }));
+const SILENT = ["Zelda Quiet", "Yann Silent", "Xena Mute"].map((name) => ({
+  sub: name.split(" ")[0].toLowerCase(),
+  name,
+}));
 
 /** A browser that counts its frames. */
 async function viewer(t, kind) {
@@ -132,6 +135,17 @@ async function findsMembers({ server, api }, app, room) {
   await step("a pasted name does so too", async () => {
     await app.say("Ask @Yann Silent, please\n");
     assert.deepEqual(await mentioned("@Yann"), [await idOf("yann")]);
+  });
+  await step("a name that is typed without a connection does so too, after a reload", async () => {
+    await app.reload(); // the search for Zelda has read all members
+    await app.reads("@Yann", ".timeline");
+    server.cut = true;
+    await app.say("Ask @Xena Mute, please\n");
+    await app.reads("@Xena", ".is-pending");
+    await app.sees(`dispatchEvent(new Event("beforeunload", { cancelable: true }))`, "that the browser keeps it");
+    await app.reload();
+    server.cut = false;
+    assert.deepEqual(await mentioned("@Xena"), [await idOf("xena")]);
   });
   await step("the card of a member has the role", async () => {
     await api("PATCH", `groups/${room.id}/members/sub:yann`, { role: "read_only" });

@@ -1,6 +1,7 @@
 /** What the components share about a client: the groups that are open, the names of people, drafts and files. */
 import { createContext, useContext, useMemo } from "react";
 import type { Draft } from "./composer/drafts.ts";
+import { findMentions } from "./composer/typed_names.ts";
 import { Keys } from "./encryption/keys.ts";
 import { isLarge } from "./group/size.ts";
 import { useEvents } from "./hooks.ts";
@@ -105,7 +106,7 @@ export class Chat {
     this.keys = new Keys(client, keptAs);
     // The previews of encrypted pictures are kept opened.
     this.keys.on("change", () => ["ended", "forgotten"].includes(this.keys.encryption?.state ?? "") && void this.previews.forget());
-    this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store);
+    this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store, (id, typed) => findMentions(this, () => this.open(id), typed));
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
     client.on("notRecalled", ({ error }) => {

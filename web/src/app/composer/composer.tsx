@@ -11,7 +11,6 @@ import { useHost } from "../host.ts";
 import { consume, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
-import { ChosenFiles } from "../media/progress.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -24,7 +23,7 @@ import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
-import { compose, composeNow, findUnchosen, pickedAgain, type Composed, type Typed } from "./compose.ts";
+import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
 import { removedByEdit } from "./mentions.ts";
@@ -33,9 +32,11 @@ import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
+import { findUnchosen } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
+const ChosenFiles = optionalPart(() => import("../media/progress.tsx"), "ChosenFiles");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
@@ -220,11 +221,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const send = async (): Promise<void> => {
     if (slow?.mustWait === true) return tell(slow.words);
-    const { post, final } = composeNow(chat, group, typed(false));
+    const { post, finalText, unchosen } = composeNow(chat, group, typed(false));
     const addPreview = (outgoing: Outgoing): void => {
       import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
     };
-    uploads.send(group, { ...post, ...placed }, files, { final, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
+    uploads.send(group, { ...post, ...placed }, files, { finalText, unchosen, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
     cleared();
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
@@ -334,7 +335,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {wantsPreview && <Suspense><LinkDraft text={text} preview={knownPreview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
       {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
-      {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}
+      {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
       {isRecording && <Suspense><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>

@@ -4,10 +4,11 @@ import { flushSync } from "react-dom";
 import { useChat } from "../chat.ts";
 import { hasFocus } from "../keys.ts";
 import type { Group } from "../sdk.ts";
-import { MENTIONS_MOST, pickedAgain } from "./compose.ts";
+import { pickedAgain } from "./compose.ts";
 import { draftKey } from "./drafts.ts";
 import type { TextChange } from "./marks.ts";
 import { afterEdit, type Picked } from "./mentions.ts";
+import { MENTIONS_MOST } from "./typed_names.ts";
 
 /** A sent or scheduled message that the user edits. */
 export interface Original {

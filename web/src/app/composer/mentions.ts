@@ -68,10 +68,6 @@ export const ALL_NAMES = ["all", "所有人"];
 export const mentionsEverybody = (text: string, members: readonly Named[], picked: readonly Picked[]): boolean =>
   mentionedIn(text, [...members, ...ALL_NAMES.map((nick) => ({ user: "", nick }))], picked).includes("");
 
-/** Whether a text has a name after an @ that means nobody. */
-export const hasUnknownName = (text: string, named: readonly Named[]): boolean =>
-  signsIn(text).map((at, n, all) => text.slice(at, all[n + 1])).some((part) => /^.\S/.test(part) && mentionedIn(part, named, []).length === 0 && !mentionsEverybody(part, [], []));
-
 /** The mentions that an edit takes out of a text. One that the text did not show under a name in `named` stays. */
 export function removedByEdit(before: string, after: { text: string; mentions: readonly string[] }, named: readonly Named[]) {
   return {

@@ -1,12 +1,26 @@
-/** Looks for the members of a large group whose names the user has typed or pasted, without choosing them. */
-import { findMembers } from "../group/members.ts";
+/** Finds the members whose names the user has typed or pasted, without choosing them. The page may know only a few. */
+import { fullJitter } from "../../../../client-sdk/web/src/backoff.ts";
+import { findMembers, knownMembers, needsSearch } from "../group/members.ts";
 import { isInsideWord } from "../matching.ts";
-import type { Group } from "../sdk.ts";
-import { NAME_MOST } from "./mentions.ts";
+import type { NameCache } from "../name_cache.ts";
+import { type Folkmoot, type FolkmootError, type Group, isDirect } from "../sdk.ts";
+import { mentionedIn, mentionsEverybody, NAME_MOST, type Picked, signsIn } from "./mentions.ts";
 
-/** The mentions of a message that are looked for, and the requests for each. */
-const SIGNS_MOST = 16;
+export const MENTIONS_MOST = 64;
+/** The requests for each name. */
 const REQUESTS_MOST = 6;
+
+/** What decides whom a message mentions. The browser stores it with a message that waits. */
+export interface TypedNames {
+  readonly text: string;
+  readonly picked: readonly Picked[];
+  readonly mayMentionAll: boolean;
+}
+
+export interface Mentions {
+  readonly mentions: readonly string[];
+  readonly mentionsAll: boolean;
+}
 
 /** The names that can follow the @ at this position, the shortest first. */
 export function possibleNames(text: string, sign: number): string[] {
@@ -18,15 +32,60 @@ export function possibleNames(text: string, sign: number): string[] {
     );
 }
 
-/** A longer name is asked for only if too many nicks begin with the shorter one. */
-async function findName(group: Group, text: string, sign: number): Promise<void> {
-  for (const prefix of possibleNames(text, sign).slice(0, REQUESTS_MOST)) {
-    if ((await findMembers(group, { prefix })).next === undefined) return;
-  }
+/** For each mention that needs a search, its possible names. */
+export function namesToFind(group: Group, text: string, picked: readonly Picked[]): string[][] {
+  if (!needsSearch(group) || isDirect(group.id)) return [];
+  return signsIn(text)
+    .filter((sign) => !picked.some(({ at }) => at === sign))
+    .slice(0, MENTIONS_MOST)
+    .map((sign) => possibleNames(text, sign).slice(0, REQUESTS_MOST))
+    .filter(({ length }) => length > 0);
 }
 
-/** Afterwards `knownMembers` has those who can be meant by the @ signs at these positions. False if some may be missing. */
-export async function findTypedNames(group: Group, text: string, signs: readonly number[]): Promise<boolean> {
-  const answers = await Promise.allSettled(signs.slice(0, SIGNS_MOST).map((sign) => findName(group, text, sign)));
-  return signs.length <= SIGNS_MOST && answers.every(({ status }) => status === "fulfilled");
+/** Afterwards `knownMembers` has those whom a text can mean. Rejects only if another attempt can help. */
+export async function findUnchosen(group: Group, text: string, picked: readonly Picked[]): Promise<void> {
+  // A longer name is asked for only if too many nicks begin with the shorter one.
+  const find = async (names: readonly string[]): Promise<void> => {
+    try {
+      for (const prefix of names) if ((await findMembers(group, { prefix })).next === undefined) return;
+    } catch (error) {
+      if ((error as FolkmootError).temporary) throw error;
+    }
+  };
+  await Promise.all(namesToFind(group, text, picked).map(find));
+}
+
+/** Whom a text mentions, among the members whom the page knows now. */
+export function mentionsIn(names: NameCache, group: Group, { text, picked, mayMentionAll }: TypedNames): Mentions {
+  const members = [...knownMembers(group).values()].flatMap(({ user, nick }) => [
+    { user, nick },
+    { user, nick: names.known(user) ?? "" },
+  ]);
+  return {
+    mentions: mentionedIn(text, members, picked).slice(0, MENTIONS_MOST),
+    mentionsAll: mayMentionAll && mentionsEverybody(text, members, picked),
+  };
+}
+
+/** Waits for the server however long that takes: the message could not leave earlier either. */
+export async function findMentions(
+  { client, names }: { readonly client: Folkmoot; readonly names: NameCache },
+  open: () => Group,
+  typed: TypedNames,
+): Promise<Mentions> {
+  for (let attempt = 0; ; attempt++) {
+    if (client.state !== "online") {
+      await new Promise((resolve) => {
+        const stop = client.on("welcome", () => resolve(stop()));
+      });
+    }
+    const group = open();
+    try {
+      await findUnchosen(group, typed.text, typed.picked);
+      // A client that stops fails its requests for good, but the next visit can still ask.
+      if (client.state === "online") return mentionsIn(names, group, typed);
+    } catch {
+      await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt)));
+    }
+  }
 }

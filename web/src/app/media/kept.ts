@@ -2,6 +2,7 @@
  * Keeps messages that wait for an upload, with their files, in the browser's store. A reload or a closed page then loses
  * nothing.
  */
+import type { TypedNames } from "../composer/typed_names.ts";
 import type { Post } from "../sdk.ts";
 
 /** Size of all kept files together, in bytes. */
@@ -19,6 +20,8 @@ export interface KeptMessage {
   readonly id: string;
   readonly group: string;
   readonly post: Post;
+  /** Set until the server has found the members whom it mentions. */
+  readonly unchosen?: TypedNames | undefined;
   readonly time: number;
   readonly files: readonly KeptFile[];
 }
@@ -31,8 +34,8 @@ const result = <T>(request: IDBRequest<T>): Promise<T> => new Promise((resolve, 
   request.onerror = () => reject(request.error);
 });
 
-const rowOf = ({ id, group, post, time, files }: KeptMessage): Row => ({
-  id, group, post, time, size: files.reduce((sum, { file }) => sum + file.size, 0), files: files.map(({ about, begun }) => ({ about, begun })),
+const rowOf = ({ id, group, post, unchosen, time, files }: KeptMessage): Row => ({
+  id, group, post, unchosen, time, size: files.reduce((sum, { file }) => sum + file.size, 0), files: files.map(({ about, begun }) => ({ about, begun })),
 });
 
 export class KeptMessages {

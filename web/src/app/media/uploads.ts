@@ -2,6 +2,7 @@
  * Files on their way: those that the user has chosen, and messages that wait for their files. What the user sends after such a
  * message waits behind it, so that each conversation and each thread has one order.
  */
+import type { Mentions, TypedNames } from "../composer/typed_names.ts";
 import { Code, Emitter, FolkmootError, type Attachment, type Folkmoot, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
 import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
 
@@ -22,14 +23,17 @@ export interface Chosen extends KeptFile {
 }
 
 export interface SendOptions {
-  /** Replaces parts of the message, which waits for them. It must not reject. After a reload, the first version leaves. */
-  readonly final?: Promise<Post> | undefined;
+  /** Replaces the text of the message, which waits for it. It must not reject. After a reload, the first version leaves. */
+  readonly finalText?: Promise<string> | undefined;
+  /** The message waits until the server has found these members, also after a reload. */
+  readonly unchosen?: TypedNames | undefined;
   readonly onPosted?: ((outgoing: Outgoing) => void) | undefined;
 }
 
 /** A message whose files are not at the server yet or whose emoji or mentions still load, or one behind such a message. */
 export interface Waiting extends KeptMessage, SendOptions {
   post: Post;
+  unchosen?: TypedNames | undefined;
   readonly files: readonly Chosen[];
   isFailed: boolean;
   /** Whether the message stays when this page closes; undefined while the browser stores it. */
@@ -39,6 +43,9 @@ export interface Waiting extends KeptMessage, SendOptions {
   /** The outbox has taken it over. */
   isPosted?: boolean;
 }
+
+/** It must not reject. */
+type FindMentions = (group: string, typed: TypedNames) => Promise<Mentions>;
 
 const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string => `${group} ${post.thread}`;
 
@@ -50,6 +57,7 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   readonly #open: (group: string) => Group;
   readonly #kept: KeptMessages | undefined;
   readonly #store: Folkmoot["store"];
+  readonly #findMentions: FindMentions;
   readonly #chosen = new Map<string, readonly Chosen[]>();
   #waiting: readonly Waiting[] = [];
   #next = 1;
@@ -60,10 +68,11 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
    * `name` says whose files they are; without one, the device keeps none. `open` returns a group, which the user may have
    * left in the meantime. `store` has the outbox.
    */
-  constructor(name: string | undefined, open: (group: string) => Group, store: Folkmoot["store"]) {
+  constructor(name: string | undefined, open: (group: string) => Group, store: Folkmoot["store"], findMentions: FindMentions) {
     super();
     this.#open = open;
     this.#store = store;
+    this.#findMentions = findMentions;
     this.#kept = name === undefined ? undefined : new KeptMessages(name);
     addEventListener("beforeunload", (event) => this.#waiting.some(({ isKept }) => isKept !== true) && event.preventDefault());
   }
@@ -145,16 +154,16 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   /** Sends a message with these chosen files, as soon as the server has them and the earlier messages have left. */
-  send(group: Group, post: Post, files: readonly Chosen[], { final, onPosted }: SendOptions = {}): void {
+  send(group: Group, post: Post, files: readonly Chosen[], { finalText, unchosen, onPosted }: SendOptions = {}): void {
     const isBehind = this.#waiting.some((one) => !one.isFailed && placeOf(one) === placeOf({ group: group.id, post }));
-    const mustWait = isBehind || final !== undefined;
+    const mustWait = isBehind || finalText !== undefined || unchosen !== undefined;
     if (files.length === 0 && !mustWait) {
       const outgoing = group.post(post);
       return onPosted?.(outgoing);
     }
     const time = (this.#time = Math.max(Date.now(), this.#time + 1));
     const id = `${time} ${Math.random().toString(36).slice(2)}`;
-    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, final, onPosted };
+    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, finalText, unchosen, onPosted };
     this.#choose(group, post.thread, this.chosen(group, post.thread).filter((one) => !files.includes(one)));
     this.#wait(message);
     if (!mustWait && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
@@ -172,8 +181,13 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   async #finish(message: Waiting): Promise<void> {
-    if (message.final !== undefined) {
-      message.post = { ...message.post, ...(await message.final) };
+    if (message.finalText !== undefined) {
+      message.post = { ...message.post, text: await message.finalText };
+      void this.#kept?.note(message);
+    }
+    if (message.unchosen !== undefined) {
+      message.post = { ...message.post, ...(await this.#findMentions(message.group, message.unchosen)) };
+      message.unchosen = undefined;
       void this.#kept?.note(message);
     }
     try {

@@ -195,7 +195,6 @@ export const en = {
   slowMode: (length: string) => `Slow mode: ${length} between messages.`,
   slowWait: (left: string) => `Slow mode: you can write again in ${left}.`,
   tooLong: "This message is too long.",
-  nameNotLookedUp: "A name after @ could not be looked up, so it notifies nobody.",
   mutedUntil: (time: string) => `You are muted. You can write again at ${time}.`,
   mutedUntilDay: (day: string, time: string) => `You are muted. You can write again on ${day} at ${time}.`,
   mutedWithoutEnd: "You are muted. You can write again when an admin allows it.",

@@ -187,7 +187,6 @@ export const zh: Texts = {
   slowMode: (length) => `慢速模式：两条消息之间需间隔${length}。`,
   slowWait: (left) => `慢速模式：${left} 后可以再次发言。`,
   tooLong: "这条消息太长了。",
-  nameNotLookedUp: "无法查找 @ 后的名字，对方不会收到提醒。",
   mutedUntil: (time) => `你已被禁言，${time} 起可以再次发言。`,
   mutedUntilDay: (day, time) => `你已被禁言，${day} ${time} 起可以再次发言。`,
   mutedWithoutEnd: "你已被禁言，管理员解除后才能发言。",

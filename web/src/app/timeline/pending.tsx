@@ -6,12 +6,11 @@ import { Doubt } from "../encryption/lazy_lines.tsx";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
-import { WaitingContent } from "../media/progress.tsx";
 import type { Waiting } from "../media/uploads.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { lazyPart } from "../parts/lazy.ts";
+import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import {
@@ -33,6 +32,7 @@ import { fitsComposer, postOf } from "./unsent.ts";
 
 const PendingMenu = lazyPart(() => import("./pending_menu.tsx"), "PendingMenu");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
+const WaitingContent = optionalPart(() => import("../media/progress.tsx"), "WaitingContent");
 
 interface RowProps {
   group: Group;
@@ -223,7 +223,9 @@ export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting })
   return (
     <OwnRow {...row} time={time} replyTo={replyTo} unsent={waiting} status={isFailed ? "failed" : "sending"}>
       {post.forwarded !== undefined && <Forwarded from={post.forwarded.from} />}
-      <WaitingContent group={group} waiting={waiting} />
+      <Suspense>
+        <WaitingContent group={group} waiting={waiting} />
+      </Suspense>
       {text !== "" && kind !== STICKER_KIND && (
         <MessageBody group={group.id} text={text} sender={group.me ?? ""} contentKind={kind} data={post.data}>
           <div className="text">
