@@ -26,6 +26,12 @@ export declare class Deferred {
     react(group: string, seq: number, emoji: string, on: boolean): Promise<void>;
     /** Resolves when a server has accepted this read position. */
     markRead(group: string, seq: number): Promise<void>;
+    /** Stores a read position for the next visit, unless another tab has stored a further one. */
+    keepMark(group: string, seq: number): void;
+    /** Deletes it from the store, unless a further one waits there. */
+    forgetMark(group: string, seq: number): void;
+    /** The furthest read position that waits here; otherwise 0. */
+    waitingMark(group: string): number;
     /** The reactions that wait in a group. */
     reactions(group: string): [DeferredReaction, Promise<void>][];
     /** Recalls the message with this id if it shows up in the log. */

@@ -184,7 +184,7 @@ export declare class Group extends Emitter<GroupEvents> {
     loadOlder(limit?: number): Promise<boolean>;
     /**
      * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
-     * even if the client has to reconnect first.
+     * even if the client has to reconnect first. With a store, the mark survives a reload.
      */
     markRead(seq?: number): Promise<void>;
     /**

@@ -1153,7 +1153,7 @@ export type Hello = Message<"folkmoot.v1.Hello"> & {
      */
     visit: boolean;
     /**
-     * These three ask for the fields of the same names in Welcome.
+     * These four ask for the fields of the same names in Welcome.
      *
      * @generated from field: folkmoot.v1.GetOwn own = 11;
      */
@@ -1166,6 +1166,10 @@ export type Hello = Message<"folkmoot.v1.Hello"> & {
      * @generated from field: bool me = 13;
      */
     me: boolean;
+    /**
+     * @generated from field: bool keys = 14;
+     */
+    keys: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Hello.
@@ -1365,7 +1369,7 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      */
     calls: boolean;
     /**
-     * The answers to GetOwn, to GetContacts, and to GetDetails for this user, if Hello asks for them.
+     * The answers to GetOwn, GetContacts, GetDetails for this user, and GetOwnKeys, if Hello asks for them.
      * Missing: the edge could not read one at once, and the client sends that request.
      *
      * @generated from field: folkmoot.v1.OwnStates own = 13;
@@ -1379,6 +1383,10 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: folkmoot.v1.Person me = 15;
      */
     me?: Person;
+    /**
+     * @generated from field: folkmoot.v1.OwnKeys keys = 16;
+     */
+    keys?: OwnKeys;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RLC27WTI.js";import"./part-I2KE2LI3.js";import"./part-FZZCNQB5.js";import"./part-E6GNGMNV.js";import"./part-QACPOZ5P.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

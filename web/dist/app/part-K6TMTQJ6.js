@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GPQEBQHK.js";import"./part-EALMZCB4.js";import"./part-3MSYEVN2.js";import"./part-QESG7JGW.js";import"./part-23TKD63P.js";import"./part-QACPOZ5P.js";export{r as ApproveLink,o as PasteLink};

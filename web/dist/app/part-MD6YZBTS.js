@@ -1,1 +1,0 @@
-import{a as o}from"./part-67D5KH7U.js";import"./part-N3JIDV3U.js";import"./part-76LEJ3YA.js";import"./part-RQXCMAH2.js";import"./part-VBX6I6PK.js";import"./part-RN5OTGU7.js";import"./part-AEDLCZ25.js";import"./part-WNZORV7W.js";import"./part-DOEWFB7J.js";import"./part-FZ4PQQMN.js";import"./part-SMJUHHVG.js";import"./part-QACPOZ5P.js";export{o as Forward};
