@@ -8079,7 +8079,7 @@ var init_device = __esm({
         const session = this.#context.host.session();
         const keys = session?.welcome.keys;
         if (session === void 0 || keys === void 0) return;
-        const done2 = this.#withRows(() => this.#readRows(keys));
+        const done2 = this.#withRows(() => this.#readRows(this.#context.host.session() === session ? keys : void 0));
         done2.catch(() => {
         });
         this.#refreshed = { session, done: done2 };

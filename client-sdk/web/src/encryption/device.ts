@@ -167,7 +167,8 @@ export class Device {
     const session = this.#context.host.session();
     const keys = session?.welcome.keys;
     if (session === undefined || keys === undefined) return;
-    const done = this.#withRows(() => this.#readRows(keys));
+    // While this waits for the lock, the next Hello may leave.
+    const done = this.#withRows(() => this.#readRows(this.#context.host.session() === session ? keys : undefined));
     done.catch(() => {}); // `refreshOnce` reports it
     this.#refreshed = { session, done };
   }

@@ -7,7 +7,7 @@ import type { Group, LinkPreview, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
 import type { Picked } from "./mentions.ts";
 import { ifSoon } from "./soon.ts";
-import { findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
+import { findMentions, findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
 const TEXT_MOST = 60_000;
@@ -57,7 +57,12 @@ export function composeNow(
 /** Waits for the emoji, the mentions and the preview. Rejects with an error for the user. */
 export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
   const now = composeNow(chat, group, typed);
-  const [text = now.post.text] = await Promise.all([now.finalText, findUnchosen(group, typed.text, typed.picked)]);
+  // An edit waits for a connection, and so does its search.
+  const search =
+    typed.before === undefined
+      ? findUnchosen(group, typed.text, typed.picked)
+      : now.unchosen && findMentions(chat, () => group, now.unchosen);
+  const [text = now.post.text] = await Promise.all([now.finalText, search]);
   const post = { ...now.post, text, ...mentionsIn(chat.names, group, typed) };
   if (typed.preview !== true) return post;
   const preview = await ifSoon(

@@ -31,12 +31,13 @@ import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
+import { ifSoon } from "./soon.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 import { findUnchosen } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
-const ChosenFiles = optionalPart(() => import("../media/progress.tsx"), "ChosenFiles");
+const ChosenFiles = lazyPart(() => import("../media/progress.tsx"), "ChosenFiles");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
@@ -232,7 +233,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
     // Only a known name shows that the edit removes its mention.
-    const [post] = await Promise.all([composed(), findUnchosen(group, before, [])]);
+    const [post] = await Promise.all([composed(), ifSoon(findUnchosen(group, before, []))]);
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
     if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });

@@ -42,12 +42,25 @@ export function namesToFind(group: Group, text: string, picked: readonly Picked[
     .filter(({ length }) => length > 0);
 }
 
-/** Afterwards `knownMembers` has those whom a text can mean. Rejects only if another attempt can help. */
-export async function findUnchosen(group: Group, text: string, picked: readonly Picked[]): Promise<void> {
+/**
+ * Afterwards `knownMembers` has those whom a text can mean. Rejects only if another attempt can help. That one skips what
+ * `answered` has: the server may never allow all searches at once.
+ */
+export async function findUnchosen(
+  group: Group,
+  text: string,
+  picked: readonly Picked[],
+  answered = new Map<string, { readonly group: Group; readonly isAll: boolean }>(),
+): Promise<void> {
   // A longer name is asked for only if too many nicks begin with the shorter one.
   const find = async (names: readonly string[]): Promise<void> => {
     try {
-      for (const prefix of names) if ((await findMembers(group, { prefix })).next === undefined) return;
+      for (const prefix of names) {
+        if (answered.get(prefix)?.group !== group) {
+          answered.set(prefix, { group, isAll: (await findMembers(group, { prefix })).next === undefined });
+        }
+        if (answered.get(prefix)?.isAll) return;
+      }
     } catch (error) {
       if ((error as FolkmootError).temporary) throw error;
     }
@@ -73,6 +86,7 @@ export async function findMentions(
   open: () => Group,
   typed: TypedNames,
 ): Promise<Mentions> {
+  const answered = new Map();
   for (let attempt = 0; ; attempt++) {
     if (client.state !== "online") {
       await new Promise((resolve) => {
@@ -81,7 +95,7 @@ export async function findMentions(
     }
     const group = open();
     try {
-      await findUnchosen(group, typed.text, typed.picked);
+      await findUnchosen(group, typed.text, typed.picked, answered);
       // A client that stops fails its requests for good, but the next visit can still ask.
       if (client.state === "online") return mentionsIn(names, group, typed);
     } catch {

@@ -2,6 +2,7 @@
  * Files on their way: those that the user has chosen, and messages that wait for their files. What the user sends after such a
  * message waits behind it, so that each conversation and each thread has one order.
  */
+import { ifSoon } from "../composer/soon.ts";
 import type { Mentions, TypedNames } from "../composer/typed_names.ts";
 import { Code, Emitter, FolkmootError, type Attachment, type Folkmoot, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
 import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
@@ -186,7 +187,10 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
       void this.#kept?.note(message);
     }
     if (message.unchosen !== undefined) {
-      message.post = { ...message.post, ...(await this.#findMentions(message.group, message.unchosen)) };
+      const found = this.#findMentions(message.group, message.unchosen);
+      // Here a reload would lose the message, and in the stored outbox it would not.
+      const isAtRisk = this.#kept === undefined && this.#store !== undefined;
+      message.post = { ...message.post, ...(await (isAtRisk ? ifSoon(found) : found)) };
       message.unchosen = undefined;
       void this.#kept?.note(message);
     }

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-UL2JV75I.js";import"./part-GQWOEGB7.js";import"./part-P23JXXJ6.js";import"./part-HMDB5FC3.js";import"./part-D3EQFBTN.js";import"./part-5O3Z7BEF.js";import"./part-MBDSQOBA.js";import"./part-WFFMIQGL.js";import"./part-34375HKA.js";import"./part-5RB7SNJA.js";export{m as Departure,o as banInWords,r as useBan};

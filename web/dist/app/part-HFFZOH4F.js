@@ -1,1 +1,0 @@
-import{a as o}from"./part-BQGDVRXH.js";import"./part-P23JXXJ6.js";import"./part-HMDB5FC3.js";import"./part-D3EQFBTN.js";import"./part-5O3Z7BEF.js";import"./part-MBDSQOBA.js";import"./part-WFFMIQGL.js";import"./part-34375HKA.js";import"./part-5RB7SNJA.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-XYL5SO5Z.js";import"./part-6WGAZ6PF.js";import"./part-AK6M3ALI.js";import"./part-DJ55VE4R.js";import"./part-5RB7SNJA.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OAYMZEWE.js";import"./part-PYBW3T3T.js";import"./part-3MSYEVN2.js";import"./part-2CIFXTCP.js";import"./part-3OOWXOJ6.js";import"./part-5RB7SNJA.js";export{r as ApproveLink,o as PasteLink};
