@@ -139,7 +139,7 @@ async function findsMembers({ server, api }, app, room) {
   await step("a name that is typed without a connection does so too, after a reload", async () => {
     await app.reload(); // the search for Zelda has read all members
     await app.reads("@Yann", ".timeline");
-    await app.keepsApp();
+    await app.browser.keepsApp();
     server.cut = true;
     await app.say("Ask @Xena Mute, please\n");
     await app.reads("@Xena", ".is-pending");
