@@ -37,6 +37,9 @@ const SILENT = ["Zelda Quiet", "Yann Silent", "Xena Mute"].map((name) => ({
   name,
 }));
 
+/** Hello carries these, unless it leaves before the page has asked for them. */
+const IN_HELLO = ["Activate", "GetContacts", "GetOwn", "GetOwnKeys"];
+
 /** A browser that counts its frames. */
 async function viewer(t, kind) {
   const user = await User.start(t, Browser, "about:blank", 1280, 800);
@@ -196,7 +199,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
           }
           if (isLarge && phase === "arrival" && bytes > BYTES_MOST) wrong.push(`${where}: ${bytes} bytes`);
           // The benchmark copies this mix.
-          const unsent = Object.keys(allowed).filter((request) => !(request in requests));
+          const unsent = Object.keys(allowed).filter((request) => !(request in requests) && !IN_HELLO.includes(request));
           if (user === app && members === 2_500 && unsent.length > 0) wrong.push(`${where}: no ${unsent}`);
         });
 
