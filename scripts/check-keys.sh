@@ -12,7 +12,9 @@ crates() {
 
 inputs() {
     find client-sdk/keys/src -name '*.rs' ! -path '*/tests*' | sort | xargs cat scripts/wasm.sh
-    sed -nE '/^\[profile\.(wasm|release)/,/^$/p' Cargo.toml
+    # It uses no other crate of this workspace, so their levels do not count.
+    sed -nE '/^\[profile\.(wasm|release)/,/^$/p' Cargo.toml |
+        awk '/^\[/ { is_other = /\.folkmoot-/ && !/\.folkmoot-keys/ } !is_other'
     crates folkmoot-keys --target wasm32-unknown-unknown
 }
 
