@@ -199,7 +199,9 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
           }
           if (isLarge && phase === "arrival" && bytes > BYTES_MOST) wrong.push(`${where}: ${bytes} bytes`);
           // The benchmark copies this mix.
-          const unsent = Object.keys(allowed).filter((request) => !(request in requests) && !IN_HELLO.includes(request));
+          const unsent = Object.keys(allowed).filter(
+            (request) => !(request in requests) && !IN_HELLO.includes(request),
+          );
           if (user === app && members === 2_500 && unsent.length > 0) wrong.push(`${where}: no ${unsent}`);
         });
 

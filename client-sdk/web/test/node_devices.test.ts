@@ -7,7 +7,7 @@ import { after, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConversationKeys } from "../src/encryption/types.ts";
 import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
-import { device, groupOf, MemoryKeys, person, say, shows, startNode } from "./support/devices.ts";
+import { device, groupOf, MemoryKeys, person, say, shows, startNode, thiefOf } from "./support/devices.ts";
 import { eventually } from "./support/harness.ts";
 import type { RealNode } from "./support/real_node.ts";
 
@@ -77,9 +77,7 @@ describe("devices", { concurrency: 4 }, () => {
     await say(bob, id, "four");
     await shows(again, id, "one", "two", "three", "four");
 
-    // A copy of the device that never hears of its end.
-    const thief = await device(node, ann.name, stolen);
-    thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+    const thief = await thiefOf(node, ann.name, stolen);
     await shows(thief, id, "one", "two", "three", "[key_pending]");
   });
 
@@ -320,9 +318,7 @@ describe("devices", { concurrency: 4 }, () => {
     await group.moderation.add(bob.user, "bob");
     await say(ann, group.id, "secret");
     await shows(await device(node, bob.name, bob.storage), group.id, "secret");
-    // The device never hears of its end.
-    const thief = await device(node, bob.name, lost.storage);
-    thief.wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+    const thief = await thiefOf(node, bob.name, lost.storage);
     await shows(thief, group.id, "[key_pending]");
   });
 

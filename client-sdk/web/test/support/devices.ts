@@ -100,8 +100,8 @@ export async function device(
   name: string,
   storage = new MemoryKeys(),
   options: Partial<ConnectOptions> = {},
+  wire = new Wire(),
 ): Promise<Device> {
-  const wire = new Wire();
   const urls = [`ws://${node.local}/v1/ws`];
   const client = node.client({
     urls,
@@ -113,6 +113,14 @@ export async function device(
   });
   await client.ready;
   return { name, user: idOf(client), client, keys: await client.encryption(), storage, wire };
+}
+
+/** A device with stolen keys, which never hears of their end. */
+export function thiefOf(node: RealNode, name: string, storage: MemoryKeys): Promise<Device> {
+  const wire = new Wire();
+  wire.onRequest = (request) => request.case === "hello" && Object.assign(request.value, { keys: false });
+  wire.onAnswer = (body) => body.case === "ownKeys" && Object.assign(body, { case: undefined });
+  return device(node, name, storage, {}, wire);
 }
 
 let people = 0;
