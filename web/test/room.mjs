@@ -32,7 +32,13 @@ const range = (length, make) => Array.from({ length }, (_, at) => make(at));
 /** Half of them have written before the viewers arrive. */
 const WRITERS = range(2 * MESSAGES, (n) => ({ sub: `writer${n}`, name: `Writer ${n} Smith` }));
 /** They never write. */
-const SILENT = ["Zelda Quiet", "Yann Silent"].map((name) => ({ sub: name.split(" ")[0].toLowerCase(), name }));
+const SILENT = ["Zelda Quiet", "Yann Silent", "Xena Mute"].map((name) => ({
+  sub: name.split(" ")[0].toLowerCase(),
+  name,
+}));
+
+/** Hello carries these, unless it leaves before the page has asked for them. */
+const IN_HELLO = ["Activate", "GetContacts", "GetOwn", "GetOwnKeys"];
 
 /** A browser that counts its frames. */
 async function viewer(t, kind) {
@@ -133,6 +139,18 @@ async function findsMembers({ server, api }, app, room) {
     await app.say("Ask @Yann Silent, please\n");
     assert.deepEqual(await mentioned("@Yann"), [await idOf("yann")]);
   });
+  await step("a name that is typed without a connection does so too, after a reload", async () => {
+    await app.reload(); // the search for Zelda has read all members
+    await app.reads("@Yann", ".timeline");
+    await app.browser.keepsApp();
+    server.cut = true;
+    await app.say("Ask @Xena Mute, please\n");
+    await app.reads("@Xena", ".is-pending");
+    await app.sees(`dispatchEvent(new Event("beforeunload", { cancelable: true }))`, "that the browser keeps it");
+    await app.reload();
+    server.cut = false;
+    assert.deepEqual(await mentioned("@Xena"), [await idOf("xena")]);
+  });
   await step("the card of a member has the role", async () => {
     await api("PATCH", `groups/${room.id}/members/sub:yann`, { role: "read_only" });
     await app.reload();
@@ -181,7 +199,9 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
           }
           if (isLarge && phase === "arrival" && bytes > BYTES_MOST) wrong.push(`${where}: ${bytes} bytes`);
           // The benchmark copies this mix.
-          const unsent = Object.keys(allowed).filter((request) => !(request in requests));
+          const unsent = Object.keys(allowed).filter(
+            (request) => !(request in requests) && !IN_HELLO.includes(request),
+          );
           if (user === app && members === 2_500 && unsent.length > 0) wrong.push(`${where}: no ${unsent}`);
         });
 
