@@ -6,7 +6,7 @@ pub const CLIENT: Range = Range { min: 1, max: 1 };
 pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
-pub const APPLY: u32 = 16;
+pub const APPLY: u32 = 17;
 /// The apply version of the last release. A cluster can be upgraded node by node only from this
 /// version: a node refuses its first start beside an older one.
 pub const APPLY_LAST_RELEASE: u32 = 16;
@@ -116,6 +116,9 @@ pub const APPLY_ARCHIVE: u32 = 16;
 pub const APPLY_FAST_CONTENT_HASH: u32 = 16;
 /// A move also brings the dedup records of deleted and archived entries.
 pub const APPLY_MOVES_DEDUP: u32 = 16;
+/// From this apply version on, operators can give up or replace what is lost, and access ends by
+/// stricter rules.
+pub const APPLY_RECOVERY: u32 = 17;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
