@@ -77,7 +77,8 @@ worker.addEventListener("install", (event) => {
     const usesNotes = (await caches.match(AUTOMERGE)) !== undefined;
     await cache.addAll(FILES.filter((name) => !isLarge(name) || (usesNotes && name === AUTOMERGE)).map((name) => new Request(name, { cache: "no-cache" })));
   };
-  event.waitUntil(load());
+  // One failed request among 200 fails them all, and the browser would try again only at the next visit.
+  event.waitUntil(load().catch(load));
 });
 
 worker.addEventListener("activate", (event) => {

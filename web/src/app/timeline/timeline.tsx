@@ -175,9 +175,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   useSeen(box, seen, isLooking && !isLocked && !isOnTheWay && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
   const threads = useUnreadThreads(group);
 
+  // The first page can arrive before the number of members.
+  const mayBeLarge = isLarge(group) || (online && group.memberCount === undefined);
   // No row is above the screen until the list has scrolled to its place.
-  const staysAtEnd = isLarge(group) && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
-  const older = useOlder(group, list.rowsAbove <= (isLarge(group) ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
+  const staysAtEnd = mayBeLarge && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
+  const older = useOlder(group, list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
 
   const latest = useRef(all);
   latest.current = all;

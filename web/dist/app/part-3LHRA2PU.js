@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-UQLRXVAQ.js";import"./part-M2MRDBX3.js";import"./part-UPQ2V4JH.js";import"./part-HTQKJDCV.js";import"./part-NE4FCR2K.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

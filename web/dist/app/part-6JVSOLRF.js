@@ -1,1 +1,0 @@
-import{a as o}from"./part-UPO7S2FY.js";import"./part-4P7SUVOT.js";import"./part-Z7XUZC2E.js";import"./part-JQDFWZWU.js";import"./part-EGKRFP2K.js";import"./part-UYP4FPFC.js";import"./part-7UU4AGO2.js";import"./part-ZREWDLFN.js";import"./part-JVYCXKJR.js";import"./part-ZRLQG7HW.js";import"./part-IUGFYTOD.js";import"./part-NE4FCR2K.js";export{o as Forward};

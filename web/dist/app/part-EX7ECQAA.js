@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-HUP52T2L.js";import"./part-ZARRWOG2.js";import"./part-3MSYEVN2.js";import"./part-IHHYLGPV.js";import"./part-REWEGHCR.js";import"./part-NE4FCR2K.js";export{r as ApproveLink,o as PasteLink};

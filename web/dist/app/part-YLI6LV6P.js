@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LJMPEIMR.js";import"./part-JQDFWZWU.js";import"./part-EGKRFP2K.js";import"./part-UYP4FPFC.js";import"./part-7UU4AGO2.js";import"./part-ZREWDLFN.js";import"./part-JVYCXKJR.js";import"./part-ZRLQG7HW.js";import"./part-IUGFYTOD.js";import"./part-NE4FCR2K.js";export{r as NamedEmoji,o as StickerPicture};
