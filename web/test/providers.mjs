@@ -358,4 +358,34 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     await setProvider(["--realm", provider.issuer]);
     assert.equal((await signIn(alan)).user, user);
   });
+
+  await t.test("a link for guests makes a guest, who does not become a colleague by deleting the account", async () => {
+    await command(eu, ["team", "set", "--name", "Acme", "--yes"]);
+    const owner = (await command(eu, ["owner"])).link.split("#owner=")[1];
+    const account = { link: owner, name: "Barbara", password: "a long password" };
+    const app = us.client({ token: (await call(new Visitor(), us, "/v1/sign-in/owner", account)).token });
+    await app.ready;
+    const project = await app.createGroup({ name: "Project", nick: "Barbara" });
+    const terms = { accounts: true, accountKind: "guest", accountUntil: Date.now() + 86_400_000, uses: 1 };
+    const link = await until("the link", () => project.invites.link(terms).catch(() => undefined));
+    const byLink = async (visitor) => finish(visitor, { ...(await goToProvider(visitor, "app")), link });
+
+    const [known, connie] = [person("known"), person("connie")];
+    await signIn(known);
+    assert.equal((await byLink(known)).group, undefined, "an account that exists stays as it is");
+    const guest = await byLink(connie);
+    assert.equal(guest.group, project.id, guest.error?.message);
+    const { kind, until: end } = (await app.people.details([guest.user])).get(guest.user);
+    assert.deepEqual([kind, Number(end)], ["guest", terms.accountUntil]);
+    assert.equal((await byLink(person("late"))).error.name, "link_ended");
+
+    assert.equal((await call(connie, us, "/v1/sign-in/delete-account", {})).status, 200);
+    await until("the erasure", async () => (await command(eu, ["user", "sweep", guest.user, "--status"])).sweep.state === "done");
+    const { message } = (await signIn(connie)).error;
+    const waiting = /the kind of (\w+)/.exec(message)?.[1];
+    assert.ok(waiting && waiting !== guest.user, message);
+    assert.equal((await signIn(connie)).error.message, message);
+    await command(eu, ["user", "kind", waiting, "guest"]);
+    assert.equal((await signIn(connie)).user, waiting);
+  });
 });

@@ -62,7 +62,8 @@ impl SignIn {
         }
     }
 
-    async fn invitation(&self, link: &str) -> Result<Invitation, Refusal> {
+    /// The same, also for a link that is used up.
+    pub(crate) async fn invitation(&self, link: &str) -> Result<Invitation, Refusal> {
         let (group, secret) = parse(link).ok_or(Refusal::LinkEnded)?;
         let read = tokio::try_join!(
             self.cluster_port.row_at_home(group, RowKey::Group),
@@ -153,16 +154,29 @@ impl SignIn {
         }
         let hash = self.hash(&new.password).await?;
         admit(user).await?;
-        self.give_kind(&invitation, user).await?;
-        // The join comes before the account, because it counts the use of the link.
-        let joined = self.join(&invitation, user, &new.nick).await;
-        let asked = joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))?;
+        let asked = self.follow(&invitation, user, &new.nick).await?;
         Ok(Entered {
             user,
             proof: self.create(user, new, hash).await?,
             group: invitation.group,
             asked,
         })
+    }
+
+    /// Uses a link for a future account. The join comes before the account, because it counts the use.
+    /// Returns whether the user has to wait for an admin.
+    pub(crate) async fn follow(
+        &self,
+        invitation: &Invitation,
+        user: UserId,
+        nick: &str,
+    ) -> Result<bool, Refusal> {
+        // Whoever has taken the last use has got the kind before.
+        if !invitation.is_used_up {
+            self.give_kind(invitation, user).await?;
+        }
+        let joined = self.join(invitation, user, nick).await;
+        joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))
     }
 
     /// Gives the future account its kind and its end, so that it never has more rights than these.

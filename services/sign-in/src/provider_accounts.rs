@@ -8,8 +8,9 @@ use folkmoot_wire::proto::{CredentialsValue, DetachIdentity, Provider, ProviderI
 use folkmoot_wire::{Code, Fault, UserId, limits, providers, text, version};
 
 use crate::oidc::{OidcError, Person};
+use crate::provider_newcomers::{Joined, waits_for_owner};
 use crate::refusal::Refusal;
-use crate::state::{Account, SignIn, Source};
+use crate::state::{SignIn, Source};
 
 /// What an account keeps of a person at a provider.
 pub(crate) fn identity_of(provider: &Provider, person: &Person) -> ProviderIdentity {
@@ -92,47 +93,37 @@ impl SignIn {
         nick: &str,
     ) -> Result<UserId, Fault> {
         let realm = self.realm_of_issuer(issuer);
-        let (user, account) = self.find_or_create(&realm, sub).await?;
+        let subject = holder(&*self.cluster_port, &realm, sub).await?.subject;
+        let directory = providers::directory_realm(&realm);
+        let user = self.resolve(&directory, &subject).await?;
+        let account = self.account(user, Source::Home).await?;
+        if !account.exists() {
+            self.create_for_identity(user, &realm, sub).await?;
+        }
         let nick = text::clean_name(nick);
         let nick = text::cut(&nick, limits::NICK_MAX).trim_end();
         self.name_person(user, account.person, nick).await?;
         Ok(user)
     }
 
-    /// Returns the account as it was before.
-    async fn find_or_create(&self, realm: &str, sub: &str) -> Result<(UserId, Account), Fault> {
-        let subject = holder(&*self.cluster_port, realm, sub).await?.subject;
-        let directory = providers::directory_realm(realm);
-        let user = self.resolve(&directory, &subject).await?;
-        let account = self.account(user, Source::Home).await?;
-        if !account.exists() {
-            let create = Change::Create(CredentialsValue {
-                issuer: realm.to_owned(),
-                sub: sub.to_owned(),
-                ..CredentialsValue::default()
-            });
-            self.change(user, create).await?;
-        }
-        Ok((user, account))
-    }
-
     /// The account of a person who signs in, with what the provider says about them now. Also returns
-    /// whether it is new.
+    /// whether it is new, and the group that it has joined with `link`.
     pub(crate) async fn account_for(
         &self,
         provider: &Provider,
         person: &Person,
-    ) -> Result<(UserId, bool), Refusal> {
+        link: Option<&str>,
+    ) -> Result<(UserId, bool, Option<Joined>), Refusal> {
         let identity = identity_of(provider, person);
         self.adopt_by_sub(provider, person).await?;
         self.check_former_accounts(provider, person).await?;
-        let (user, account) = self.find_or_create(&identity.realm, &identity.sub).await?;
-        judge(
-            Credential::Standing,
-            &account.person,
-            self.cluster_port.wall_ms(),
-        )
-        .map_err(Fault::from)?;
+        let (user, account, joined) = self.find_or_admit(&identity, link).await?;
+        let now_ms = self.cluster_port.wall_ms();
+        // That refusal comes last, because the owner must see who waits.
+        let waits = waits_for_owner(&account.person, now_ms);
+        if !waits {
+            judge(Credential::Standing, &account.person, now_ms).map_err(Fault::from)?;
+        }
         let held = providers::identity(&account.credentials, &identity.realm);
         held.as_ref().map(check_not_paused).transpose()?;
         let (is_new, nick) = (!account.exists(), identity.name.clone());
@@ -147,7 +138,14 @@ impl SignIn {
         if account.credentials.name.is_empty() {
             self.name_person(user, account.person, &nick).await?;
         }
-        Ok((user, is_new))
+        if waits {
+            let why = format!(
+                "an owner must admit you, as after the deletion of an account: ask one to choose \
+                 the kind of {user}, with `folkmoot user kind`"
+            );
+            return Err(OidcError::NotAllowed(why).into());
+        }
+        Ok((user, is_new, joined))
     }
 
     /// A person gets no new account while one that they had is disabled.

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::accounts::Proof;
 use crate::oidc::{Addresses, Callback, Finished, Logout, Oidc, OidcError, Pending, Person};
 use crate::provider_accounts::{identity_at, identity_of};
+use crate::provider_newcomers::Joined;
 use crate::refusal::Refusal;
 use crate::sessions::Signed;
 use crate::state::{SignIn, Source};
@@ -39,6 +40,8 @@ pub struct Arrival {
     pending: String,
     /// The result of [`Arrival::answer_of`].
     answer: String,
+    /// The link into a group that the page has in its address.
+    link: Option<String>,
 }
 
 impl Arrival {
@@ -58,6 +61,7 @@ pub struct Vouched {
     pub sign_out_url: Option<String>,
     /// This sign-in has created the account.
     pub is_new: bool,
+    pub joined: Option<Joined>,
     grant: Option<ProviderGrant>,
 }
 
@@ -179,7 +183,8 @@ impl SignIn {
     /// Finishes a sign-in at a provider. The first one creates the account.
     ///
     /// # Errors
-    /// [`Refusal::Provider`], or when the directory or the home of the account is unreachable.
+    /// [`Refusal::Provider`], [`Refusal::LinkEnded`], or when the directory or the home of the account is
+    /// unreachable.
     pub async fn arrive(
         &self,
         oidc: &Oidc,
@@ -188,13 +193,15 @@ impl SignIn {
     ) -> Result<Vouched, Refusal> {
         let received = self.receive(oidc, (PURPOSE, is_for_console), arrival);
         let (provider, finished) = received.await?;
-        let (user, is_new) = self.account_for(&provider, &finished.person).await?;
+        let found = self.account_for(&provider, &finished.person, arrival.link.as_deref());
+        let (user, is_new, joined) = found.await?;
         Ok(Vouched {
             user,
             provider,
             person: finished.person,
             sign_out_url: finished.sign_out_url,
             is_new,
+            joined,
             grant: finished.grant,
         })
     }

@@ -226,6 +226,11 @@ impl SignIn {
     /// When the directory or the home of the user is unreachable.
     pub async fn resolve(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let user = self.cluster_port.resolve_user(realm, subject).await?;
+        self.when_ready(user).await
+    }
+
+    /// Returns the user once they have their self group.
+    pub(crate) async fn when_ready(&self, user: UserId) -> Result<UserId, Fault> {
         for pause_ms in NEW_USER_MS {
             if self.row(user, RowKey::Group, Source::Home).await?.is_some() {
                 return Ok(user);

@@ -194,7 +194,11 @@ async fn finish(
         }
         Ok(()) => {}
     }
-    let extra = json!({ "signOutUrl": vouched.sign_out_url });
+    let mut extra = json!({ "signOutUrl": vouched.sign_out_url });
+    if let Some(joined) = vouched.joined {
+        extra["group"] = joined.group.to_string().into();
+        extra["asked"] = joined.asked.into();
+    }
     let answer = begin(&running, &headers, user, vouched.proof(), extra).await?;
     tokio::spawn(async move {
         if let Groups::Listed(groups) = &vouched.person.groups

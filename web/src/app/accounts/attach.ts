@@ -2,7 +2,7 @@
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { call, type SignedIn } from "./api.ts";
-import { providerProblem } from "./provider_buttons.tsx";
+import { finishAtProvider, providerProblem } from "./provider_buttons.tsx";
 import { words } from "./texts.ts";
 
 export async function finishAttaching(proof: object): Promise<void> {
@@ -14,7 +14,5 @@ export async function finishAttaching(proof: object): Promise<void> {
 }
 
 export async function finishSignIn(proof: object, onSignedIn: (answer: SignedIn) => Promise<void>): Promise<void> {
-  await call<SignedIn>("sign-in/providers/finish", proof).then(onSignedIn, (error: unknown) =>
-    tell(providerProblem(error), undefined, t.close),
-  );
+  await finishAtProvider(proof).then(onSignedIn, (error: unknown) => tell(providerProblem(error), undefined, t.close));
 }

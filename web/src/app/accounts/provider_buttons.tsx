@@ -1,14 +1,20 @@
 /** The buttons that lead to the providers, and what to say when a provider fails. */
-import { type Methods, Refusal } from "./api.ts";
+import { call, type Methods, Refusal, type SignedIn } from "./api.ts";
 import { problemOf, useWork } from "./form.tsx";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
 
 /** Only the node's own words say what went wrong at a provider. */
 export function providerProblem(error: unknown): string {
-  const isKnown =
-    !(error instanceof Refusal) || ["no_answer", "user_disabled", "too_many_requests"].includes(error.name);
+  const known = ["no_answer", "user_disabled", "too_many_requests", "link_ended"];
+  const isKnown = !(error instanceof Refusal) || known.includes(error.name);
   return isKnown ? problemOf(error) : words().providerFailed(error.message);
+}
+
+/** Finishes a sign-in. A new account gets the kind and the end of the link in the address. */
+export function finishAtProvider(proof: object): Promise<SignedIn> {
+  const link = /^#(?:\/|join=)?([^/=]*\.[^/=]*)(?:\/|$)/.exec(location.hash)?.[1];
+  return call("sign-in/providers/finish", { ...proof, link });
 }
 
 export function ProviderButtons({ providers }: Pick<Methods, "providers">) {

@@ -8,7 +8,7 @@ import { call, isRefusal, readMethods, type SignedIn } from "./api.ts";
 import { Form, NameField, PasswordField, useWork } from "./form.tsx";
 import { Page } from "./page.tsx";
 import { askForPasskey, canUsePasskeys } from "./passkeys.ts";
-import { ProviderButtons, providerProblem } from "./provider_buttons.tsx";
+import { finishAtProvider, ProviderButtons, providerProblem } from "./provider_buttons.tsx";
 import { takeProviderAnswer } from "./providers.ts";
 import { words } from "./texts.ts";
 
@@ -28,7 +28,7 @@ export function SignInPage({ config, notice, onSignedIn }: { config: Config; not
   useEffect(() => {
     const proof = takeProviderAnswer();
     const refused = (error: unknown) => Promise.reject(new Error(providerProblem(error)));
-    if (proof !== undefined) run(async () => onSignedIn(await call<SignedIn>("sign-in/providers/finish", proof).catch(refused)));
+    if (proof !== undefined) run(async () => onSignedIn(await finishAtProvider(proof).catch(refused)));
   }, []);
   // The form must not move while somebody types.
   if (methods === undefined && unread === undefined) return null;

@@ -1,0 +1,125 @@
+//! The first sign-in of a person at a provider. Their account has no more rights than the link that
+//! has led them here, and deleting an account is no way out of its kind, its end or its bans.
+
+use folkmoot_ports::kinds;
+use folkmoot_ports::provider_people::holder;
+use folkmoot_wire::proto::change_sign_in::Change;
+use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, providers};
+
+use crate::invitations::Invitation;
+use crate::refusal::Refusal;
+use crate::state::{Account, SignIn, Source};
+
+/// The group of the link with which a sign-in has created an account.
+#[derive(Debug, Clone, Copy)]
+pub struct Joined {
+    pub group: GroupId,
+    /// The person waits for an admin of the group.
+    pub asked: bool,
+}
+
+/// Whether only an owner's choice of a kind lets this person in.
+pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
+    !person.disabled && person.kind == kinds::APPLICANT && (1..=now_ms).contains(&person.until_ms)
+}
+
+impl SignIn {
+    /// Finds or creates the account of an identity. Returns it without the credentials that it has
+    /// just got. `link` counts only for a new account.
+    pub(crate) async fn find_or_admit(
+        &self,
+        identity: &ProviderIdentity,
+        link: Option<&str>,
+    ) -> Result<(UserId, Account, Option<Joined>), Refusal> {
+        let (realm, sub) = (identity.realm.as_str(), identity.sub.as_str());
+        let entry = holder(&*self.cluster_port, realm, sub).await?;
+        if let Some(user) = entry.user {
+            let account = self.account(user, Source::Home).await?;
+            if account.exists() {
+                return Ok((user, account, None));
+            }
+        }
+        let invitation = match link {
+            Some(link) => self.restricting_link(link, entry.user.is_some()).await?,
+            None => None,
+        };
+        let user = self.new_user(realm, &entry.subject).await?;
+        let mut account = self.account(user, Source::Home).await?;
+        if account.exists() {
+            return Ok((user, account, None));
+        }
+        // The erasure has deleted the credentials, and not yet the entry in the directory.
+        if account.person.erased_ms > 0 {
+            return Err(Code::UserDisabled.into());
+        }
+        let waits = waits_for_owner(&account.person, u64::MAX);
+        let mut joined = None;
+        // Anybody who has a link for guests can also use it with a password.
+        if let Some(invitation) = invitation.filter(|link| !waits || link.kind == kinds::GUEST) {
+            let asked = self.follow(&invitation, user, &identity.name).await?;
+            let group = invitation.group;
+            joined = Some(Joined { group, asked });
+            account.person = self.account(user, Source::Home).await?.person;
+        }
+        self.create_for_identity(user, realm, sub).await?;
+        Ok((user, account, joined))
+    }
+
+    /// Gives a user the account of the person whom a provider calls `sub`.
+    pub(crate) async fn create_for_identity(
+        &self,
+        user: UserId,
+        realm: &str,
+        sub: &str,
+    ) -> Result<(), Fault> {
+        let create = Change::Create(CredentialsValue {
+            issuer: realm.to_owned(),
+            sub: sub.to_owned(),
+            ..CredentialsValue::default()
+        });
+        self.change(user, create).await
+    }
+
+    /// The link, if it gives less than the provider does. One that has ended is refused, because it
+    /// may have been for guests. `has_tried`: an earlier attempt may have taken its last use.
+    async fn restricting_link(
+        &self,
+        link: &str,
+        has_tried: bool,
+    ) -> Result<Option<Invitation>, Refusal> {
+        let read = match has_tried {
+            true => self.invitation(link).await,
+            false => self.check_invitation(link).await,
+        };
+        let link = match read {
+            Err(Refusal::LinkForAccounts) => return Ok(None),
+            read => read?,
+        };
+        let restricts = !link.kind.is_empty() || link.until_ms > 0 || link.approval;
+        Ok(restricts.then_some(link))
+    }
+
+    /// Finds or creates the user of an entry in the directory. An erasure keeps too little to tell who
+    /// its person was, so whoever may be that person waits for an owner.
+    async fn new_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
+        let (port, directory) = (&*self.cluster_port, providers::directory_realm(realm));
+        if !kinds::are_in_use(port.placement().state()) {
+            return self.resolve(&directory, subject).await;
+        }
+        // A token from the time 0 is older than any erasure.
+        match port.resolve_token(&directory, subject, 0).await {
+            Err(fault) if fault.code == Code::TokenExpired => {}
+            resolved => return self.when_ready(resolved?).await,
+        }
+        // The entry comes last: after an interruption, it must not lead to a user without a kind.
+        // No other realm begins like this one.
+        let returning = format!("\0returning {realm}");
+        let user = self.resolve(&returning, subject).await?;
+        let (kind, now_ms) = (kinds::APPLICANT.to_owned(), port.wall_ms());
+        let op = kinds::change(port, user, Some(kind), Some(now_ms))?;
+        port.propose(user.self_group(), op).await?;
+        tracing::info!(%user, "a person returns after an erasure, and waits for `folkmoot user kind`");
+        port.link_user(&directory, subject, user).await
+    }
+}
