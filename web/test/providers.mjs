@@ -363,7 +363,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     await command(eu, ["team", "set", "--name", "Acme", "--yes"]);
     const owner = (await command(eu, ["owner"])).link.split("#owner=")[1];
     const account = { link: owner, name: "Barbara", password: "a long password" };
-    const app = us.client({ token: (await call(new Visitor(), us, "/v1/sign-in/owner", account)).token });
+    const app = eu.client({ token: (await call(new Visitor(), eu, "/v1/sign-in/owner", account)).token });
     await app.ready;
     const project = await app.createGroup({ name: "Project", nick: "Barbara" });
     const terms = { accounts: true, accountKind: "guest", accountUntil: Date.now() + 86_400_000, uses: 1 };

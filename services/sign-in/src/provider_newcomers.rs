@@ -1,6 +1,7 @@
 //! The first sign-in of a person at a provider. Their account has no more rights than the link that
 //! has led them here, and deleting an account is no way out of its kind, its end or its bans.
 
+use folkmoot_ports::access::{Credential, judge};
 use folkmoot_ports::kinds;
 use folkmoot_ports::provider_people::holder;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -21,7 +22,9 @@ pub struct Joined {
 
 /// Whether only an owner's choice of a kind lets this person in.
 pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
-    !person.disabled && person.kind == kinds::APPLICANT && (1..=now_ms).contains(&person.until_ms)
+    let has_access = |at_ms| judge(Credential::Standing, person, at_ms).is_ok();
+    // Nobody's time has ended at 0, so only a disabled person lacks access then.
+    person.kind == kinds::APPLICANT && has_access(0) && !has_access(now_ms)
 }
 
 impl SignIn {
@@ -116,10 +119,38 @@ impl SignIn {
         // No other realm begins like this one.
         let returning = format!("\0returning {realm}");
         let user = self.resolve(&returning, subject).await?;
+        // A second erasure may not have deleted this entry yet. The link would outlast it.
+        if self.account(user, Source::Home).await?.person.erased_ms > 0 {
+            return Err(Code::UserDisabled.into());
+        }
         let (kind, now_ms) = (kinds::APPLICANT.to_owned(), port.wall_ms());
         let op = kinds::change(port, user, Some(kind), Some(now_ms))?;
         port.propose(user.self_group(), op).await?;
         tracing::info!(%user, "a person returns after an erasure, and waits for `folkmoot user kind`");
         port.link_user(&directory, subject, user).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{PersonValue, kinds, waits_for_owner};
+
+    #[test]
+    fn only_an_enabled_applicant_whose_time_has_ended_waits_for_an_owner() {
+        for (kind, until_ms, disabled, waits) in [
+            (kinds::APPLICANT, 5, false, true),
+            (kinds::APPLICANT, 5, true, false),
+            (kinds::APPLICANT, 0, false, false),
+            (kinds::APPLICANT, 11, false, false),
+            (kinds::GUEST, 5, false, false),
+        ] {
+            let person = PersonValue {
+                kind: kind.to_owned(),
+                until_ms,
+                disabled,
+                ..PersonValue::default()
+            };
+            assert_eq!(waits_for_owner(&person, 10), waits, "{person:?}");
+        }
     }
 }
