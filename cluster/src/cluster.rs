@@ -2,7 +2,6 @@
 //! Production and the simulator run the same code.
 
 mod health;
-mod left_groups;
 mod local;
 mod open;
 mod outside_ledger;
@@ -119,7 +118,8 @@ impl Cluster {
         let sweeper = &self.reconciler.sweeper;
         let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
         let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
-        self.serve_left_groups();
+        self.cluster_port
+            .serve(&self.questions, &self.store, &edge_port);
         face_changes::serve(&self.questions, Weak::clone(&edge_port));
         let publish = self
             .reconciler

@@ -131,7 +131,7 @@ pub const PEOPLE: usize = 100;
 /// Number of users that one user can look up by their ids in the application, per minute.
 /// Beyond it: `too_many_requests`.
 pub const LOOKUPS_PER_MINUTE: u32 = 30;
-/// The same per day, on all nodes together: each node allows an equal share.
+/// The same per day, on all nodes together. Without the user's home, each allows an equal share.
 pub const LOOKUPS_DAILY: u32 = 500;
 /// Number of digits, and of places for the same digits, that one user can try per minute to meet
 /// people. Beyond it: `too_many_requests`.

@@ -1,10 +1,11 @@
 //! What the cluster calls to reach the clients that are connected to this node.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::presence::States;
-use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
+use folkmoot_wire::{GroupId, UserId};
 
 use crate::MediaService;
 use crate::calls::CallService;
@@ -50,6 +51,12 @@ pub trait EdgePort: Send + Sync + 'static {
 
     /// While `away` is true: sends clients to other nodes, and admits none.
     fn send_away(&self, away: bool);
+
+    /// Charges one of the daily look-ups of a user, who needs no session here.
+    ///
+    /// # Errors
+    /// How long the user has to wait.
+    fn may_find(&self, user: UserId) -> Result<(), Duration>;
 
     /// Counts the open sessions.
     fn sessions(&self) -> Sessions;

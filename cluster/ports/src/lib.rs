@@ -39,6 +39,7 @@ pub mod search;
 pub mod spans;
 pub mod team;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -553,6 +554,22 @@ pub trait ClusterPort: Send + Sync + 'static {
         shard: ShardId,
         news: &PresenceUpdate,
     ) -> Result<(NodeId, Answer), Fault>;
+
+    /// The groups in which these people are or have been, also those of which their lists have not
+    /// heard yet. Without people: the groups of which anybody's list has not. Without a cluster, this
+    /// always fails.
+    ///
+    /// # Errors
+    /// While any shard does not answer.
+    async fn confirmed_groups(&self, _people: &[UserId]) -> Result<BTreeSet<GroupId>, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Charges a user's look-up of another one with [`EdgePort::may_find`] at the user's home. `None`:
+    /// no node there has answered.
+    async fn count_look_up(&self, _: UserId) -> Option<Result<(), Duration>> {
+        None
+    }
 
     /// Asks who is at the same place and typed the same digits. Without a cluster, this always
     /// fails.

@@ -4,11 +4,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::{
-    Command, Maker, MetaOutcome, NodeStatus, Outcome, Question, meta_command, node_reply,
-    node_request,
-};
-use folkmoot_wire::{Code, Fault, NodeId};
+use folkmoot_wire::proto::{Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command};
+use folkmoot_wire::{Fault, NodeId};
 
 use super::Cluster;
 use crate::join::JoinToken;
@@ -37,23 +34,8 @@ impl Cluster {
         question: Bytes,
         wait: Duration,
     ) -> Result<Bytes, Fault> {
-        let question = Question {
-            topic: topic.to_owned(),
-            json: question,
-        };
-        if node == self.me() {
-            return self.questions.answer(question).await;
-        }
-        if !self.view.alive(node) {
-            let detail = format!("node {node} is unreachable");
-            return Err(Fault::new(Code::Unavailable, detail));
-        }
-        let request = node_request::Request::Question(question);
-        let call = self.peers.call_living(node, Class::Bulk, request, wait);
-        match call.await? {
-            node_reply::Reply::Answer(answer) => Ok(answer),
-            _ => Err(Code::Internal.into()),
-        }
+        let way = (&*self.peers, &*self.view);
+        self.questions.ask(way, node, topic, question, wait).await
     }
 
     /// Proposes commands to a shard as a whole. Returns their outcomes, in order.

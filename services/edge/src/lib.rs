@@ -353,6 +353,10 @@ impl EdgePort for Edge {
             .send_if_modified(|now| std::mem::replace(now, away) != away);
     }
 
+    fn may_find(&self, user: UserId) -> Result<(), Duration> {
+        self.core.quotas.may_find(user, Instant::now())
+    }
+
     fn media(&self) -> Option<Arc<dyn MediaService>> {
         self.core.options.media.clone()
     }

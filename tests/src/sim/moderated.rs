@@ -324,7 +324,7 @@ impl Cast {
             Order::HoldPeople => {
                 let mut hold = self.long_hold.clone();
                 add_hold(cluster, &hold).await?;
-                cluster.add_left_groups(&mut hold).await?;
+                port.add_left_groups(&mut hold).await?;
                 add_hold(cluster, &hold).await?;
                 self.check.cover(&self.covered);
                 Ok(())

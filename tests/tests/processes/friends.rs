@@ -54,6 +54,20 @@ async fn sees_online(client: &Client, friend: UserId) {
 }
 
 #[test]
+fn all_nodes_share_the_daily_look_ups_of_a_user() {
+    let cluster = Cluster::start(&["eu", "us"], &["--lookups-daily=4"]);
+    runtime().block_on(async {
+        let near = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        for _ in 0..4 {
+            near.people().find("bob").await.expect("an answer");
+        }
+        let far = connect(&cluster.nodes[1], "ann", Carrier::Quic).await;
+        let refusal = far.people().find("bob").await.expect_err("a fifth one");
+        assert!(format!("{refusal:?}").contains("daily number"), "{refusal}");
+    });
+}
+
+#[test]
 fn two_regions_agree_about_friends_and_blocked_users() {
     let cluster = Cluster::start(&["eu", "us"], &[]);
     let [eu, us] = &cluster.nodes[..] else {

@@ -223,6 +223,42 @@ fn an_erasure_waits_for_a_region_and_refuses_what_it_has_accepted() {
     );
 }
 
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn a_sweep_waits_for_a_join_of_which_the_home_of_its_person_has_not_heard() {
+        let mut cluster = Cluster::start(&["eu", "us", "ap"], &FLAGS);
+        let runtime = runtime();
+        let (far, zoe) = runtime.block_on(async {
+            let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
+            // The first connection chooses the home.
+            connect(eu, "zoe", Carrier::Quic).await.close().await;
+            let far = open_group(&connect(us, "dan", Carrier::Quic).await).await;
+            let zoe = connect(us, "zoe", Carrier::Quic).await;
+            (far.id(), zoe)
+        });
+        let user = zoe.user().to_string();
+        cluster.nodes[0].kill();
+        runtime.block_on(async {
+            let visited = zoe.group(far);
+            visited.join("Zoe").await.expect("joined");
+            visited.send("buy gold").await.expect("sent");
+            zoe.close().await;
+        });
+        cluster.nodes[1].kill();
+        cluster.nodes[0].again();
+        until("the start of the sweep", || {
+            let begun = cluster.nodes[0].ask(&["user", "sweep", &user, "--all"]);
+            begun.status.success().then_some(())
+        });
+        sweep_with(&cluster.nodes[0], &user, "waits_for", "region");
+        cluster.nodes[1].again();
+        let sweep = sweep_with(&cluster.nodes[0], &user, "state", "done");
+        assert_eq!(sweep["recalled"], 1, "{sweep}");
+    }
+}
+
 #[test]
 fn people_delete_their_accounts_except_the_last_owner() {
     const DELETE: &str = "/v1/sign-in/delete-account";

@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
     Swept, meta_command,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry, safeguard};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tokio::time::sleep;
@@ -83,6 +83,9 @@ struct Left {
     has_subjects: bool,
     has_role: bool,
     has_requests: bool,
+    /// The shards have yet to name the joins of which the self group has not heard. An erasure needs
+    /// none of this: such news makes it run again.
+    has_late_joins: bool,
 }
 
 impl<'a> Run<'a> {
@@ -208,6 +211,7 @@ impl<'a> Run<'a> {
             has_subjects: erases,
             has_role: sweep.erases,
             has_requests: !sweep.erases,
+            has_late_joins: safeguard!(SweepsDeparted, !erases && since_ms != u64::MAX),
         };
         let times = since_ms..=until_ms;
         Ok((
@@ -267,6 +271,7 @@ impl<'a> Run<'a> {
             .and(role)
             .and(subjects)
             .and(asked)
+            .and(sweep_late_joins(scope, left).await)
             .and(search(scope, left).await)?;
         check_archives(&left.places)
     }
@@ -398,6 +403,25 @@ async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> 
     }
     drop(running);
     places.retain(|_, place| !place.is_done());
+    result
+}
+
+/// Sweeps the groups of the person that the self group did not name when the run began.
+async fn sweep_late_joins(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+    if !left.has_late_joins {
+        return Ok(());
+    }
+    let all = scope.node.port.confirmed_groups(&[scope.user]).await?;
+    let mut found = BTreeMap::new();
+    for group in all {
+        if group.self_user().is_none() && left.known.insert(group) {
+            found.insert(group, Place::default());
+        }
+    }
+    left.has_late_joins = false;
+    scope.progress.lock().groups += found.len() as u64;
+    let result = sweep_all(scope, &mut found).await;
+    left.places.append(&mut found);
     result
 }
 

@@ -85,7 +85,7 @@ pub(super) async fn add(
         );
         Fault::new(fault.code, detail)
     };
-    let searched = cluster.add_left_groups(&mut hold).await;
+    let searched = cluster.cluster_port.add_left_groups(&mut hold).await;
     if !hold.left_groups.is_empty() {
         let version = commit(cluster, Change::AddHold(hold))
             .await

@@ -54,7 +54,12 @@ pub(crate) fn write(
 
 fn groups(services: &Services, hold: &RetentionHold) -> anyhow::Result<BTreeSet<GroupId>> {
     let port = &*services.cluster_port;
-    let mut groups = wait(patiently(|| holds::groups_of_hold(port, hold)))?;
+    let (people, mut groups) = (Vec::from_iter(hold.people()), BTreeSet::new());
+    // Before any list is read: a join leaves its outbox when the list has it.
+    if hold.is_for_all() || !people.is_empty() {
+        groups = wait(patiently(|| port.confirmed_groups(&people)))?;
+    }
+    groups.extend(wait(patiently(|| holds::groups_of_hold(port, hold)))?);
     if hold.is_for_all() {
         services.each_group(false, |group| {
             groups.insert(group);

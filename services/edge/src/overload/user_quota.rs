@@ -165,7 +165,7 @@ impl UserQuota {
     }
 
     /// Charges a search for an id of the application, or returns how long to wait. It counts once
-    /// for each of the `nodes` of the cluster, so that all of them together allow the daily amount.
+    /// for each of the `nodes` that count such searches, so that together they allow the daily amount.
     pub(crate) fn may_find(&self, nodes: u32, now: Instant) -> Result<(), Duration> {
         self.daily_lookups.lock().take(nodes.max(1), now)
     }
@@ -302,7 +302,8 @@ impl Drop for SessionQuota {
     }
 }
 
-/// The quotas of all users with a session here, and of users who left a short time ago.
+/// The quotas of all users with a session here, and of users who left or looked somebody up a short
+/// time ago.
 pub(crate) struct UserQuotas {
     limits: Mutex<UserLimits>,
     users: Mutex<HashMap<UserId, Arc<UserQuota>>>,
@@ -366,10 +367,27 @@ impl UserQuotas {
     /// who reconnects continues with the old quota.
     pub(crate) fn open_session(&self, user: UserId, now: Instant) -> Option<SessionQuota> {
         let mut users = self.users.lock();
+        let quota = self.quota_in(&mut users, user, now);
+        // The lock on the map keeps other tasks from adding sessions.
+        let sessions = quota.sessions.load(Ordering::Acquire);
+        (sessions < self.limits().sessions.max(1)).then(|| SessionQuota::new(&quota))
+    }
+
+    /// Charges a search for an id of the application by a user who is at home here, or returns how long
+    /// to wait.
+    pub(crate) fn may_find(&self, user: UserId, now: Instant) -> Result<(), Duration> {
+        let quota = self.quota_in(&mut self.users.lock(), user, now);
+        quota.may_find(1, now)
+    }
+
+    fn quota_in(
+        &self,
+        users: &mut HashMap<UserId, Arc<UserQuota>>,
+        user: UserId,
+        now: Instant,
+    ) -> Arc<UserQuota> {
         if let Some(quota) = users.get(&user) {
-            // The lock on the map keeps other tasks from adding sessions.
-            let sessions = quota.sessions.load(Ordering::Acquire);
-            return (sessions < self.limits().sessions).then(|| SessionQuota::new(quota));
+            return Arc::clone(quota);
         }
         if users.len() == users.capacity() {
             users.retain(|_, quota| Arc::strong_count(quota) > 1 || !quota.is_full(now));
@@ -378,8 +396,7 @@ impl UserQuotas {
             users.reserve(more);
         }
         let quota = Arc::new(UserQuota::new(&self.limits(), now));
-        let session = SessionQuota::new(&quota);
-        users.insert(user, quota);
-        Some(session)
+        users.insert(user, Arc::clone(&quota));
+        quota
     }
 }

@@ -161,8 +161,12 @@ pub(super) async fn find_user(
     if !core.finds_users() {
         return nobody();
     }
-    let nodes = core.cluster_port.placement().nodes().count() as u32;
-    if let Err(wait) = session.quota.may_find(nodes, Instant::now()) {
+    let counted = core.cluster_port.count_look_up(session.user).await;
+    let counted = counted.unwrap_or_else(|| {
+        let nodes = core.cluster_port.placement().nodes().count() as u32;
+        session.quota.may_find(nodes, Instant::now())
+    });
+    if let Err(wait) = counted {
         return Err(too_many("the daily number of look-ups", wait));
     }
     let subject = match session.recipient.account_session {

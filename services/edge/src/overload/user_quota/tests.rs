@@ -107,7 +107,16 @@ async fn cpu_time_of_a_request_becomes_a_debt() {
 }
 
 #[test]
-fn each_node_allows_its_share_of_the_daily_look_ups() {
+fn the_home_allows_all_daily_look_ups_of_a_user_without_a_session() {
+    let (now, quotas) = (Instant::now(), quotas());
+    let found = (0..1_000).filter(|_| quotas.may_find(user(1), now).is_ok());
+    assert_eq!(found.count(), limits::LOOKUPS_DAILY as usize);
+    assert!((2..100).all(|other| quotas.may_find(user(other), now).is_ok()));
+    assert!(quotas.may_find(user(1), now).is_err());
+}
+
+#[test]
+fn without_the_home_each_node_allows_its_share_of_the_daily_look_ups() {
     let (now, quotas) = (Instant::now(), quotas());
     let quota = quotas.open_session(user(1), now).unwrap();
     let found = (0..1_000).filter(|_| quota.may_find(5, now).is_ok());
