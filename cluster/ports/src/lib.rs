@@ -556,8 +556,8 @@ pub trait ClusterPort: Send + Sync + 'static {
     ) -> Result<(NodeId, Answer), Fault>;
 
     /// The groups in which these people are or have been, also those of which their lists have not
-    /// heard yet. Without people: the groups of which anybody's list has not. Without a cluster, this
-    /// always fails.
+    /// heard yet. Without people: the groups of which anybody's list has not. A shard whose leader has
+    /// an older release adds nothing to the lists. Without a cluster, this always fails.
     ///
     /// # Errors
     /// While any shard does not answer.
