@@ -2,7 +2,8 @@
 //! [`judge`] at each use, and nothing else decides by the marks of a person.
 //!
 //! The rule needs the rows of the person. Where nobody answers for them, links, notifications and
-//! scheduled messages wait. Only chat connections, webhooks and operating the cluster continue.
+//! scheduled messages wait. Only webhooks and operating the cluster continue, and chat connections
+//! until `authority_lease` ends.
 
 mod changes;
 mod makers;

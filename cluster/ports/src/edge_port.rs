@@ -33,6 +33,7 @@ pub trait EdgePort: Send + Sync + 'static {
     fn replaced(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
     /// Stops the deliveries of these groups to each session until its access was checked again.
+    /// Ends the sessions of users with such a self group, if nobody answers for them any longer.
     fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
     /// Shows messages of a group whose home is unreachable, and the outcome of

@@ -261,6 +261,12 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// The home of the group, as far as this node knows.
     fn home_of(&self, group: &GroupId) -> Option<Shard>;
 
+    /// Whether the home of the group has answered this node within `authority_lease`. The default
+    /// suits a cluster with a single copy.
+    fn has_lease(&self, _: &GroupId) -> bool {
+        true
+    }
+
     /// An apply version that the home of the group has reached; 0 if it does not tell one.
     async fn apply_version_of(&self, _: GroupId) -> u32 {
         0

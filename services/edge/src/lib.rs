@@ -222,7 +222,7 @@ impl Edge {
     /// Checks the address of a file, which a user got at `made_ms`, in milliseconds since 1970.
     ///
     /// # Errors
-    /// `user_disabled` or `token_expired`.
+    /// `user_disabled` or `token_expired`; `unavailable` when the lease of the user's home has expired.
     pub async fn check_address(
         &self,
         user: UserId,
@@ -236,7 +236,7 @@ impl Edge {
             made_ms,
             password_ms: 0,
         };
-        let known = self.core.known_person(user).await;
+        let known = self.core.known_person(user).await?;
         judge(address, &known.person, self.core.cluster_port.wall_ms())?;
         Ok(())
     }
@@ -323,6 +323,10 @@ impl EdgePort for Edge {
 
     fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool) {
         self.core.fanout.suspend_live(is_of);
+        let (core, users) = (Arc::clone(&self.core), self.core.fanout.users_of(is_of));
+        if !users.is_empty() {
+            self.run(async move { core.end_unconfirmed(users).await });
+        }
     }
 
     fn tentative(&self, group: GroupId, entries: Vec<SealedEntry>, settled: Vec<Settled>) {

@@ -23,6 +23,8 @@ use crate::state::Core;
 
 /// Number of groups, and of members of each, that are checked at the same time.
 const AT_ONCE: usize = 16;
+/// Number of users without a lease who are checked at the same time. Each can take [`ACCESS_WAIT`].
+const USERS_AT_ONCE: usize = 256;
 /// Longest time that a client waits because the home of its user does not answer.
 const ACCESS_WAIT: Duration = Duration::from_secs(1);
 /// Pause before the sessions of an account are read again after a failure.
@@ -51,7 +53,7 @@ impl Core {
     /// Checks that the token of this identity is still valid.
     ///
     /// # Errors
-    /// `user_disabled` or `token_expired`.
+    /// `user_disabled` or `token_expired`, or as [`Core::known_person`].
     pub(crate) async fn check_identity(
         &self,
         user: UserId,
@@ -60,7 +62,7 @@ impl Core {
         if let Some(claim) = identity.session {
             return self.check_session(user, claim).await;
         }
-        let known = self.known_person(user).await;
+        let known = self.known_person(user).await?;
         // A token that does not say when it was issued may be as old as any.
         let issued_ms = identity.issued_ms.unwrap_or(0);
         let now_ms = self.cluster_port.wall_ms();
@@ -87,6 +89,7 @@ impl Core {
     ) -> Result<Access, Fault> {
         let sessions = timeout(ACCESS_WAIT, self.account_sessions(user));
         let (known, sessions) = tokio::join!(biased; self.known_person(user), sessions);
+        let known = known?;
         let placement = self.cluster_port.placement();
         let credential = match &sessions {
             Ok(Ok(sessions)) => Credential::Session {
@@ -130,14 +133,37 @@ impl Core {
 
     /// While the home of a user is unreachable, the user can connect: the session ends when this
     /// node learns more.
-    pub(crate) async fn known_person(&self, user: UserId) -> KnownPerson {
+    ///
+    /// # Errors
+    /// `unavailable` once the lease of that home has expired too. The user may have been disabled
+    /// long ago.
+    pub(crate) async fn known_person(&self, user: UserId) -> Result<KnownPerson, Fault> {
         let read = timeout(ACCESS_WAIT, kinds::person(&*self.cluster_port, user)).await;
         let read = read.ok().and_then(Result::ok);
+        if read.is_none() && !self.cluster_port.has_lease(&user.self_group()) {
+            let detail = "the home region of this user has not answered for too long: \
+                          this node no longer knows whether the user has access";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
         let placement = self.cluster_port.placement();
-        KnownPerson {
+        Ok(KnownPerson {
             has_answer: read.is_some(),
             person: with_mark(placement.state(), user, read.unwrap_or_default()),
-        }
+        })
+    }
+
+    /// Ends the sessions of those of these users who could not connect now, because nobody answers
+    /// for them.
+    pub(crate) async fn end_unconfirmed(&self, users: Vec<UserId>) {
+        let check = |user: UserId| async move {
+            if let Err(fault) = self.known_person(user).await {
+                self.fanout.end_sessions(user, fault.code);
+            }
+        };
+        let mut all = stream::iter(users)
+            .map(check)
+            .buffer_unordered(USERS_AT_ONCE);
+        while all.next().await.is_some() {}
     }
 
     /// Ends the sessions of people whose disabling waits for their home, which cannot announce it.

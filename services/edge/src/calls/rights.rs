@@ -76,7 +76,7 @@ impl Holder {
         let token = Credential::ApplicationToken {
             issued_ms: self.signed_out_ms,
         };
-        let known = core.known_person(self.user).await;
+        let known = core.known_person(self.user).await?;
         Ok(judge(token, &known.person, now_ms)?)
     }
 

@@ -69,6 +69,12 @@ impl Fanout {
         }
     }
 
+    /// The connected users whose self groups are among these groups.
+    pub(crate) fn users_of(&self, is_of: &dyn Fn(&GroupId) -> bool) -> Vec<UserId> {
+        let users = self.users.lock();
+        sorted(users.keys().filter(|user| is_of(&user.self_group())))
+    }
+
     /// Ends all sessions of a user.
     pub(crate) fn end_sessions(&self, user: UserId, code: Code) {
         let sessions = self.users.lock().get(&user).cloned();

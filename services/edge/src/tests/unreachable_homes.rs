@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::client::{Client, hello, said};
 use super::world::World;
 use crate::EdgeOptions;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, EdgePort};
 
 /// The node has no copy of the group.
 fn whole(group: GroupId) -> Resume {
@@ -91,6 +91,29 @@ async fn a_client_with_newer_entries_has_to_retry_later() {
         assert_eq!(fault.code, Code::NotHere as u32);
         assert!(fault.temporary);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_user_whose_home_is_silent_has_access_only_during_its_lease() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let bob = Client::connect(&world, "bob").await;
+    let bobs = UserId::from_slice(&bob.user()).unwrap();
+    drop(bob);
+    world.silent_groups.lock().insert(bobs.self_group());
+    let mut bob = Client::connect(&world, "bob").await;
+
+    world.refuses_rows.store(true, Ordering::Relaxed);
+    world.edge().reauthorize(&|_| true);
+    assert_eq!(bob.closing().await, Code::Unavailable);
+    let refused = Client::try_hello(&world, hello("bob")).await.err().unwrap();
+    assert_eq!(refused.code, Code::Unavailable as u32);
+    assert!(refused.temporary);
+    // A voter with a later lease still answers for Ann.
+    ann.create("tea", |_| {}).await;
+
+    world.silent_groups.lock().clear();
+    Client::connect(&world, "bob").await;
 }
 
 /// An operator has restored a backup.

@@ -58,6 +58,8 @@ pub(super) struct World {
     pub(super) not_yet_at_home: Mutex<BTreeSet<RowKey>>,
     /// Rows that only the copy answers for.
     pub(super) silent_at_home: Mutex<BTreeSet<RowKey>>,
+    /// Groups for whose single rows no copy answers.
+    pub(super) silent_groups: Mutex<BTreeSet<GroupId>>,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
     /// The same in addition for the rows of people.
@@ -118,6 +120,7 @@ impl World {
             only_at_home: Mutex::default(),
             not_yet_at_home: Mutex::default(),
             silent_at_home: Mutex::default(),
+            silent_groups: Mutex::default(),
             row_latency: Mutex::default(),
             person_latency: Mutex::default(),
             person_reads: Mutex::default(),

@@ -70,6 +70,10 @@ impl ClusterPort for World {
         self.placement.lock().birth_shard(group).cloned()
     }
 
+    fn has_lease(&self, _: &GroupId) -> bool {
+        !self.refuses_rows.load(Ordering::Relaxed)
+    }
+
     fn placement(&self) -> Arc<Placement> {
         Arc::clone(&self.placement.lock())
     }
@@ -201,6 +205,9 @@ impl ClusterPort for World {
     }
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        if self.silent_groups.lock().contains(&group) {
+            return Err(Code::Unavailable.into());
+        }
         let is_not_here = self.only_at_home.lock().contains(&key);
         let row = match is_not_here {
             true => None,
