@@ -192,6 +192,20 @@ async fn blocked_users_and_strangers_are_kept_away() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_block_holds_while_the_home_of_its_user_is_silent() {
+    let (world, mut ann, mut bob) = ann_and_bob().await;
+    let group = bob.create("tea", |_| {}).await;
+    update(&mut ann, blocked(bob.user(), true)).await;
+    let anns = UserId::from_slice(&ann.user()).unwrap();
+    world.silent_groups.lock().insert(anns.self_group());
+    let body = JoinBody::default().encode_to_vec();
+    let mut add = bob.entry(group, Kind::Join, body.into());
+    add.subject = ann.user();
+    assert_eq!(error(bob.call(Request::Send(add)).await).0, Code::Forbidden);
+    assert_eq!(bob.say(group, "alone").await, 2);
+}
+
+#[tokio::test(start_paused = true)]
 async fn wrong_requests_are_refused() {
     let (world, mut ann, bob) = ann_and_bob().await;
     let me = ann.user();
