@@ -109,7 +109,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
   let ada;
 
   await t.test("an owner sets the provider with one command, which checks it and keeps its secret", async () => {
-    const flags = ["--client-id", IdentityProvider.CLIENT.id, "--client-secret-file", "-", "--role", `${groups[299]}=operator`];
+    const flags = ["--client-id", IdentityProvider.CLIENT.id, "--client-secret-file", "-", "--role", `${groups[299]}=operator`, "--recheck", "off"];
     await assert.rejects(setProvider(["--issuer", `${provider.issuer}/`, ...flags], "wrong"), /calls itself/);
     const set = await setProvider(["--issuer", provider.issuer, ...flags], "wrong");
     assert.equal(set.redirect_uri, `${ORIGIN}/v1/sign-in/providers/company/callback`);
@@ -254,7 +254,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
 
   await t.test("a refused sign-in ends the role, and with a list of groups also the sessions", async () => {
     const client = ["--client-id", IdentityProvider.CLIENT.id, "--client-secret-file", "-"];
-    await setProvider(["--issuer", provider.issuer, ...client, "--allow", "staff", "--role", "admins=operator"], IdentityProvider.CLIENT.secret);
+    await setProvider(["--issuer", provider.issuer, ...client, "--allow", "staff", "--role", "admins=operator", "--recheck", "off"], IdentityProvider.CLIENT.secret);
     for (const [name, left, again] of [["rita", [], signIn], ["rosa", ["admins"], openConsole], ["ruth", undefined, signIn]]) {
       const desk = person(name, { groups: ["staff", "admins"] });
       const { user } = await signIn(desk);

@@ -138,7 +138,7 @@ fn further_settings() -> [Arg; 4] {
         choice("same-people").help("With another issuer, client id or subject claim: people have the ids that they had, and keep their accounts, sessions and roles. If an id names somebody else, they get that account"),
         choice("other-people").conflicts_with("same-people").help("Everybody gets a new account, also people who are disabled. The sessions and roles from the provider end"),
         Arg::new("recheck").long("recheck").value_name("TIME").value_parser(seconds_or_off)
-            .help("Sign out within this time, such as 1h, whom the provider no longer knows, or who has left the groups of --allow: 5s to 30d [default: off]"),
+            .help("Sign out within this time, such as 1h, whom the provider no longer knows, or who has left the groups of --allow: 5s to 30d, or `off` [default: 1h]"),
         Arg::new("client_auth").long("client-auth").value_parser(["auto", "post"])
             .help("How the secret travels; `post` is client_secret_post, whatever the provider lists [default: auto]"),
     ]

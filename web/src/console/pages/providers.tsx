@@ -20,7 +20,7 @@ const linesOf = (written: string): string[] => written.split("\n").map((line) =>
 
 /** What the fields show at first, by their names. */
 function shownOf(provider?: Provider): Readonly<Partial<Record<string, string>>> {
-  if (provider === undefined) return { client_auth: "auto", recheck_seconds: "0" };
+  if (provider === undefined) return { client_auth: "auto", recheck_seconds: "3600" };
   const { name, label, issuer, client_id, client_auth, subject_claim, name_claim, roles_claim, sign_out_url } = provider;
   const groupsWith = (role: string): string => Object.keys(provider.roles).filter((group) => provider.roles[group] === role).join("\n");
   return {

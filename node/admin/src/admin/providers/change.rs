@@ -11,6 +11,8 @@ use crate::access::Role;
 
 /// The shortest and the longest time between two checks of a person, in seconds.
 const RECHECK_SECONDS: std::ops::RangeInclusive<u32> = 5..=30 * 24 * 3600;
+/// That time for a new provider. Without checks, a leaver would stay signed in for weeks.
+const RECHECK_DEFAULT_SECONDS: u32 = 3600;
 /// Claims that people can change, or that pass to somebody else.
 const UNSTABLE_CLAIMS: [&str; 8] = [
     "email",
@@ -94,6 +96,7 @@ impl Change {
             name_claim: "name".to_owned(),
             picture_claim: "picture".to_owned(),
             roles_claim: "groups".to_owned(),
+            recheck_seconds: RECHECK_DEFAULT_SECONDS,
             ..Provider::default()
         });
         let is_other_issuer = self.issuer.as_ref().is_some_and(|new| *new != held.issuer);
@@ -293,6 +296,15 @@ mod tests {
             "https://old.test#new "
         );
         assert!(changed(&state, json!({ "subject_claim": "sub" })).is_err());
+    }
+
+    #[test]
+    fn a_new_provider_rechecks_until_an_owner_turns_that_off() {
+        let mut state = state();
+        assert_eq!(state.providers[0].recheck_seconds, 3600);
+        state.providers[0] = changed(&state, json!({ "recheck_seconds": 0 })).unwrap();
+        let renamed = changed(&state, json!({ "label": "New" })).unwrap();
+        assert_eq!(renamed.recheck_seconds, 0);
     }
 
     #[test]
