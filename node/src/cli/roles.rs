@@ -2,7 +2,7 @@
 
 use anyhow::bail;
 use clap::builder::PossibleValuesParser;
-use clap::{Arg, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_admin::access::Role;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
@@ -25,16 +25,20 @@ pub(super) fn commands(listing: Command) -> Command {
         .required(true)
         .value_parser(PossibleValuesParser::new(Role::ALL.map(Role::name)))
         .help("An owner may do everything. An operator runs the nodes, a moderator looks after people and groups, and an auditor reads what they did");
+    let yes = Arg::new("yes")
+        .long("yes")
+        .action(ArgAction::SetTrue)
+        .help("Revoke the keys with a role that the person has made as an owner");
     listing
         .subcommand(
             Command::new("set")
                 .about("Give a person a role, in place of the one that they have")
-                .args([person(), role]),
+                .args([person(), role, yes.clone()]),
         )
         .subcommand(
             Command::new("remove")
                 .about("Take a person's role away: their console and their laptops lose it at once")
-                .arg(person()),
+                .args([person(), yes]),
         )
         .subcommand(
             Command::new("passkey")
@@ -91,7 +95,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         _ => bail!("unknown command"),
     };
     let person = views::text(args, "person");
-    let request = json!({ "user": person, "role": role });
+    let request = json!({ "user": person, "role": role, "revoke_keys": args.get_flag("yes") });
     let answer = api.post("/v1/roles", &request).await?;
     // Older nodes do not say.
     match answer.get("namesakes").map(Value::as_array) {
@@ -119,6 +123,12 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     if api.json {
         return json_lines(&answer);
     }
+    let revoked = answer["revoked_keys"].as_array();
+    if revoked.is_some_and(|keys| !keys.is_empty()) {
+        let keys = table::text(&answer["revoked_keys"]);
+        note!("These keys are revoked: {keys}");
+    }
+    // Only older nodes leave some.
     let keys = table::text(&answer["remaining_keys"]);
     if !keys.is_empty() {
         note!(

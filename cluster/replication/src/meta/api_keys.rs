@@ -1,8 +1,10 @@
 //! The keys with which application servers call the HTTP API, and people and scripts the admin API.
 
 use folkmoot_wire::proto::{ApiKey, MetaState};
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Code, Fault, limits, version};
 
+use super::checks::supports;
+use super::makers::OWNER;
 use super::roles::role_record;
 
 /// Most keys of a cluster. All nodes keep them in memory.
@@ -40,6 +42,16 @@ pub(super) fn add(state: &mut MetaState, key: Option<ApiKey>) -> Result<u32, Fau
     let maker = key.by.as_ref().and_then(|by| role_record(state, &by.user));
     if maker.is_some_and(|maker| maker.disabled) {
         return Err(Code::UserDisabled.into());
+    }
+    // The node that took the request may not have known yet that the maker has lost the role.
+    let is_by_person = key.by.as_ref().is_some_and(|by| !by.user.is_empty());
+    if supports(state, version::APPLY_RECOVERY)
+        && !key.role.is_empty()
+        && is_by_person
+        && maker.is_none_or(|maker| maker.role != OWNER)
+    {
+        let detail = "only an owner, or a key that an owner has made, can make a key with a role";
+        return Err(Fault::new(Code::Forbidden, detail));
     }
     // Entries contain this name like a nick.
     if !(1..=limits::NICK_MAX).contains(&key.name.len()) {

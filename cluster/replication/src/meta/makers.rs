@@ -48,3 +48,15 @@ pub fn role_of_maker<'a>(state: &'a MetaState, maker: &'a Maker, now_ms: u64) ->
 pub(super) fn is_still_owner(state: &MetaState, maker: Option<&Maker>, now_ms: u64) -> bool {
     maker.is_none_or(|maker| role_of_maker(state, maker, now_ms) == OWNER)
 }
+
+/// Ends what a person who is no longer an owner could become one again with.
+pub(super) fn end_owner(state: &mut MetaState, user: &[u8]) {
+    // The person may have made the link, also on the machine of a node.
+    state.owner_link = None;
+    if supports(state, version::APPLY_RECOVERY) {
+        let is_theirs = |key: &ApiKey| key.by.as_ref().is_some_and(|by| by.user[..] == *user);
+        state
+            .api_keys
+            .retain(|key| key.role.is_empty() || !is_theirs(key));
+    }
+}

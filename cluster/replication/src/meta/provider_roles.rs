@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{ClaimRole, ClaimedRole, MetaState, RoleRecord};
 use folkmoot_wire::{Code, Fault, providers, version};
 
 use super::checks::{invalid, supports};
+use super::makers::end_owner;
 
 /// The roles, with the most rights first.
 const RANKS: [&str; 4] = ["owner", "operator", "moderator", "auditor"];
@@ -73,7 +74,7 @@ pub(super) fn settle(state: &mut MetaState, now: u64) {
         if role != record.role {
             // The same follows when an owner changes a role.
             if record.role == RANKS[0] {
-                state.owner_link = None;
+                end_owner(state, &record.user);
             }
             state.api_keys.retain(|key| key.user != record.user);
             (record.role, record.since_ms) = (role.to_owned(), now);

@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{Maker, MarkPerson, MarkSessions, MetaState, RoleRecor
 use folkmoot_wire::{Code, Fault, limits, providers, version};
 
 use super::checks::supports;
-use super::makers::OWNER;
+use super::makers::{OWNER, end_owner};
 
 /// Most people with a role. All nodes keep them in memory.
 const ROLES_MAX: usize = 500;
@@ -33,8 +33,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
         return Err(Fault::new(Code::TooLarge, detail));
     }
     if old == OWNER {
-        // The person may have made the link, and could become an owner again with it.
-        state.owner_link = None;
+        end_owner(state, &set.user);
     }
     let before = role_record(state, &set.user).cloned().unwrap_or_default();
     state.roles.retain(|record| record.user != set.user);

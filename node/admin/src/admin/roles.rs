@@ -19,9 +19,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
+use super::laptops;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
-use crate::findings::keys_of_former_owners;
+use crate::findings::keys_with_role;
 
 /// How long a list waits for the names of people.
 const NAME_WAIT: Duration = Duration::from_secs(1);
@@ -113,10 +114,22 @@ fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<
         .then(|| json!({ "role": role, "provider": provider.name, "group": group }))
 }
 
+/// The names of the person's keys that must not outlast their change to the role `new`.
+fn ending_keys(running: &Running, user: UserId, new: Option<Role>) -> Vec<String> {
+    let cluster = &running.node.cluster;
+    let placement = cluster.view.placement();
+    let keys = keys_with_role(placement.state(), cluster.wall_ms());
+    let keys = keys.filter(|(maker, _)| *maker == user && new != Some(Role::Owner));
+    keys.map(|(_, key)| key.name.clone()).collect()
+}
+
 #[derive(Deserialize)]
 pub(super) struct NewRole {
     user: String,
     role: String,
+    /// Agrees that the keys with a role which the person has made are revoked.
+    #[serde(default)]
+    revoke_keys: bool,
 }
 
 pub(super) async fn set(
@@ -136,16 +149,27 @@ pub(super) async fn set(
     let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
+    let keys = ending_keys(running, user, role);
+    if !keys.is_empty() && !new.revoke_keys {
+        let detail = format!(
+            "this person has made keys with a role, which end with the role owner: {}. Give their scripts new keys, and repeat this with --yes (`revoke_keys`)",
+            keys.join(", ")
+        );
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
     // The meta shard does not know roles from claims.
     let by = caller.user.filter(|_| !caller.has_claimed_role);
     access::set_role(running, user, role, by).await?;
+    // From apply version 17 on, only keys that have outlasted an earlier change are left.
+    for name in ending_keys(running, user, role) {
+        match laptops::revoke(running, &name).await {
+            Err(fault) if fault.code != Code::TargetNotFound => return Err(fault.into()),
+            _ => {}
+        }
+    }
     let namesakes = namesakes(running, &new.user, user).await;
-    let cluster = &running.node.cluster;
-    let placement = cluster.view.placement();
-    let keys = keys_of_former_owners(placement.state(), cluster.wall_ms());
-    let keys = keys.filter(|(maker, _)| *maker == user);
-    let keys: Vec<&str> = keys.map(|(_, key)| key.name.as_str()).collect();
+    // Released scripts read `remaining_keys`.
     Ok(Json(
-        json!({ "user": user.to_string(), "role": role, "old": old, "remaining_keys": keys, "namesakes": namesakes, "returns": returns }),
+        json!({ "user": user.to_string(), "role": role, "old": old, "revoked_keys": keys, "remaining_keys": [], "namesakes": namesakes, "returns": returns }),
     ))
 }

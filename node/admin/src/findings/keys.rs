@@ -1,4 +1,4 @@
-//! Keys belong to the cluster, so they outlast the role of their maker, who may still know them.
+//! Before apply version 17, keys outlasted the role of their maker, who may still know them.
 
 use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_wire::UserId;
@@ -8,7 +8,9 @@ use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
-    let keys = of_former_owners(survey.placement.state(), survey.now_ms);
+    let state = survey.placement.state();
+    let keys = with_role(state, survey.now_ms);
+    let keys = keys.filter(|(maker, _)| role_of(state, *maker) != Some(Role::Owner));
     let names: Vec<&str> = keys.map(|(_, key)| key.name.as_str()).collect();
     let text = "A former owner has made keys with a role that still work";
     let meaning = "That person may know them, and so keep the rights of their role. Give the scripts new keys, and revoke these.";
@@ -16,15 +18,12 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     (!names.is_empty()).then(|| finding.because(&names.join(", ")).next("folkmoot key ls"))
 }
 
-/// The valid keys with a role whose makers could not make them now, each with its maker.
-pub(crate) fn of_former_owners(
-    state: &MetaState,
-    now_ms: u64,
-) -> impl Iterator<Item = (UserId, &ApiKey)> {
+/// The valid keys with a role that people have made, each with its maker.
+pub(crate) fn with_role(state: &MetaState, now_ms: u64) -> impl Iterator<Item = (UserId, &ApiKey)> {
     state.api_keys.iter().filter_map(move |key| {
         let maker = UserId::from_slice(&key.by.as_ref()?.user).ok()?;
         let works = !key.role.is_empty() && (key.expires_ms == 0 || key.expires_ms > now_ms);
-        (works && role_of(state, maker) != Some(Role::Owner)).then_some((maker, key))
+        works.then_some((maker, key))
     })
 }
 

@@ -22,6 +22,7 @@ export const roles = {
   ruleSaved: text("The rule is saved. It applies at once.", "规则已保存，立即生效。"),
   allowPasskey: text("Allow another passkey", "允许另一个通行密钥"),
   passkeyAllowed: text("This passkey opens the console too.", "此通行密钥现在也能打开控制台。"),
+  revokeKeys: text("Revoke the keys with a role that this person has made", "吊销此人创建的带角色密钥"),
   noRole: text("No role", "无角色"),
   saved: text("The role is saved. It applies at once.", "角色已保存，立即生效。"),
   returns: text(

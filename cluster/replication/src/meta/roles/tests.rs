@@ -3,7 +3,7 @@ use folkmoot_wire::proto::{
     AddToken, ApiKey, ClaimedRole, JoinToken, MetaCommand, NodeRecord, OwnerLink, RegisterNode,
 };
 
-use super::super::{apply, role_of_maker};
+use super::super::{api_keys, apply, provider_roles, role_of_maker};
 use super::*;
 
 fn change(
@@ -272,5 +272,41 @@ fn the_role_of_a_group_counts_as_given_when_an_owner_first_sets_it() {
         set(&mut state, now, command).unwrap();
         let record = &state.roles[0];
         assert_eq!((providers::given_role(record), record.since_ms), (OWNER, 7));
+    }
+}
+
+#[test]
+fn keys_with_a_role_end_with_the_role_of_their_maker() {
+    let key = |maker: &'static str, role: &str| ApiKey {
+        hash: vec![1].into(),
+        name: format!("{maker} {role}"),
+        role: role.into(),
+        by: Some(Maker {
+            user: maker.into(),
+            ..Maker::default()
+        }),
+        ..ApiKey::default()
+    };
+    for by_provider in [false, true] {
+        for (apply_version, left) in [
+            (version::APPLY_CREDENTIALS, 3),
+            (version::APPLY_RECOVERY, 2),
+        ] {
+            let mut state = MetaState {
+                apply_version,
+                api_keys: vec![key("ann", OWNER), key("bob", ""), key("bob", "auditor")],
+                ..with_owners(&["ann", "bob"])
+            };
+            let kept = state.api_keys[..left].to_vec();
+            if by_provider {
+                state.roles[1].claimed = Some(ClaimedRole::default());
+                provider_roles::settle(&mut state, 2);
+            } else {
+                change(&mut state, "ann", "bob", "operator").unwrap();
+            }
+            assert_eq!(state.api_keys, kept);
+            let late = api_keys::add_limited(&mut state, 3, key("bob", OWNER));
+            assert_eq!(late.is_ok(), apply_version < version::APPLY_RECOVERY);
+        }
     }
 }
