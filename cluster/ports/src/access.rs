@@ -21,7 +21,7 @@ use crate::ClusterPort;
 
 pub use changes::{
     By, Change, change, complete_disablings, mark_disabled_roles, mark_if_disabled,
-    mark_sessions_ended, mark_signed_out,
+    mark_sessions_ended, mark_signed_out, sign_out_at_home,
 };
 pub use makers::{Deed, maker_may};
 pub use sessions::{SessionClaim, admits_password, is_live};

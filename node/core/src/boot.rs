@@ -69,6 +69,7 @@ use crate::config::Config;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
+use crate::endings::StoredEndings;
 use crate::erasures::Erasures;
 use crate::file_budget::FileBudget;
 use crate::join_secret::JoinSecret;
@@ -453,15 +454,19 @@ async fn open(
     let purges = Arc::clone(&erasures).run();
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node, &erasures).await?;
-    let sign_in = Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts));
+    let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
+    let sign_in = SignIn::new(node.cluster.cluster_port.clone(), endings.clone(), accounts);
+    let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
     let providers = Arc::new(Providers {
         node: Arc::clone(&node),
         sign_in: Arc::clone(&sign_in),
-        searches: folkmoot_sign_in::Retries::default(),
         oidc: Arc::clone(&oidc),
         audit: Arc::clone(&audit),
     });
+    let completer = Arc::clone(&providers);
+    let waiting = endings.run(move |ending| Arc::clone(&completer).complete(ending));
+    finding.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
     let rechecks = Arc::clone(&providers).recheck();
     finding.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
     let changes = shared_config::follow(Arc::clone(&node), own_config.clone(), config.clone());

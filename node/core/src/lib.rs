@@ -13,6 +13,7 @@ pub mod config;
 pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
+mod endings;
 pub mod erasures;
 pub mod file_budget;
 mod join_secret;

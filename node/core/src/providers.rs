@@ -1,22 +1,25 @@
-//! Keeps sessions and roles in step with what OpenID Connect providers say about their people.
+//! Keeps sessions and roles in step with what OpenID Connect providers say about their people, and
+//! completes each end of access that an outage has delayed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_ports::access::{mark_sessions_ended, mark_signed_out, sign_out_at_home};
 use folkmoot_ports::{ClusterPort, provider_people, restored};
 use folkmoot_replication::meta::{role_record, supports};
 use folkmoot_replication::placement::Shard;
-use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError, Outsider};
-use folkmoot_sign_in::{Refusal, Retries, SignIn, round_ms};
+use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError};
+use folkmoot_sign_in::{Ending, Refusal, SignIn, round_ms};
 use folkmoot_storage::keys;
-use folkmoot_wire::proto::{ClaimRole, Provider, ScanGroups, meta_command::Op};
-use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, providers, version};
+use folkmoot_wire::proto::change_sign_in::Change;
+use folkmoot_wire::proto::{ClaimRole, EndSessions, Provider, ScanGroups, meta_command::Op};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, providers, version};
 use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::task::JoinSet;
-use tokio::time::{sleep_until, timeout};
+use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::audit::{AuditLog, Entry, Way};
 use crate::node::Node;
@@ -27,6 +30,8 @@ const LOOK: Duration = Duration::from_secs(1);
 const AT_ONCE: usize = 4;
 /// How long a change of a role waits for this node's own copy of the meta state.
 const COPY_WAIT: Duration = Duration::from_secs(2);
+/// Pause before each attempt at an end of access that waits.
+const ENDING_PAUSE: Duration = Duration::from_secs(5);
 
 /// The work of one node for the people of providers.
 pub struct Providers {
@@ -34,9 +39,6 @@ pub struct Providers {
     pub(crate) sign_in: Arc<SignIn>,
     pub(crate) oidc: Arc<Oidc>,
     pub(crate) audit: Arc<AuditLog>,
-    /// Logouts without a subject. Each waits while any shard is down, so they must not take the room
-    /// of other retries.
-    pub(crate) searches: Retries,
 }
 
 /// The shards in which a logout has ended its sessions. An account never changes its slot.
@@ -59,27 +61,78 @@ impl Searched {
     }
 }
 
+fn id(user: &str) -> Result<UserId, Fault> {
+    user.parse().map_err(|_| Fault::from(Code::Invalid))
+}
+
 impl Providers {
-    /// Repeats `attempt` until an outage is over.
-    fn retry<F>(
-        self: &Arc<Self>,
-        retries: &Retries,
-        what: String,
-        attempt: impl Fn(Arc<Self>) -> F + Send + 'static,
-    ) where
-        F: Future<Output = Result<(), Fault>> + Send + 'static,
-    {
-        // The work belongs to `retries`, and must not keep their owner alive.
-        let this = Arc::downgrade(self);
-        retries.add(what, move || {
-            let next = this.upgrade().map(&attempt);
-            async move {
-                match next {
-                    Some(next) => next.await,
+    /// Repeats an end of access until the outage is over, or it fails for good.
+    pub(crate) async fn complete(self: Arc<Self>, ending: Ending) {
+        let (what, searched) = (ending.what(), Searched::default());
+        loop {
+            sleep(ENDING_PAUSE).await;
+            match self.attempt(&ending, &searched).await {
+                Err(fault) if fault.code.temporary() => continue,
+                Err(fault) => {
+                    tracing::error!(%fault, what, "this access stays: sign the person out everywhere");
+                }
+                Ok(()) => tracing::info!(what, "ended access after an outage"),
+            }
+            return;
+        }
+    }
+
+    async fn attempt(self: &Arc<Self>, ending: &Ending, searched: &Searched) -> Result<(), Fault> {
+        let (port, sign_in) = (&*self.node.cluster.cluster_port, &self.sign_in);
+        match ending {
+            // The mark on a role is an ending of its own.
+            Ending::Sessions { user, ids } => {
+                let (user, ids) = (id(user)?, ids.clone());
+                sign_in
+                    .change(user, Change::EndSessions(EndSessions { ids }))
+                    .await
+            }
+            // Once only at the home: an outage of the meta shard must not end each new session.
+            Ending::Everywhere { user } => {
+                let user = id(user)?;
+                sign_out_at_home(port, user).await?;
+                sign_in.mark_all_ended(user).await;
+                Ok(())
+            }
+            Ending::Cookie {
+                user,
+                hash,
+                with_consoles,
+            } => sign_in.end_by_cookie(id(user)?, hash, *with_consoles).await,
+            Ending::SessionMarks { user, ids } => mark_sessions_ended(port, id(user)?, ids).await,
+            Ending::SignOutMark { user } => mark_signed_out(port, id(user)?).await,
+            Ending::Role {
+                user,
+                provider,
+                groups,
+            } => {
+                let user = id(user)?;
+                // These groups may be outdated by now, so they give no role.
+                match self.has_lost_a_group(user, provider, groups) {
+                    true => self.claim_role(user, provider, Vec::new()).await,
+                    false => Ok(()),
+                }
+            }
+            Ending::Refused {
+                provider,
+                subject,
+                sub,
+                has_left,
+            } => self.keep_out(provider, subject, sub, *has_left).await,
+            Ending::Logout { provider, logout } => {
+                let placement = port.placement();
+                match providers::named(placement.state(), provider) {
+                    Some(provider) => self.end_for_logout(provider, logout, searched).await,
+                    // Its sessions have ended with it.
                     None => Ok(()),
                 }
             }
-        });
+        }
     }
 
     /// Stores those groups of a person that have a role. Before apply version 16, this does nothing.
@@ -97,18 +150,12 @@ impl Providers {
         if stored.as_ref().is_err_and(|fault| fault.code.temporary())
             && self.has_lost_a_group(user, provider, &groups)
         {
-            let provider = provider.to_owned();
-            let what = format!("the role of {user} from {provider}");
-            self.retry(&self.sign_in.retries, what, move |this| {
-                let (provider, groups) = (provider.clone(), groups.clone());
-                async move {
-                    // These groups may be outdated by then, so they give no role.
-                    match this.has_lost_a_group(user, &provider, &groups) {
-                        true => this.claim_role(user, &provider, Vec::new()).await,
-                        false => Ok(()),
-                    }
-                }
-            });
+            let ending = Ending::Role {
+                user: user.to_string(),
+                provider: provider.to_owned(),
+                groups,
+            };
+            self.sign_in.endings.keep(ending).await;
         }
         stored
     }
@@ -169,44 +216,45 @@ impl Providers {
     /// # Errors
     /// That of `result`.
     pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
-        if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result
-            && let Err(fault) = self.keep_out(outsider).await
-        {
-            let outsider = Outsider::clone(outsider);
-            let (provider, subject) = (&outsider.provider, &outsider.person.subject);
-            let lost = if outsider.has_left() {
-                "role and sessions"
-            } else {
-                "role"
+        if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result {
+            let ending = Ending::Refused {
+                provider: outsider.provider.clone(),
+                subject: outsider.person.subject.clone(),
+                sub: outsider.person.sub.clone(),
+                has_left: outsider.has_left(),
             };
-            let what = format!("the {lost} of provider:{provider}:{subject}");
-            tracing::warn!(%fault, what, "a person whose sign-in was refused still has access");
-            self.retry(&self.sign_in.retries, what, move |this| {
-                let outsider = outsider.clone();
-                async move { this.keep_out(&outsider).await }
-            });
+            let searched = Searched::default();
+            let ended = self.attempt(&ending, &searched).await;
+            if ended.is_err() {
+                self.sign_in.endings.keep(ending).await;
+            }
         }
         result
     }
 
     /// A role needs a proof of its group. Sessions end only on the word of the provider.
-    async fn keep_out(self: &Arc<Self>, outsider: &Outsider) -> Result<(), Fault> {
+    async fn keep_out(
+        self: &Arc<Self>,
+        name: &str,
+        subject: &str,
+        sub: &str,
+        has_left: bool,
+    ) -> Result<(), Fault> {
         let port = &*self.node.cluster.cluster_port;
-        let (name, person) = (outsider.provider.as_str(), &outsider.person);
         let Some(provider) = providers::named(port.placement().state(), name).cloned() else {
             return Ok(());
         };
         let realm = providers::realm(&provider);
-        let mut found = provider_people::find(port, realm, &person.subject).await?;
+        let mut found = provider_people::find(port, realm, subject).await?;
         if found.is_none() && !provider.subs_realm.is_empty() {
-            found = provider_people::find(port, &provider.subs_realm, &person.sub).await?;
+            found = provider_people::find(port, &provider.subs_realm, sub).await?;
         }
         let Some(user) = found else {
             return Ok(());
         };
         // One failure must not spare the other.
         let stored = self.store_groups(user, name, Vec::new()).await;
-        if outsider.has_left() {
+        if has_left {
             let ended = self.sign_in.end_sessions_at(user, &provider).await?;
             self.record_ended("provider.refuse", user, name, ended)
                 .await;
@@ -239,17 +287,9 @@ impl Providers {
         let ended = self.end_for_logout(&provider, &logout, &searched).await;
         // Few providers repeat a logout.
         if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
-            let session = blake3::hash(logout.session.as_bytes()).to_hex();
-            let what = format!("the logout {} of provider:{name}", &session[..8]);
-            let (retries, what) = match &logout.subject {
-                Some(subject) => (&self.sign_in.retries, format!("{what}:{subject}")),
-                None => (&self.searches, what),
-            };
-            let all = Arc::new((provider, logout, searched));
-            self.retry(retries, what, move |this| {
-                let all = Arc::clone(&all);
-                async move { this.end_for_logout(&all.0, &all.1, &all.2).await }
-            });
+            let provider = name.to_owned();
+            let ending = Ending::Logout { provider, logout };
+            self.sign_in.endings.keep(ending).await;
         }
         Ok(ended?)
     }
@@ -415,8 +455,6 @@ impl Providers {
 #[cfg(test)]
 mod tests {
     use std::future::ready;
-
-    use folkmoot_wire::Code;
 
     use super::*;
 

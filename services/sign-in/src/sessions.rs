@@ -8,12 +8,13 @@ use folkmoot_edge::auth::accounts::{AccountGrant, issue_for_account};
 use folkmoot_ports::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
-    AccountSession, BeginSession, ChangeSignIn, EndSessions, RevokeApiKey, SetPassword, command,
-    meta_command,
+    AccountSession, BeginSession, EndSessions, RevokeApiKey, SetPassword, meta_command,
 };
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use crate::accounts::Proof;
+use crate::device::CONSOLE_DEVICE;
+use crate::endings::Ending;
 use crate::passwords;
 use crate::refusal::Refusal;
 use crate::secret::Secret;
@@ -167,10 +168,7 @@ impl SignIn {
     /// # Errors
     /// [`Refusal::SignedOut`], or when neither the home of the account nor a copy can tell.
     pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
-        let prefix = format!("{}=", self.cookie_name());
-        let value = (cookie_header.split(';')).find_map(|pair| pair.trim().strip_prefix(&prefix));
-        let parsed = value.and_then(Secret::parse_with_user);
-        let (user, secret) = parsed.ok_or(Refusal::SignedOut)?;
+        let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
         // A copy may not have a new session yet, so only the home says no.
         for source in [Source::Nearest, Source::Home] {
             let account = self.account(user, source).await?;
@@ -179,6 +177,12 @@ impl SignIn {
             }
         }
         Err(Refusal::SignedOut)
+    }
+
+    fn cookie_in(&self, cookie_header: &str) -> Option<(UserId, Secret)> {
+        let prefix = format!("{}=", self.cookie_name());
+        let value = (cookie_header.split(';')).find_map(|pair| pair.trim().strip_prefix(&prefix));
+        value.and_then(Secret::parse_with_user)
     }
 
     fn signed(&self, user: UserId, secret: &Secret, account: Account) -> Option<Signed> {
@@ -285,33 +289,79 @@ impl SignIn {
     pub async fn sign_out(&self, user: UserId, ids: Vec<u64>) -> Result<(), Fault> {
         let ended = self.end_sessions(user, ids.clone()).await;
         if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
-            let what = format!("the sign-out of the sessions {ids:x?} of {user}");
-            let port = Arc::clone(&self.cluster_port);
-            // The mark on a role has a retry of its own.
-            self.retries.add(what, move || {
-                let port = Arc::clone(&port);
-                let change = Some(Change::EndSessions(EndSessions { ids: ids.clone() }));
-                let op = command::Op::ChangeSignIn(ChangeSignIn { change });
-                async move { port.propose(user.self_group(), op).await.map(drop) }
-            });
+            let user = user.to_string();
+            self.endings.keep(Ending::Sessions { user, ids }).await;
         }
         ended
     }
 
+    /// Signs out the browser that has sent this header `Cookie`, unless it belongs to the person who
+    /// `stays`. `with_consoles`: also ends all of that person's sessions of the console.
+    ///
+    /// # Errors
+    /// As [`SignIn::sign_out`].
+    pub async fn sign_out_browser(
+        &self,
+        cookie_header: &str,
+        stays: Option<UserId>,
+        with_consoles: bool,
+    ) -> Result<(), Fault> {
+        let cookie = self.cookie_in(cookie_header);
+        let Some((user, secret)) = cookie.filter(|(user, _)| stays != Some(*user)) else {
+            return Ok(());
+        };
+        let hash = secret.hash().to_vec();
+        let account = match with_consoles {
+            true => self.newest_account(user).await,
+            false => self.account(user, Source::Nearest).await,
+        };
+        let ended = match account {
+            Ok(account) => {
+                let ids = ids_to_end(&account, &hash, with_consoles);
+                if !ids.is_empty() {
+                    return self.sign_out(user, ids).await;
+                }
+                // A copy may not have a new session yet, so only the home says no.
+                self.end_by_cookie(user, &hash, with_consoles).await
+            }
+            Err(fault) => Err(fault),
+        };
+        if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
+            let ending = Ending::Cookie {
+                user: user.to_string(),
+                hash,
+                with_consoles,
+            };
+            self.endings.keep(ending).await;
+        }
+        ended
+    }
+
+    /// Makes one attempt at an [`Ending::Cookie`].
+    ///
+    /// # Errors
+    /// When the home of the user is unreachable.
+    pub async fn end_by_cookie(
+        &self,
+        user: UserId,
+        hash: &[u8],
+        with_consoles: bool,
+    ) -> Result<(), Fault> {
+        let account = self.account(user, Source::Home).await?;
+        let ids = ids_to_end(&account, hash, with_consoles);
+        match ids.is_empty() {
+            true => Ok(()),
+            false => self.end_sessions(user, ids).await,
+        }
+    }
+
     /// A silent meta shard keeps nobody from signing out: it gets the mark later.
     async fn mark_ended(&self, user: UserId, ids: Vec<u64>) {
-        if mark_sessions_ended(&*self.cluster_port, user, &ids)
-            .await
-            .is_ok()
-        {
-            return;
+        let marked = mark_sessions_ended(&*self.cluster_port, user, &ids).await;
+        if marked.is_err() {
+            let user = user.to_string();
+            self.endings.keep(Ending::SessionMarks { user, ids }).await;
         }
-        let what = format!("the ended sessions {ids:x?} of {user}");
-        let port = Arc::clone(&self.cluster_port);
-        self.retries.add(what, move || {
-            let (port, ids) = (Arc::clone(&port), ids.clone());
-            async move { mark_sessions_ended(&*port, user, &ids).await }
-        });
     }
 
     /// Changes the password of a person who knows the old one, and ends the other sessions.
@@ -337,15 +387,17 @@ impl SignIn {
         let changed = self.change(signed.user, Change::SetPassword(set)).await;
         changed.map_err(Refusal::WrongPassword.instead_of(Code::TokenSignature))?;
         // The password has changed, also if the meta shard learns of it only later.
-        let (port, user) = (Arc::clone(&self.cluster_port), signed.user);
-        if mark_signed_out(&*port, user).await.is_err() {
-            let what = format!("the sessions of {user} from before a new password");
-            self.retries.add(what, move || {
-                let port = Arc::clone(&port);
-                async move { mark_signed_out(&*port, user).await }
-            });
-        }
+        self.mark_all_ended(signed.user).await;
         Ok(())
+    }
+
+    /// Tells the meta shard that the earlier sessions of a person have ended, now or after its outage.
+    pub async fn mark_all_ended(&self, user: UserId) {
+        let marked = mark_signed_out(&*self.cluster_port, user).await;
+        if marked.is_err() {
+            let user = user.to_string();
+            self.endings.keep(Ending::SignOutMark { user }).await;
+        }
     }
 
     /// The header `Set-Cookie` that keeps a session in the browser, or with `None` removes it.
@@ -370,4 +422,17 @@ impl SignIn {
     fn is_https(&self) -> bool {
         self.url().is_some_and(PublicUrl::is_https)
     }
+}
+
+/// The sessions that end with the cookie whose secret has this hash. Empty: it opens none.
+fn ids_to_end(account: &Account, hash: &[u8], with_consoles: bool) -> Vec<u64> {
+    let all = &account.sessions.sessions;
+    let Some(own) = all.iter().find(|held| held.hash[..] == *hash) else {
+        return Vec::new();
+    };
+    let consoles = all
+        .iter()
+        .filter(|held| with_consoles && held.device == CONSOLE_DEVICE);
+    let ids = consoles.map(|held| held.id);
+    ids.chain([own.id]).collect()
 }

@@ -15,9 +15,9 @@ use folkmoot_wire::{Code, Fault, UserId};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
+use crate::endings::Endings;
 use crate::guesses::Guesses;
 use crate::passwords::{Hasher, SALT_LEN};
-use crate::retries::Retries;
 use crate::tally::Tally;
 use crate::url::PublicUrl;
 
@@ -45,7 +45,7 @@ pub struct SignIn {
     /// Failed sign-ins and new accounts.
     pub tally: Tally,
     /// Ends of access that wait for a shard.
-    pub retries: Retries,
+    pub endings: Arc<dyn Endings>,
     /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
 }
@@ -74,14 +74,18 @@ impl Account {
 
 impl SignIn {
     #[must_use]
-    pub fn new(cluster_port: Arc<dyn ClusterPort>, options: SignInOptions) -> Self {
+    pub fn new(
+        cluster_port: Arc<dyn ClusterPort>,
+        endings: Arc<dyn Endings>,
+        options: SignInOptions,
+    ) -> Self {
         Self {
             cluster_port,
             options,
             hasher: Hasher::new(),
             guesses: Guesses::default(),
             tally: Tally::default(),
-            retries: Retries::default(),
+            endings,
             known_names: Mutex::default(),
         }
     }

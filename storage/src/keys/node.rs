@@ -17,6 +17,7 @@ const HORIZON: &[u8] = b"horizon/";
 const LEASE: &[u8] = b"lease/";
 const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
+const ENDING: &[u8] = b"ending/";
 const CUT: &[u8] = b"cut/";
 const WAITING_ERASURE: &[u8] = b"erasure/waiting/";
 const PURGED_ERASURE: &[u8] = b"erasure/purged/";
@@ -94,6 +95,18 @@ pub fn parse_lease(key: &[u8]) -> Result<ShardId, StoreError> {
     let shard = reader.shard()?;
     reader.end()?;
     Ok(shard)
+}
+
+/// An end of access that waits for an outage, as JSON. `hash`: of the value.
+#[must_use]
+pub fn ending(queue: u8, hash: &[u8]) -> Bytes {
+    Bytes::from([ENDING, &[queue], hash].concat())
+}
+
+/// The keys of all records of [`ending`] in a queue.
+#[must_use]
+pub fn endings(queue: u8) -> (Bytes, Bytes) {
+    super::prefix_range(&ending(queue, &[]))
 }
 
 /// The highest start number that another node has reported: u64.

@@ -206,6 +206,14 @@ pub async fn mark_sessions_ended(
     marked.unwrap_or_else(|_| Err(Code::Unavailable.into()))
 }
 
+/// The part of a [`Change::SignOut`] that the home of the person takes.
+///
+/// # Errors
+/// When the home has not confirmed it.
+pub async fn sign_out_at_home(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
+    change_at_home(cluster_port, user, Change::SignOut).await
+}
+
 /// Tells all nodes that the sessions of a person have ended in another way, as by a password link.
 ///
 /// # Errors

@@ -11,7 +11,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_outgoing::Networks;
 use folkmoot_ports::ClusterPort;
-use folkmoot_sign_in::{CONSOLE_DEVICE, Proof, Refusal, SignIn, Signed, device_name};
+use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -153,19 +153,10 @@ impl Leaving {
 
     /// Ends the session, unless it is one of the person who `stays`.
     pub(super) async fn end(self, stays: Option<UserId>) -> Result<(), Refusal> {
-        let own = match self.sign_in.session_of(&self.cookies).await {
-            Ok(own) if stays != Some(own.user) => own,
-            Ok(_) | Err(Refusal::SignedOut) => return Ok(()),
-            Err(refusal) => return Err(refusal),
-        };
-        let mut ids = vec![own.session.id];
-        // Nothing tells which of them is in this browser.
-        if self.is_console_apart {
-            let all = self.sign_in.sessions(own.user).await?;
-            let consoles = all.iter().filter(|held| held.device == CONSOLE_DEVICE);
-            ids.extend(consoles.map(|held| held.id));
-        }
-        Ok(self.sign_in.sign_out(own.user, ids).await?)
+        // If the console is apart, nothing tells which of its sessions is in this browser.
+        let (cookies, with_consoles) = (&self.cookies, self.is_console_apart);
+        let ended = self.sign_in.sign_out_browser(cookies, stays, with_consoles);
+        Ok(ended.await?)
     }
 }
 

@@ -6,6 +6,7 @@ use folkmoot_edge::Key;
 use folkmoot_wire::proto::Provider;
 use folkmoot_wire::providers;
 use ring::digest::{SHA256, digest};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::claim_path::find;
@@ -157,7 +158,7 @@ pub(super) fn session_of(claims: &Value) -> String {
 }
 
 /// A provider's request to end the sessions of a person.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Logout {
     /// Like [`Person::subject`](super::Person::subject). `None`: the token names only the session.
     pub subject: Option<String>,

@@ -1,8 +1,9 @@
-//! A region is cut off while people sign in, and while somebody disables one of them.
+//! A region is cut off while people sign in and out, and while somebody disables one of them.
 
 use folkmoot_demo::wan::Wan;
 
 use super::super::far::{AP, EU, REGIONS, cluster};
+use super::super::node::Cluster;
 use super::super::people::runtime;
 use super::*;
 
@@ -75,4 +76,47 @@ fn the_people_of_a_region_stay_signed_in_until_it_learns_more() {
         assert_eq!(open(ap, &token).await.err(), Some(Code::UserDisabled));
         ok(patiently(async || dan.accept(&invitation, "Dan").await).await);
     });
+}
+
+mod full_size {
+    use super::*;
+
+    #[test]
+    fn sign_outs_without_the_home_outlast_a_crash_of_their_node() {
+        let mut cluster = Cluster::start(&["eu", "us"], &[&FLAGS[..], &["--shards=1"]].concat());
+        let runtime = runtime();
+        let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
+        let link = secret_of(&text(&eu.json(&["owner"])["link"]));
+        let key = text(&eu.json(&["key", "create", "--name", "ops", "--role", "owner"])["key"]);
+        let operator = App::with_key(eu, &key);
+        let (mut bob, mut cat) = (Browser::new(us), Browser::new(us));
+        let cats = runtime.block_on(async {
+            let (_, team) = found_team(eu, &link).await;
+            let invitation = text(&team["invitation"]);
+            ok(patiently(async || bob.accept(&invitation, "Bob").await).await);
+            ok(patiently(async || cat.accept(&invitation, "Cat").await).await)
+        });
+        let mut leaving = bob.copy_at(eu);
+
+        cluster.nodes[1].kill();
+        runtime.block_on(async {
+            let everywhere = format!("/admin/v1/people/{}/sign-out", text(&cats["user"]));
+            let (own, ordered) = tokio::join!(
+                leaving.post("/v1/sign-out", json!({})),
+                operator.post(&everywhere, json!({})),
+            );
+            assert_eq!((own.0, ordered.0), (503, 503));
+            let said = ordered.1.to_string();
+            assert!(said.contains("completes by itself"), "{said}");
+        });
+        cluster.nodes[0].kill();
+        cluster.nodes.iter_mut().for_each(Node::again);
+
+        for browser in [bob, cat] {
+            let mut copy = browser.copy_at(&cluster.nodes[1]);
+            node::until("the end of the session", || {
+                (runtime.block_on(copy.ask_for_token()).0 == 401).then_some(())
+            });
+        }
+    }
 }

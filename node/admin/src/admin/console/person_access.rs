@@ -8,6 +8,7 @@ use axum::extract::{Extension, Path, State};
 use folkmoot_ports::access::{Change, change};
 use folkmoot_ports::kinds;
 use folkmoot_ports::people::check_only;
+use folkmoot_sign_in::Ending;
 use folkmoot_wire::{Code, Fault, UserId};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -42,7 +43,16 @@ pub(in crate::admin) async fn sign_out(
 ) -> Result<Json<Value>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     let cluster_port = &*admin.running.node.cluster.cluster_port;
-    change(cluster_port, user, Change::SignOut, caller.by()).await?;
+    let ended = change(cluster_port, user, Change::SignOut, caller.by()).await;
+    if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
+        let user = user.to_string();
+        let ending = Ending::Everywhere { user };
+        if admin.running.sign_in.endings.keep(ending).await {
+            let detail = "a part of the cluster does not answer, so this person may still be signed in. This node has stored the sign-out, which completes by itself after the outage. Disabling them works at once";
+            return Err(Fault::new(Code::Unavailable, detail).into());
+        }
+    }
+    ended?;
     Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))
 }
 

@@ -1,0 +1,191 @@
+//! Keeps the ends of access that wait for an outage in the store of this node, and resumes them
+//! after a restart.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use anyhow::ensure;
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_sign_in::{Ending, Endings};
+use folkmoot_storage::{Batch, Direction, Pair, Store, StoreError, Table, keys};
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+
+/// Most endings in one queue. A further one is logged and dropped.
+const WAITING_MAX: usize = 1_000;
+/// The numbers of the queues, which are part of the keys.
+const CHECKED: u8 = 0;
+/// Logouts without a subject. Each waits while any shard is down.
+const SEARCHES: u8 = 1;
+/// Cookies that nobody could check. Anybody can invent them.
+const UNCHECKED: u8 = 2;
+
+/// The endings that wait at this node.
+pub(crate) struct StoredEndings {
+    store: Arc<dyn Store>,
+    has_new: Notify,
+}
+
+/// Endings that can be many must not take the room of the others.
+fn queue_of(ending: &Ending) -> u8 {
+    match ending {
+        Ending::Cookie { .. } => UNCHECKED,
+        Ending::Logout { logout, .. } if logout.subject.is_none() => SEARCHES,
+        _ => CHECKED,
+    }
+}
+
+fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
+    let (from, to) = keys::node::endings(queue);
+    store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
+}
+
+/// Blocks until the ending is durable. A repeated one has the same key.
+fn write(store: &dyn Store, ending: &Ending) -> anyhow::Result<()> {
+    let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
+    let key = keys::node::ending(queue, blake3::hash(&json).as_bytes());
+    if store.get(Table::Node, &key)?.is_none() {
+        let has_room = waiting(store, queue)?.len() < WAITING_MAX;
+        ensure!(has_room, "too much waits for the end of an outage");
+        let mut batch = Batch::new();
+        batch.put(Table::Node, key, json);
+        store.write(batch)?;
+    }
+    Ok(store.sync()?)
+}
+
+#[async_trait]
+impl Endings for StoredEndings {
+    async fn keep(&self, ending: Ending) -> bool {
+        let (store, what) = (Arc::clone(&self.store), ending.what());
+        let written = spawn_blocking(move || write(&*store, &ending)).await;
+        if let Err(error) = written.unwrap_or_else(|error| Err(error.into())) {
+            tracing::error!(%error, what, "this access stays: sign the person out everywhere");
+            return false;
+        }
+        tracing::warn!(what, "cannot end access now: this node tries again");
+        self.has_new.notify_one();
+        true
+    }
+}
+
+impl StoredEndings {
+    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+        Self {
+            store,
+            has_new: Notify::new(),
+        }
+    }
+
+    /// Calls `complete` once for each ending, and forgets the ending when that returns. Runs until
+    /// it is dropped.
+    pub(crate) async fn run<F>(self: Arc<Self>, complete: impl Fn(Ending) -> F)
+    where
+        F: Future<Output = ()>,
+    {
+        let (mut begun, mut work) = (BTreeSet::new(), FuturesUnordered::new());
+        loop {
+            for (key, ending) in self.all() {
+                if begun.insert(key.clone()) {
+                    let completed = complete(ending);
+                    work.push(async move {
+                        completed.await;
+                        key
+                    });
+                }
+            }
+            loop {
+                tokio::select! {
+                    () = self.has_new.notified() => break,
+                    Some(key) = work.next() => {
+                        begun.remove(&key);
+                        self.forget(key);
+                    }
+                }
+            }
+        }
+    }
+
+    fn all(&self) -> Vec<(Bytes, Ending)> {
+        let mut all = Vec::new();
+        for queue in [CHECKED, SEARCHES, UNCHECKED] {
+            let pairs = waiting(&*self.store, queue).unwrap_or_else(|error| {
+                tracing::error!(%error, "cannot read the sign-outs that wait");
+                Vec::new()
+            });
+            for (key, json) in pairs {
+                match serde_json::from_slice::<Ending>(&json) {
+                    Ok(ending) => all.push((key, ending)),
+                    Err(error) => tracing::error!(%error, "cannot read a sign-out that waits"),
+                }
+            }
+        }
+        all
+    }
+
+    /// If a crash loses this write, the ending is only repeated.
+    fn forget(&self, key: Bytes) {
+        let mut batch = Batch::new();
+        batch.delete(Table::Node, key);
+        if let Err(error) = self.store.write(batch) {
+            tracing::warn!(%error, "cannot forget a completed sign-out: it is repeated later");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::{pending, ready};
+
+    use folkmoot_storage::{Crash, MemStore};
+    use futures_util::FutureExt;
+    use parking_lot::Mutex;
+
+    use super::*;
+
+    fn sign_out() -> Ending {
+        Ending::Sessions {
+            user: "ann".into(),
+            ids: vec![u64::MAX],
+        }
+    }
+
+    #[tokio::test]
+    async fn an_ending_outlasts_a_crash_until_it_is_complete() {
+        let store = Arc::new(MemStore::new());
+        let before = Arc::new(StoredEndings::new(store.clone()));
+        for _ in 0..2 {
+            assert!(before.keep(sign_out()).await);
+        }
+        assert!(before.run(|_| pending::<()>()).now_or_never().is_none());
+
+        let store = Arc::new(store.crash(Crash::LoseUnsynced));
+        let after = Arc::new(StoredEndings::new(store));
+        let completed = Mutex::new(Vec::new());
+        let run = Arc::clone(&after).run(|ending| {
+            completed.lock().push(ending);
+            ready(())
+        });
+        assert!(run.now_or_never().is_none());
+        assert_eq!(*completed.lock(), [sign_out()]);
+        assert!(after.all().is_empty());
+    }
+
+    #[test]
+    fn invented_cookies_take_no_room_from_other_endings() {
+        let store = MemStore::new();
+        let cookie = |index: usize| Ending::Cookie {
+            user: index.to_string(),
+            hash: Vec::new(),
+            with_consoles: false,
+        };
+        for index in 0..WAITING_MAX {
+            write(&store, &cookie(index)).unwrap();
+        }
+        assert!(write(&store, &cookie(WAITING_MAX)).is_err());
+        assert!(write(&store, &sign_out()).is_ok());
+    }
+}
