@@ -25,20 +25,20 @@ pub(super) fn commands(listing: Command) -> Command {
         .required(true)
         .value_parser(PossibleValuesParser::new(Role::ALL.map(Role::name)))
         .help("An owner may do everything. An operator runs the nodes, a moderator looks after people and groups, and an auditor reads what they did");
-    let yes = Arg::new("yes")
-        .long("yes")
+    let accept_loss = Arg::new("accept_loss")
+        .long("accept-loss")
         .action(ArgAction::SetTrue)
         .help("Revoke the keys with a role that the person has made as an owner");
     listing
         .subcommand(
             Command::new("set")
                 .about("Give a person a role, in place of the one that they have")
-                .args([person(), role, yes.clone()]),
+                .args([person(), role, accept_loss.clone()]),
         )
         .subcommand(
             Command::new("remove")
                 .about("Take a person's role away: their console and their laptops lose it at once")
-                .args([person(), yes]),
+                .args([person(), accept_loss]),
         )
         .subcommand(
             Command::new("passkey")
@@ -95,7 +95,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         _ => bail!("unknown command"),
     };
     let person = views::text(args, "person");
-    let request = json!({ "user": person, "role": role, "revoke_keys": args.get_flag("yes") });
+    let accept_loss = args.get_flag("accept_loss");
+    let request = json!({ "user": person, "role": role, "accept_loss": accept_loss });
     let answer = api.post("/v1/roles", &request).await?;
     // Older nodes do not say.
     match answer.get("namesakes").map(Value::as_array) {

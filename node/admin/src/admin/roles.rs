@@ -129,7 +129,7 @@ pub(super) struct NewRole {
     role: String,
     /// Agrees that the keys with a role which the person has made are revoked.
     #[serde(default)]
-    revoke_keys: bool,
+    accept_loss: bool,
 }
 
 pub(super) async fn set(
@@ -150,9 +150,9 @@ pub(super) async fn set(
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
     let keys = ending_keys(running, user, role);
-    if !keys.is_empty() && !new.revoke_keys {
+    if !keys.is_empty() && !new.accept_loss {
         let detail = format!(
-            "this person has made keys with a role, which end with the role owner: {}. Give their scripts new keys, and repeat this with --yes (`revoke_keys`)",
+            "this person has made keys with a role, which end with the role owner: {}. Give their scripts new keys, and repeat this with --accept-loss (`accept_loss`)",
             keys.join(", ")
         );
         return Err(Fault::new(Code::Invalid, detail).into());

@@ -161,7 +161,7 @@ fn of_cases() -> Vec<Route> {
 fn access() -> Vec<Route> {
     vec![
         Route::read("/roles", Right::ManageAccess, "Lists the people who have a role", roles::list),
-        Route::change("/roles", Right::ManageAccess, "role.set", "Gives a person a role, or takes it away", roles::set).body(&["user", "role", "revoke_keys"]).hiding(&["user"]),
+        Route::change("/roles", Right::ManageAccess, "role.set", "Gives a person a role, or takes it away", roles::set).body(&["user", "role", "accept_loss"]).hiding(&["user"]),
         Route::change("/roles/passkey", Right::ManageAccess, "role.passkey", "Lets only passkeys open the console, or passwords and providers too", console_passkeys::require).body(&["required"]),
         Route::change("/people/{user}/passkey-link", Right::ManageAccess, "person.passkey_link", "Makes a link with which a person allows their first passkey for the console", console_passkeys::make_link),
         Route::change("/owner-link", Right::ManageAccess, "owner.link", "Makes a link with which somebody becomes an owner", owner_link::create),

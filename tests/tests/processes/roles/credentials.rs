@@ -227,13 +227,16 @@ fn every_credential_meets_every_end() {
     let set_role = |role: &str| {
         ok(ann.post(
             "/admin/v1/roles",
-            &json!({ "user": team.bob, "role": role, "revoke_keys": true }),
+            &json!({ "user": team.bob, "role": role, "accept_loss": true }),
         ))
     };
     let loses_role = |held: &Held| {
         let unasked = json!({ "user": team.bob, "role": "none" });
         let (status, refusal) = ann.post("/admin/v1/roles", &unasked);
-        assert!(refusal.to_string().contains("--yes"), "{status} {refusal}");
+        assert!(
+            refusal.to_string().contains("--accept-loss"),
+            "{status} {refusal}"
+        );
         assert_eq!(held.script.get("/admin/v1/session").0, 200);
         assert!(set_role("none")["revoked_keys"][0].is_string());
     };

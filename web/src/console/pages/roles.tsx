@@ -12,7 +12,7 @@ import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, revoke_keys: form.has("revoke_keys") || undefined };
+  const request = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined };
   const { returns } = await change<{ returns?: { role: Role; provider: string; group: string } | null }>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
@@ -26,7 +26,7 @@ function RoleFields({ present }: { present?: Role | "none" }) {
         {ROLES.map((role) => <Choice key={role} type="radio" name="role" value={role} label={t.roles[role]} help={words.may[role]} defaultChecked={role === present} required />)}
         {present !== undefined && <Choice type="radio" name="role" value="none" label={words.noRole} defaultChecked={present === "none"} />}
       </fieldset>
-      {present === "owner" && <Choice type="checkbox" name="revoke_keys" label={words.revokeKeys} />}
+      {present === "owner" && <Choice type="checkbox" name="accept_loss" label={words.revokeKeys} />}
       <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
     </>
   );
