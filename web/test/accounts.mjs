@@ -266,7 +266,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
   const provider = await startProvider(t, atProvider);
 
   await step("a provider signs somebody in, who returns to the invitation, and signs out at both", async () => {
-    await node.post("/v1/providers", { name: "company", label: "Example Inc.", issuer: provider.issuer, client_id: provider.clientId, client_secret: "secret" });
+    await node.post("/v1/providers", { name: "company", label: "Example Inc.", issuer: provider.issuer, client_id: provider.clientId, client_secret: "secret", recheck_seconds: 0 });
     provider.refuses = true;
     await open(bob, invitation);
     await bob.reads("Create account and join", PAGE);
