@@ -11,7 +11,8 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::people::{self, Asker};
 use folkmoot_replication::meta::{console_passkeys, role_record};
-use folkmoot_wire::proto::{MetaState, row};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{MetaState, RevokeApiKey, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use futures_util::future::join_all;
@@ -19,7 +20,6 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
-use super::laptops;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
 use crate::findings::keys_with_role;
@@ -162,7 +162,7 @@ pub(super) async fn set(
     access::set_role(running, user, role, by).await?;
     // From apply version 17 on, only keys that have outlasted an earlier change are left.
     for name in ending_keys(running, user, role) {
-        match laptops::revoke(running, &name).await {
+        match access::change(running, Op::RevokeApiKey(RevokeApiKey { name })).await {
             Err(fault) if fault.code != Code::TargetNotFound => return Err(fault.into()),
             _ => {}
         }
