@@ -11,6 +11,7 @@ use folkmoot_wire::proto::{
     Contact, ContactState, Contacts, GetContacts, JoinBody, Kind, OpenDirect, SetCard,
     UpdateContact, WatchPresence,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, RegionId, Slot, UserId, limits};
 use prost::Message;
 
@@ -201,6 +202,12 @@ async fn a_block_holds_while_the_home_of_its_user_is_silent() {
     let body = JoinBody::default().encode_to_vec();
     let mut add = bob.entry(group, Kind::Join, body.into());
     add.subject = ann.user();
+
+    // Only the home of the group could tell that this is no repetition.
+    world.silent_at_home.lock().insert(RowKey::Member(anns));
+    let waits = bob.call(Request::Send(add.clone())).await;
+    assert_eq!(error(waits).0, Code::Unavailable);
+    world.silent_at_home.lock().clear();
     assert_eq!(error(bob.call(Request::Send(add)).await).0, Code::Forbidden);
     assert_eq!(bob.say(group, "alone").await, 2);
 }
