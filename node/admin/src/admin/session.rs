@@ -187,7 +187,13 @@ pub(super) async fn sign_out(
         return Json(json!({})).into_response();
     }
     let ended = match ticket {
-        Some(ticket) => ticket.end(&admin.running).await.map_err(Refusal::from),
+        Some(ticket) => {
+            // The page may close before an outage has made the node store the sign-out.
+            let running = Arc::clone(&admin.running);
+            let ended = tokio::spawn(async move { ticket.end(&running).await });
+            let ended = ended.await.unwrap_or_else(|_| Err(Code::Internal.into()));
+            ended.map_err(Refusal::from)
+        }
         None => Ok(()),
     };
     let cookie = set_cookie(&admin.running, &headers, "");

@@ -97,7 +97,9 @@ async fn token(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Answ
 
 /// Removes the cookie even if the session cannot end now: the person leaves the browser to others.
 async fn sign_out(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Response {
-    let ended = Leaving::of(&running, &headers).end(None).await;
+    // The page may close before an outage has made the node store the sign-out.
+    let ended = tokio::spawn(Leaving::of(&running, &headers).end(None));
+    let ended = ended.await.unwrap_or_else(|_| Err(Code::Internal.into()));
     let ended = ended.map_err(Refused::from);
     let cookie = [(header::SET_COOKIE, running.sign_in.set_cookie(None))];
     (cookie, ended.map(|()| answer(json!({})))).into_response()
