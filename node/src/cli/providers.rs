@@ -76,6 +76,10 @@ pub(super) fn commands(provider: Command) -> Command {
         let arg = Arg::new(field).long(flag).value_name(value);
         arg.action(ArgAction::Append)
     };
+    let accept_loss = Arg::new("accept_loss")
+        .long("accept-loss")
+        .action(ArgAction::SetTrue)
+        .help("Revoke the keys with a role whose makers stop being owners");
     let set = Command::new("set")
         .about("Add a provider, or change the settings that you name")
         .arg(name.clone())
@@ -95,11 +99,12 @@ pub(super) fn commands(provider: Command) -> Command {
         .arg(several("allow", "allow", "GROUP").help(
             "Only members of this group may sign in; can be repeated; \"\" for everybody. Without it, everybody whom the provider knows gets an account: at a public provider, that is anybody [default: everybody]",
         ))
-        .args(further_settings());
+        .args(further_settings())
+        .arg(accept_loss.clone());
     let remove = Command::new("rm")
         .alias("remove")
         .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay")
-        .arg(name.clone());
+        .args([name.clone(), accept_loss]);
     let sub = Arg::new("sub")
         .required(true)
         .value_name("SUB")
@@ -151,7 +156,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("rm", args)) => {
             let name = text(args, "name");
             let path = format!("/v1/providers/{name}/remove");
-            let answer = api.post(&path, &json!({})).await?;
+            let body = json!({ "accept_loss": args.get_flag("accept_loss") });
+            let answer = api.post(&path, &body).await?;
             if api.json {
                 return json_lines(&answer);
             }
@@ -219,7 +225,8 @@ async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 /// The settings that the command names.
 fn change(args: &ArgMatches) -> anyhow::Result<Value> {
-    let mut change = json!({ "name": text(args, "name") });
+    let mut change =
+        json!({ "name": text(args, "name"), "accept_loss": args.get_flag("accept_loss") });
     for (field, ..) in TEXTS {
         if let Some(value) = args.get_one::<String>(field) {
             change[field] = json!(value);

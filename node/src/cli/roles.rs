@@ -129,7 +129,6 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         let keys = table::text(&answer["revoked_keys"]);
         note!("These keys are revoked: {keys}");
     }
-    // Only older nodes leave some.
     let keys = table::text(&answer["remaining_keys"]);
     if !keys.is_empty() {
         note!(

@@ -6,6 +6,7 @@ mod change;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Entry, Notes, Way};
@@ -19,11 +20,11 @@ use folkmoot_wire::{Code, Fault, UserId, providers, version};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::roles::find_only_person;
+use super::roles::{check_no_keys, find_only_person};
 use super::state::{Admin, Refusal};
 use super::ticket::Ticket;
 use crate::access::{self, Role, role_of};
-use change::Change;
+use change::{Change, keys_ended_by};
 
 const EVERYBODY: &str = "everybody";
 
@@ -107,6 +108,7 @@ pub(super) async fn set(
     let old_issuer = old.as_ref().map(|old| old.issuer.clone());
     let (cluster, mut unique) = (&admin.running.node.cluster, [0; 6]);
     cluster.cluster_port.random(&mut unique);
+    let accept_loss = change.accept_loss;
     let provider = change.apply_to(cluster.view.placement().state(), &hex::encode(unique))?;
     if provider != providers::as_released(provider.clone()) {
         check_upgraded(&admin).await?;
@@ -117,24 +119,37 @@ pub(super) async fn set(
         checked.map_err(|error| Fault::new(Code::Invalid, format!("issuer: {error}")))?;
     }
     let described = describe(&admin, &provider);
-    propose(&admin, Op::SetProvider(provider)).await?;
+    propose(&admin, Op::SetProvider(provider), accept_loss).await?;
     Ok(Json(described))
+}
+
+#[derive(Default, Deserialize)]
+struct Removal {
+    /// As [`Change::accept_loss`].
+    accept_loss: bool,
 }
 
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
+    body: Bytes,
 ) -> Result<Json<Value>, Refusal> {
+    // Released scripts send no body.
+    let Removal { accept_loss } = serde_json::from_slice(&body).unwrap_or_default();
     if let Some(old) = held(&admin, &name) {
         notes.old(describe(&admin, &old));
     }
-    propose(&admin, Op::RemoveProvider(name.clone())).await?;
+    propose(&admin, Op::RemoveProvider(name.clone()), accept_loss).await?;
     Ok(Json(json!({ "name": name, "removed": true })))
 }
 
-async fn propose(admin: &Admin, op: Op) -> Result<(), Fault> {
+async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
+    if !accept_loss {
+        let placement = cluster.view.placement();
+        check_no_keys(&keys_ended_by(&op, placement.state(), cluster.wall_ms()))?;
+    }
     cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await
 }

@@ -123,6 +123,18 @@ fn ending_keys(running: &Running, user: UserId, new: Option<Role>) -> Vec<String
     keys.map(|(_, key)| key.name.clone()).collect()
 }
 
+/// Refuses a change that would revoke the keys with these names.
+pub(super) fn check_no_keys(names: &[String]) -> Result<(), Fault> {
+    if names.is_empty() {
+        return Ok(());
+    }
+    let detail = format!(
+        "this takes the role owner from the maker of these keys, which end with it: {}. Give their scripts new keys. Then revoke these, or repeat this with --accept-loss (`accept_loss`)",
+        names.join(", ")
+    );
+    Err(Fault::new(Code::Invalid, detail))
+}
+
 #[derive(Deserialize)]
 pub(super) struct NewRole {
     user: String,
@@ -149,27 +161,29 @@ pub(super) async fn set(
     let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
-    let keys = ending_keys(running, user, role);
-    if !keys.is_empty() && !new.accept_loss {
-        let detail = format!(
-            "this person has made keys with a role, which end with the role owner: {}. Give their scripts new keys, and repeat this with --accept-loss (`accept_loss`)",
-            keys.join(", ")
-        );
-        return Err(Fault::new(Code::Invalid, detail).into());
+    let mut revoked = ending_keys(running, user, role);
+    if !new.accept_loss {
+        if old == Some(Role::Owner) {
+            check_no_keys(&revoked)?;
+        }
+        // Those that have outlasted an earlier change stay.
+        revoked.clear();
     }
     // The meta shard does not know roles from claims.
     let by = caller.user.filter(|_| !caller.has_claimed_role);
     access::set_role(running, user, role, by).await?;
-    // From apply version 17 on, only keys that have outlasted an earlier change are left.
-    for name in ending_keys(running, user, role) {
+    // Before apply version 17, the meta shard leaves the keys.
+    let left = ending_keys(running, user, role).into_iter();
+    let (to_revoke, remaining): (Vec<String>, Vec<String>) =
+        left.partition(|name| revoked.contains(name));
+    for name in to_revoke {
         match access::change(running, Op::RevokeApiKey(RevokeApiKey { name })).await {
             Err(fault) if fault.code != Code::TargetNotFound => return Err(fault.into()),
             _ => {}
         }
     }
     let namesakes = namesakes(running, &new.user, user).await;
-    // Released scripts read `remaining_keys`.
     Ok(Json(
-        json!({ "user": user.to_string(), "role": role, "old": old, "revoked_keys": keys, "remaining_keys": [], "namesakes": namesakes, "returns": returns }),
+        json!({ "user": user.to_string(), "role": role, "old": old, "revoked_keys": revoked, "remaining_keys": remaining, "namesakes": namesakes, "returns": returns }),
     ))
 }

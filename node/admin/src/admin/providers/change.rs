@@ -2,12 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use folkmoot_replication::meta;
 use folkmoot_sign_in::oidc::check_sign_out_url;
-use folkmoot_wire::proto::{MetaState, Provider, ProviderRole};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{MetaCommand, MetaState, Provider, ProviderRole};
 use folkmoot_wire::{Code, Fault, limits, providers, text};
 use serde::Deserialize;
 
 use crate::access::Role;
+use crate::findings::keys_with_role;
 
 /// The shortest and the longest time between two checks of a person, in seconds.
 const RECHECK_SECONDS: std::ops::RangeInclusive<u32> = 5..=30 * 24 * 3600;
@@ -61,6 +64,19 @@ pub(in crate::admin) struct Change {
     people: Option<People>,
     /// In place of `people`: the realm of a present or former provider.
     realm: Option<String>,
+    /// Agrees that the keys with a role of those who stop being owners are revoked.
+    #[serde(default)]
+    pub(super) accept_loss: bool,
+}
+
+/// The names of the keys with a role that a change of the providers would revoke.
+pub(super) fn keys_ended_by(op: &Op, state: &MetaState, now_ms: u64) -> Vec<String> {
+    let (mut after, op) = (state.clone(), Some(op.clone()));
+    // A refused command changes nothing.
+    let _ = meta::apply(&mut after, state.version, MetaCommand { now_ms, op });
+    let keys = keys_with_role(state, now_ms).map(|(_, key)| key);
+    let ended = keys.filter(|key| !after.api_keys.contains(key));
+    ended.map(|key| key.name.clone()).collect()
 }
 
 fn invalid<T>(detail: impl Into<String>) -> Result<T, Fault> {
@@ -218,6 +234,8 @@ fn tidy(provider: &mut Provider) -> Result<(), Fault> {
 
 #[cfg(test)]
 mod tests {
+    use folkmoot_wire::proto::{ApiKey, ClaimRole, Maker};
+    use folkmoot_wire::{RegionId, Slot, UserId, version};
     use serde_json::{Value, json};
 
     use super::*;
@@ -305,6 +323,36 @@ mod tests {
         state.providers[0] = changed(&state, json!({ "recheck_seconds": 0 })).unwrap();
         let renamed = changed(&state, json!({ "label": "New" })).unwrap();
         assert_eq!(renamed.recheck_seconds, 0);
+    }
+
+    #[test]
+    fn the_keys_of_an_owner_by_a_group_end_with_the_group_or_the_provider() {
+        let mut state = state();
+        state.apply_version = version::APPLY_RECOVERY;
+        state.providers[0] = changed(&state, json!({ "roles": { "admins": "owner" } })).unwrap();
+        let user = UserId::new(RegionId(1), Slot(2), [3; 11]).to_bytes();
+        state.api_keys.push(ApiKey {
+            name: "deploy".into(),
+            role: "owner".into(),
+            by: Some(Maker {
+                user: user.clone(),
+                ..Maker::default()
+            }),
+            ..ApiKey::default()
+        });
+        let op = Some(Op::ClaimRole(ClaimRole {
+            user,
+            provider: "company".into(),
+            groups: vec!["admins".into()],
+        }));
+        let claimed = meta::apply(&mut state, 1, MetaCommand { now_ms: 1, op });
+        assert_eq!(claimed.code, 0);
+
+        let ended_by = |op: Op| keys_ended_by(&op, &state, 2);
+        let set = |change: Value| Op::SetProvider(changed(&state, change).unwrap());
+        assert!(ended_by(set(json!({ "label": "New" }))).is_empty());
+        assert_eq!(ended_by(set(json!({ "roles": {} }))), ["deploy"]);
+        assert_eq!(ended_by(Op::RemoveProvider("company".into())), ["deploy"]);
     }
 
     #[test]
