@@ -2,7 +2,8 @@
 //! [`judge`] at each use, and nothing else decides by the marks of a person.
 //!
 //! The rule needs the rows of the person. Where nobody answers for them, links, notifications and
-//! scheduled messages wait. Only chat connections, webhooks and operating the cluster continue.
+//! scheduled messages wait. Only webhooks and operating the cluster continue, and chat connections
+//! until `authority_lease` ends.
 
 mod changes;
 mod makers;
@@ -20,7 +21,7 @@ use crate::ClusterPort;
 
 pub use changes::{
     By, Change, change, complete_disablings, mark_disabled_roles, mark_if_disabled,
-    mark_sessions_ended, mark_signed_out,
+    mark_sessions_ended, mark_signed_out, sign_out_at_home,
 };
 pub use makers::{Deed, maker_may};
 pub use sessions::{SessionClaim, admits_password, is_live};

@@ -76,6 +76,10 @@ pub(super) fn commands(provider: Command) -> Command {
         let arg = Arg::new(field).long(flag).value_name(value);
         arg.action(ArgAction::Append)
     };
+    let accept_loss = Arg::new("accept_loss")
+        .long("accept-loss")
+        .action(ArgAction::SetTrue)
+        .help("Revoke the keys with a role whose makers stop being owners");
     let set = Command::new("set")
         .about("Add a provider, or change the settings that you name")
         .arg(name.clone())
@@ -95,11 +99,12 @@ pub(super) fn commands(provider: Command) -> Command {
         .arg(several("allow", "allow", "GROUP").help(
             "Only members of this group may sign in; can be repeated; \"\" for everybody. Without it, everybody whom the provider knows gets an account: at a public provider, that is anybody [default: everybody]",
         ))
-        .args(further_settings());
+        .args(further_settings())
+        .arg(accept_loss.clone());
     let remove = Command::new("rm")
         .alias("remove")
         .about("Remove a provider, and so end its sessions and the roles from its groups. The accounts stay")
-        .arg(name.clone());
+        .args([name.clone(), accept_loss]);
     let sub = Arg::new("sub")
         .required(true)
         .value_name("SUB")
@@ -138,7 +143,7 @@ fn further_settings() -> [Arg; 4] {
         choice("same-people").help("With another issuer, client id or subject claim: people have the ids that they had, and keep their accounts, sessions and roles. If an id names somebody else, they get that account"),
         choice("other-people").conflicts_with("same-people").help("Everybody gets a new account, also people who are disabled. The sessions and roles from the provider end"),
         Arg::new("recheck").long("recheck").value_name("TIME").value_parser(seconds_or_off)
-            .help("Sign out within this time, such as 1h, whom the provider no longer knows, or who has left the groups of --allow: 5s to 30d [default: off]"),
+            .help("Sign out within this time, such as 1h, whom the provider no longer knows, or who has left the groups of --allow: 5s to 30d, or `off` [default: 1h]"),
         Arg::new("client_auth").long("client-auth").value_parser(["auto", "post"])
             .help("How the secret travels; `post` is client_secret_post, whatever the provider lists [default: auto]"),
     ]
@@ -151,7 +156,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("rm", args)) => {
             let name = text(args, "name");
             let path = format!("/v1/providers/{name}/remove");
-            let answer = api.post(&path, &json!({})).await?;
+            let body = json!({ "accept_loss": args.get_flag("accept_loss") });
+            let answer = api.post(&path, &body).await?;
             if api.json {
                 return json_lines(&answer);
             }
@@ -219,7 +225,8 @@ async fn set(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
 
 /// The settings that the command names.
 fn change(args: &ArgMatches) -> anyhow::Result<Value> {
-    let mut change = json!({ "name": text(args, "name") });
+    let mut change =
+        json!({ "name": text(args, "name"), "accept_loss": args.get_flag("accept_loss") });
     for (field, ..) in TEXTS {
         if let Some(value) = args.get_one::<String>(field) {
             change[field] = json!(value);

@@ -11,7 +11,8 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::people::{self, Asker};
 use folkmoot_replication::meta::{console_passkeys, role_record};
-use folkmoot_wire::proto::{MetaState, row};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{MetaState, RevokeApiKey, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use futures_util::future::join_all;
@@ -21,7 +22,7 @@ use tokio::time::timeout;
 
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
-use crate::findings::keys_of_former_owners;
+use crate::findings::keys_with_role;
 
 /// How long a list waits for the names of people.
 const NAME_WAIT: Duration = Duration::from_secs(1);
@@ -113,10 +114,34 @@ fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<
         .then(|| json!({ "role": role, "provider": provider.name, "group": group }))
 }
 
+/// The names of the person's keys that must not outlast their change to the role `new`.
+fn ending_keys(running: &Running, user: UserId, new: Option<Role>) -> Vec<String> {
+    let cluster = &running.node.cluster;
+    let placement = cluster.view.placement();
+    let keys = keys_with_role(placement.state(), cluster.wall_ms());
+    let keys = keys.filter(|(maker, _)| *maker == user && new != Some(Role::Owner));
+    keys.map(|(_, key)| key.name.clone()).collect()
+}
+
+/// Refuses a change that would revoke the keys with these names.
+pub(super) fn check_no_keys(names: &[String]) -> Result<(), Fault> {
+    if names.is_empty() {
+        return Ok(());
+    }
+    let detail = format!(
+        "this takes the role owner from the maker of these keys, which end with it: {}. Give their scripts new keys. Then revoke these, or repeat this with --accept-loss (`accept_loss`)",
+        names.join(", ")
+    );
+    Err(Fault::new(Code::Invalid, detail))
+}
+
 #[derive(Deserialize)]
 pub(super) struct NewRole {
     user: String,
     role: String,
+    /// Agrees that the keys with a role which the person has made are revoked.
+    #[serde(default)]
+    accept_loss: bool,
 }
 
 pub(super) async fn set(
@@ -136,16 +161,29 @@ pub(super) async fn set(
     let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
+    let mut revoked = ending_keys(running, user, role);
+    if !new.accept_loss {
+        if old == Some(Role::Owner) {
+            check_no_keys(&revoked)?;
+        }
+        // Those that have outlasted an earlier change stay.
+        revoked.clear();
+    }
     // The meta shard does not know roles from claims.
     let by = caller.user.filter(|_| !caller.has_claimed_role);
     access::set_role(running, user, role, by).await?;
+    // Before apply version 17, the meta shard leaves the keys.
+    let left = ending_keys(running, user, role).into_iter();
+    let (to_revoke, remaining): (Vec<String>, Vec<String>) =
+        left.partition(|name| revoked.contains(name));
+    for name in to_revoke {
+        match access::change(running, Op::RevokeApiKey(RevokeApiKey { name })).await {
+            Err(fault) if fault.code != Code::TargetNotFound => return Err(fault.into()),
+            _ => {}
+        }
+    }
     let namesakes = namesakes(running, &new.user, user).await;
-    let cluster = &running.node.cluster;
-    let placement = cluster.view.placement();
-    let keys = keys_of_former_owners(placement.state(), cluster.wall_ms());
-    let keys = keys.filter(|(maker, _)| *maker == user);
-    let keys: Vec<&str> = keys.map(|(_, key)| key.name.as_str()).collect();
     Ok(Json(
-        json!({ "user": user.to_string(), "role": role, "old": old, "remaining_keys": keys, "namesakes": namesakes, "returns": returns }),
+        json!({ "user": user.to_string(), "role": role, "old": old, "revoked_keys": revoked, "remaining_keys": remaining, "namesakes": namesakes, "returns": returns }),
     ))
 }

@@ -11,6 +11,7 @@ use folkmoot_wire::proto::{
     Contact, ContactState, Contacts, GetContacts, JoinBody, Kind, OpenDirect, SetCard,
     UpdateContact, WatchPresence,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, RegionId, Slot, UserId, limits};
 use prost::Message;
 
@@ -189,6 +190,26 @@ async fn blocked_users_and_strangers_are_kept_away() {
     // The direct group stays readable.
     let request = open(&mut bob, ann.user());
     assert!(matches!(bob.call(request).await, Body::GroupCreated(_)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_block_holds_while_the_home_of_its_user_is_silent() {
+    let (world, mut ann, mut bob) = ann_and_bob().await;
+    let group = bob.create("tea", |_| {}).await;
+    update(&mut ann, blocked(bob.user(), true)).await;
+    let anns = UserId::from_slice(&ann.user()).unwrap();
+    world.silent_groups.lock().insert(anns.self_group());
+    let body = JoinBody::default().encode_to_vec();
+    let mut add = bob.entry(group, Kind::Join, body.into());
+    add.subject = ann.user();
+
+    // Only the home of the group could tell that this is no repetition.
+    world.silent_at_home.lock().insert(RowKey::Member(anns));
+    let waits = bob.call(Request::Send(add.clone())).await;
+    assert_eq!(error(waits).0, Code::Unavailable);
+    world.silent_at_home.lock().clear();
+    assert_eq!(error(bob.call(Request::Send(add)).await).0, Code::Forbidden);
+    assert_eq!(bob.say(group, "alone").await, 2);
 }
 
 #[tokio::test(start_paused = true)]
