@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use folkmoot_ports::restored;
+use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::StreamExt;
 
@@ -37,6 +38,12 @@ impl Media {
                 {
                     let files = vec![(file, record)];
                     self.search_group(group, files, u64::MAX).await?;
+                    // An erasure waits for no message that would send the person's file again.
+                    let is_needed = |record: &mut StoredObject| record.unneeded_ms == 0;
+                    match self.records.change(&file, is_needed).await {
+                        Err(fault) if fault.code == Code::NotFound => continue,
+                        changed => changed?,
+                    }
                     // What a report awaits is evidence, which an erasure leaves.
                     let left = self.records.read(&file).await;
                     if left.is_ok_and(|record| record.withdrawn_ms > 0)

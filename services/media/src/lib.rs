@@ -72,6 +72,8 @@ pub struct MediaOptions {
     pub daily: u64,
     /// Size of the cache, in bytes.
     pub cache: u64,
+    /// How long a withdrawn file stays for a message that is still on its way.
+    pub grace: Duration,
     /// The CDN from which readers can get files.
     pub cdn: Option<Cdn>,
 }
@@ -88,6 +90,7 @@ pub struct Media {
     cdn: Option<Cdn>,
     quota: DailyQuota,
     largest: u64,
+    grace_ms: u64,
     /// Lets one picture at a time take the memory that it needs.
     pictures: Semaphore,
     /// Limits the news about files that wait for a slow store or a distant node.
@@ -128,6 +131,7 @@ impl Media {
             cluster_port,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
+            grace_ms: options.grace.as_millis() as u64,
             pictures: Semaphore::new(1),
             log_answers: log_check::log_answers(),
             unanswered_at: std::sync::Mutex::default(),

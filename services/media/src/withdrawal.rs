@@ -1,5 +1,9 @@
 //! Ends a file in two steps. It is *withdrawn* at once, so that nobody can read it, and deleted when
 //! all regions have said that no report needs it: one that is cut off still takes reports.
+//!
+//! A message that has passed the check of its files may still be on its way, and brings the file
+//! back. So the deletion waits for a grace period, in which all regions answer and can hand over
+//! their tentative messages.
 
 use std::sync::PoisonError;
 use std::time::Duration;
@@ -7,7 +11,7 @@ use std::time::Duration;
 use folkmoot_ports::cases::awaited_files;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, SILENT_REGION_MS};
 use folkmoot_wire::proto::StoredObject;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 use tokio::time::Instant;
 
 use crate::Media;
@@ -25,18 +29,24 @@ impl Media {
         file: ObjectId,
         is_named: impl Fn(&mut StoredObject) -> bool,
     ) -> Result<(), Fault> {
-        let (now_ms, mut withdrawn_ms, mut awaited_ms) = (self.cluster_port.wall_ms(), 0, 0);
+        let now_ms = self.cluster_port.wall_ms();
+        let (mut after, mut was_undated) = (StoredObject::default(), false);
         let withdraw = |record: &mut StoredObject| {
+            was_undated = record.withdrawn_ms == UNDATED;
             record.withdrawn_ms = match (is_named(record), record.withdrawn_ms) {
                 (true, _) => 0,
                 (false, 0 | UNDATED) => now_ms,
                 (false, earlier) => earlier,
             };
-            (withdrawn_ms, awaited_ms) = (record.withdrawn_ms, record.awaited_ms);
+            if record.withdrawn_ms == 0 {
+                record.unneeded_ms = 0;
+            }
+            after = record.clone();
             true
         };
         // A full store fails here, and has room only after the deletion.
         let stored = self.records.change(&file, withdraw).await;
+        let (withdrawn_ms, awaited_ms) = (after.withdrawn_ms, after.awaited_ms);
         if withdrawn_ms == 0 {
             return stored;
         }
@@ -49,14 +59,48 @@ impl Media {
         match answer {
             Ok(true) if now_ms < withdrawn_ms + CASE_KEEP_MS => {
                 let note = |record: &mut StoredObject| {
-                    record.awaited_ms = now_ms;
+                    (record.awaited_ms, record.unneeded_ms) = (now_ms, 0);
                     true
                 };
                 stored.and(self.records.change(&file, note).await)
             }
-            Err(_) if !is_overdue => stored,
-            _ => self.records.change(&file, is_named).await,
+            Err(_) if !is_overdue && after.unneeded_ms == 0 => stored,
+            Err(_) if !is_overdue => stored.and(self.note_unneeded(file, 0).await),
+            _ => {
+                if let Some(since_ms) = self.in_grace_since(&after, now_ms) {
+                    let noted = self.note_unneeded(file, since_ms).await;
+                    // A store without room for the note must not stay full for ever.
+                    let has_waited = was_undated || now_ms >= withdrawn_ms + self.grace_ms;
+                    if noted.is_ok() || !has_waited {
+                        return stored.and(noted);
+                    }
+                }
+                self.records.change(&file, is_named).await
+            }
         }
+    }
+
+    /// When the grace period of a file that no report needs has begun; `None`: the file can go.
+    fn in_grace_since(&self, record: &StoredObject, now_ms: u64) -> Option<u64> {
+        // Only a moderator or an erasure ends a new file that no message has named.
+        let is_new = now_ms < record.made_ms + limits::MEDIA_UNUSED.as_millis() as u64;
+        let is_removed = is_new && record.seqs.is_empty();
+        let since_ms = match record.unneeded_ms {
+            0 => now_ms,
+            earlier => earlier,
+        };
+        (!is_removed && now_ms < since_ms + self.grace_ms).then_some(since_ms)
+    }
+
+    async fn note_unneeded(&self, file: ObjectId, since_ms: u64) -> Result<(), Fault> {
+        let note = |record: &mut StoredObject| {
+            // A message may have brought it back meanwhile.
+            if record.withdrawn_ms > 0 {
+                record.unneeded_ms = since_ms;
+            }
+            true
+        };
+        self.records.change(&file, note).await
     }
 
     /// Whether a report still needs this file.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_media::{Cdn, MediaOptions, Objects};
@@ -13,6 +14,10 @@ use crate::config::Config;
 
 pub(super) const UNUSABLE_KEYS: &str =
     "check `s3_endpoint`, `s3_bucket`, `s3_region` and `s3_key_id`";
+
+/// The shortest and the longest [`MediaOptions::grace`]. Even the shortest outlasts a check before
+/// delivery and a proposal.
+const GRACE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_mins(10));
 
 /// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
@@ -27,6 +32,7 @@ pub(super) fn parts(
         .with_context(|| format!("cannot use {}", withdrawals.display()))?;
     let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
+    let purge_every = u64::from(config.number("purge_every")?);
     let url = config.optional("media_url");
     let options = MediaOptions {
         objects,
@@ -35,6 +41,7 @@ pub(super) fn parts(
         largest: megabytes("media_file_mb")?,
         daily: megabytes("media_daily_mb")?,
         cache: megabytes("media_cache_mb")?,
+        grace: Duration::from_secs(purge_every).clamp(GRACE.0, GRACE.1),
         cdn: url.map(|url| Cdn::new(url, Arc::new(secrets.clone()))),
     };
     Ok((options, secrets))

@@ -288,6 +288,69 @@ async fn a_message_that_was_on_its_way_brings_a_withdrawn_file_back() {
 }
 
 #[tokio::test]
+async fn a_recalled_file_waits_for_a_message_that_is_on_its_way() {
+    let node = Node::with_grace(1_000);
+    let files = [
+        node.upload(1).await,
+        node.upload(2).await,
+        node.upload(3).await,
+    ];
+    let [noticed, missed, ended] = files;
+    for file in files {
+        let seq = node.post(file).await;
+        node.recall(seq);
+        node.media.recalled(vec![seq], vec![file]);
+        node.wait_for_news().await;
+        assert_eq!(node.read(file).await, Err(Code::NotFound));
+    }
+    node.media
+        .named(node.post_unnoticed(noticed), vec![noticed]);
+    node.wait_for_news().await;
+    assert_eq!(node.read(noticed).await, Ok(()));
+    node.state().now_ms += 999;
+    node.search().await;
+    assert!(node.path(ended).exists());
+
+    node.post_unnoticed(missed);
+    node.state().now_ms += 1;
+    node.search().await;
+    assert_eq!(
+        files.map(|file| node.path(file).exists()),
+        [true, true, false]
+    );
+    assert_eq!(node.read(missed).await, Ok(()));
+}
+
+#[tokio::test]
+async fn a_region_that_returns_has_time_to_hand_over_its_messages() {
+    let node = Node::with_grace(1_000);
+    let file = node.upload(1).await;
+    node.recall(node.post(file).await);
+    node.search().await;
+    node.state().silent.insert(reports(2));
+    node.state().now_ms += DAY_MS;
+    node.search().await;
+
+    let node = node.restart();
+    node.state().silent.clear();
+    node.search().await;
+    assert!(node.path(file).exists());
+    node.state().now_ms += 1_000;
+    node.search().await;
+    assert!(!node.path(file).exists());
+}
+
+#[tokio::test]
+async fn an_erasure_does_not_wait_for_the_grace_period() {
+    let node = Node::with_grace(1_000);
+    let file = node.upload(1).await;
+    node.recall(node.post(file).await);
+    let erased = BTreeSet::from([uploader()]);
+    node.media.delete_uploads_of(&erased).await.unwrap();
+    assert!(!node.path(file).exists());
+}
+
+#[tokio::test]
 async fn an_upload_that_outlasts_its_end_does_not_replace_the_record() {
     let node = Node::start();
     let file = node.upload(1).await;

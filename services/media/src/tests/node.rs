@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 #[cfg(target_os = "linux")]
 use folkmoot_ports::media::RECORD;
@@ -43,15 +44,19 @@ pub(super) struct Node {
 
 impl Node {
     pub(super) fn start() -> Self {
+        Self::with_grace(0)
+    }
+
+    pub(super) fn with_grace(grace_ms: u64) -> Self {
         let cluster = Arc::new(Cluster::default());
         cluster.0.lock().now_ms = 100 * DAY_MS;
         let folder = tempfile::tempdir().unwrap();
         let store = folder.path().join("media");
-        Self::open(folder, store, cluster)
+        Self::open(folder, store, cluster, grace_ms)
     }
 
     pub(super) fn restart(self) -> Self {
-        Self::open(self.folder, self.store, self.cluster)
+        Self::open(self.folder, self.store, self.cluster, self.media.grace_ms)
     }
 
     /// Moves the store to where the path of a record is the longest that Linux allows. A change first
@@ -66,10 +71,15 @@ impl Node {
         std::fs::create_dir_all(&store).unwrap();
         store.push("a".repeat(length - store.as_os_str().len() - 1));
         std::fs::rename(&self.store, &store).unwrap();
-        Self::open(self.folder, store, self.cluster)
+        Self::open(self.folder, store, self.cluster, self.media.grace_ms)
     }
 
-    fn open(folder: tempfile::TempDir, store: PathBuf, cluster: Arc<Cluster>) -> Self {
+    fn open(
+        folder: tempfile::TempDir,
+        store: PathBuf,
+        cluster: Arc<Cluster>,
+        grace_ms: u64,
+    ) -> Self {
         let options = MediaOptions {
             objects: Objects::in_folder(&store).unwrap(),
             folder: folder.path().to_owned(),
@@ -77,6 +87,7 @@ impl Node {
             largest: 1_000,
             daily: 1_000,
             cache: 1_000,
+            grace: Duration::from_millis(grace_ms),
             cdn: None,
         };
         let media = Media::open(Arc::<Cluster>::clone(&cluster), options).unwrap();
