@@ -176,7 +176,10 @@ pub(crate) async fn download_for_cdn(
     let record = media.record_in(group, &file).await?;
     let about = record.attachment.clone().unwrap_or_default();
     let mut response = send(&media, file, &about, false, method, &request).await?;
-    let caching = format!("public, max-age={seconds}, must-revalidate, no-transform, immutable");
+    // CloudFront ignores `must-revalidate` while the nodes fail.
+    let caching = format!(
+        "public, max-age={seconds}, must-revalidate, stale-if-error=0, no-transform, immutable"
+    );
     if let Ok(value) = HeaderValue::from_str(&caching) {
         response.headers_mut().insert(header::CACHE_CONTROL, value);
     }
