@@ -152,6 +152,21 @@ tests:
               summary: "a drops push notifications: too_many_users"
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#lost-notifications
       - { alertname: FolkmootPushDropped, eval_time: 40m, exp_alerts: [] }
+  - name: a bucket that keeps failing alerts, and a short failure does not
+    interval: 1m
+    input_series:
+      - series: folkmoot_bucket_failing{instance="a"}
+        values: 1x15
+      - series: folkmoot_bucket_failing{instance="b"}
+        values: 0x8 1x6
+    alert_rule_test:
+      - alertname: FolkmootBucketFails
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { instance: a, severity: critical }
+            exp_annotations:
+              summary: "a cannot use the bucket for uploaded files"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#the-bucket-fails
   - name: an archive that keeps failing alerts, and one failure does not
     interval: 1m
     input_series:

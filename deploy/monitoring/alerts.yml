@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: "Nobody has checked the backup for {{ $value | humanizeDuration }}"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-backup-fails'
+      - alert: FolkmootBucketFails
+        expr: folkmoot_bucket_failing > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the bucket for uploaded files"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-bucket-fails'
       - alert: FolkmootArchiveFails
         expr: increase(folkmoot_archive_failures_total[10m]) > 0
         for: 15m
@@ -212,7 +219,7 @@ groups:
           summary: "Reports of word lists and the check wait for room in the queue"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
-        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|archive_failing|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
+        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|bucket_failing|archive_failing|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

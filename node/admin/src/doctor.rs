@@ -45,6 +45,9 @@ pub(crate) async fn examine(
         checks.push(certificate);
     }
     checks.extend(disk);
+    if running.bucket.last() == Some(Ok(())) {
+        checks.push(Check::good("bucket", "`s3_bucket` works on this node"));
+    }
     checks.push(machine::open_files(config.sessions().unwrap_or(0)));
     checks.extend(settings::check(running, config, has_admin_login));
     checks
@@ -56,6 +59,7 @@ pub(crate) fn of_finding(finding: &Finding, me: Option<u32>) -> Check {
         Area::Clock => "clock",
         Area::Disk => "disk",
         Area::Certificate => "certificate",
+        Area::Bucket => "bucket",
         Area::Backup => "backup",
         Area::Archive => "archive",
         Area::Connections => "connections",

@@ -3,6 +3,7 @@
 
 mod archive;
 mod backup;
+mod bucket;
 mod certificates;
 mod connections;
 mod finding;
@@ -34,6 +35,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(nodes::of_shards(survey));
     findings.extend(nodes::of_versions(survey));
     findings.extend(nodes::of_ca_key(survey));
+    findings.extend(bucket::of(survey));
     findings.extend(backup::of(survey));
     findings.extend(archive::of(survey));
     findings.extend(connections::of(survey));

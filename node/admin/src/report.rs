@@ -238,6 +238,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
         check_calls: by_name(Vec::from_iter(check_calls)),
         check_unanswered: moderation.unanswered,
         word_matches: moderation.matches,
+        bucket_failure: running.bucket.failure(),
         provider_calls: by_name(running.oidc.log.last_calls()),
         backup: BackupPart {
             failure: running.backups.failure().map(|(why, _)| why),

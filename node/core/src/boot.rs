@@ -65,6 +65,7 @@ use crate::archive::bucket::Bucket;
 use crate::audit::AuditLog;
 use crate::backups::Backups;
 use crate::ballast::Ballast;
+use crate::bucket_watch::BucketWatch;
 use crate::config::Config;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
@@ -148,6 +149,10 @@ pub struct Running {
     _audit: AbortOnDropHandle<()>,
     /// How the last calls with each key of the HTTP API have ended.
     pub key_calls: Arc<CallLog<String>>,
+    /// Whether `s3_bucket` works.
+    pub bucket: Arc<BucketWatch>,
+    /// The configuration without the shared values.
+    own_config: Config,
     pub disk: DiskUsage,
     /// The bucket of the archive; `None` without `s3_bucket`.
     pub archive: Option<Arc<Bucket>>,
@@ -443,6 +448,8 @@ async fn open(
         )),
     ];
     finding.extend(collector);
+    let bucket = Arc::new(BucketWatch::default());
+    finding.extend(media::watch_bucket(&node, &bucket));
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
         finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));
@@ -497,6 +504,8 @@ async fn open(
         _audit: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&audit).run())),
         audit,
         key_calls: Arc::default(),
+        bucket,
+        own_config: own_config.clone(),
         disk,
         archive,
         backups,

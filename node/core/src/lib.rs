@@ -9,6 +9,7 @@ pub mod audit;
 pub mod backups;
 mod ballast;
 pub mod boot;
+pub mod bucket_watch;
 pub mod config;
 pub mod disk_reserve;
 pub mod disk_usage;

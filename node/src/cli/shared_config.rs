@@ -1,7 +1,7 @@
 //! `config set`, `config unset` and `config ls`.
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_core::config::{expand_home, shared};
 use folkmoot_ops::AdminClient;
 use serde_json::{Map, Value, json};
@@ -20,6 +20,12 @@ const COLUMNS: &[Column] = &[
 
 pub(super) fn commands(config: Command) -> Command {
     let words = || Arg::new("words").required(true);
+    let no_trial = Arg::new("no-trial")
+        .long("no-trial")
+        .action(ArgAction::SetTrue)
+        .help(
+            "Change `s3_*` keys without trying their bucket, such as one that does not exist yet",
+        );
     let keys = shared::names().collect::<Vec<_>>().join(", ");
     let help = "Keys that need each other go into one command. For a secret, KEY_file PATH reads the value from a file";
     config
@@ -27,6 +33,7 @@ pub(super) fn commands(config: Command) -> Command {
             Command::new("set")
                 .about("Set keys for all nodes that do not set them themselves")
                 .after_help(format!("Keys: {keys}"))
+                .arg(no_trial.clone())
                 .arg(
                     words()
                         .num_args(2..)
@@ -37,6 +44,7 @@ pub(super) fn commands(config: Command) -> Command {
         .subcommand(
             Command::new("unset")
                 .about("Remove shared keys")
+                .arg(no_trial)
                 .arg(words().num_args(1..).value_name("KEY").help("The keys")),
         )
 }
@@ -75,7 +83,13 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         _ => bail!("unknown command"),
     };
-    let answer = api.post(PATH, &json!({ "values": values })).await?;
+    let mut body = json!({ "values": values });
+    if let Some((_, args)) = args.subcommand()
+        && args.get_flag("no-trial")
+    {
+        body["no_trial"] = true.into();
+    }
+    let answer = api.post(PATH, &body).await?;
     if values.contains_key("s3_bucket") {
         note!(
             "Uploaded files do not move by themselves. Copy them to the new place while each node is stopped, or nobody can read them: see \"Uploaded files\" in the manual"

@@ -276,10 +276,18 @@ impl Objects {
     /// When it does not.
     pub async fn try_out(&self) -> Result<()> {
         if self.is_shared() {
-            return self.list("trial").next().await.transpose().map(drop);
+            return self.try_list().await;
         }
         self.put("trial", "").await?;
         self.delete("trial").await
+    }
+
+    /// Checks that objects can be listed. This writes nothing.
+    ///
+    /// # Errors
+    /// When the folder or the server fails.
+    pub async fn try_list(&self) -> Result<()> {
+        self.list("trial").next().await.transpose().map(drop)
     }
 
     /// Stores a small object.

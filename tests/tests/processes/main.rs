@@ -8,6 +8,7 @@ mod archive;
 mod backups;
 mod bad_input;
 mod bots;
+mod bucket;
 mod calls;
 mod cdn;
 mod certificates;

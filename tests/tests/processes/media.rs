@@ -548,12 +548,21 @@ fn uploads_and_downloads_follow_tus_and_http(node: &Node) {
 /// Starts an S3 server for small objects. Returns its address.
 pub async fn small_s3() -> String {
     use axum::extract::Path;
+    use axum::http::Uri;
     let objects = Arc::new(Mutex::new(BTreeMap::new()));
-    let answer = move |method: Method, Path(name): Path<String>, body: Bytes| {
+    let answer = move |method: Method, uri: Uri, Path(name): Path<String>, body: Bytes| {
         let mut objects = objects.lock().expect("no panic");
         let (status, body) = match method {
             Method::PUT => (StatusCode::OK, objects.insert(name, body).and(None)),
             Method::DELETE => (StatusCode::NO_CONTENT, objects.remove(&name).and(None)),
+            // The only list that it answers.
+            _ if uri
+                .query()
+                .is_some_and(|query| query.contains("prefix=trial")) =>
+            {
+                let list = Bytes::from_static(b"<ListBucketResult></ListBucketResult>");
+                (StatusCode::OK, Some(list))
+            }
             _ if objects.contains_key(&name) => (StatusCode::OK, objects.get(&name).cloned()),
             _ => (StatusCode::NOT_FOUND, None),
         };

@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::audit::{Notes, without_secrets};
-use folkmoot_node_core::boot::shared_config::{Differences, check, differences};
+use folkmoot_node_core::boot::shared_config::{Differences, check, differences, try_bucket};
 use folkmoot_node_core::config::shared;
 use folkmoot_replication::meta::shared_config::{values, values_after};
 use folkmoot_replication::meta::supports;
@@ -73,6 +73,27 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
 #[derive(Deserialize)]
 pub(super) struct Changes {
     values: BTreeMap<String, Value>,
+    /// Stores `s3_*` keys also if their bucket does not work.
+    #[serde(default)]
+    no_trial: bool,
+}
+
+/// Refuses a change after which the nodes would start with a bucket that does not work.
+async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<(), Fault> {
+    if changes.no_trial || !changes.values.keys().any(|key| key.starts_with("s3_")) {
+        return Ok(());
+    }
+    let state = Arc::clone(admin.running.node.cluster.view.placement().state());
+    let Op::ChangeConfig(change) = command(&state, changes)? else {
+        return Ok(());
+    };
+    let values = values_after(&state, &change.values);
+    try_bucket(&admin.running, &values).await.map_err(|error| {
+        let detail = format!(
+            "nothing has changed, because uploads would fail after a restart: {error:#}. Correct the `s3_*` keys, or add --no-trial if the bucket will work later"
+        );
+        Fault::new(Code::Invalid, detail)
+    })
 }
 
 pub(super) async fn set(
@@ -81,6 +102,7 @@ pub(super) async fn set(
     Json(changes): Json<Changes>,
 ) -> Result<Json<Value>, Refusal> {
     let view = &admin.running.node.cluster.view;
+    check_bucket(&admin, &changes).await?;
     let mut retries = 0..RETRIES.0;
     loop {
         let state = Arc::clone(view.placement().state());

@@ -37,6 +37,7 @@ pub(crate) enum Area {
     Clock,
     Disk,
     Certificate,
+    Bucket,
     Backup,
     Archive,
     Connections,

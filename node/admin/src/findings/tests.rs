@@ -238,6 +238,21 @@ fn doctor_calls_only_an_outage_and_a_fault_of_its_own_node_bad() {
 }
 
 #[test]
+fn a_failing_bucket_is_critical_and_takes_no_node_out_of_service() {
+    let report = NodeReport {
+        bucket_failure: Some("cannot write: 403".to_owned()),
+        ..NodeReport::default()
+    };
+    let found = only_finding(report).unwrap();
+    assert_eq!(
+        (found.kind, found.severity),
+        ("bucket_failing", Severity::Critical)
+    );
+    assert_eq!(found.readyz, None);
+    assert_eq!(found.detail.unwrap(), "node eu-2 cannot write: 403");
+}
+
+#[test]
 fn a_failing_archive_is_a_warning_but_not_in_readyz() {
     assert!(only_finding(NodeReport::default()).is_none());
     let report = NodeReport {

@@ -51,6 +51,7 @@ catalog! {
         BACKUP_ON = Gauge "folkmoot_backup_on", "1 if the cluster has a place for its backup";
         BACKUP_AGE = Gauge "folkmoot_backup_age_seconds", "how much a restore would lose of the shards that this node leads, and of its files; 0 without a backup";
         BACKUP_CHECKED_AGE = Gauge "folkmoot_backup_checked_age_seconds", "time since the last successful `folkmoot backup check`, or since the backup began; 0 without a backup";
+        BUCKET_FAILING = Gauge "folkmoot_bucket_failing", "1 if this node's last trial of `s3_bucket` has failed. It lists every 30 seconds, and writes every five minutes";
         RETENTION_OVERDUE = Gauge "folkmoot_retention_overdue_seconds", "how long the shards that this node leads have kept something that expired and has no hold, such as for a hook that has not taken it";
         ARCHIVE_OBJECTS = Counter "folkmoot_archive_objects_total", "objects of the archive that this node has transferred, by `what`: `write` or `read`";
         ARCHIVE_FAILURES = Counter "folkmoot_archive_failures_total", "failed transfers of the archive, by `what`: `write` or `read`. A reader for whom the bucket is too slow, or before whom too many wait, counts too";

@@ -9,8 +9,8 @@ use rustix::fs::statvfs;
 use rustix::process::{Resource, getrlimit};
 
 use super::catalog::{
-    BACKUP_AGE, BACKUP_CHECKED_AGE, BACKUP_ON, BUILD_INFO, CERTIFICATE_LEFT, DISK_BYTES,
-    DISK_FREE_BYTES, FINDINGS, OPEN_FILES, OPEN_FILES_MAX, READY, RESIDENT_BYTES,
+    BACKUP_AGE, BACKUP_CHECKED_AGE, BACKUP_ON, BUCKET_FAILING, BUILD_INFO, CERTIFICATE_LEFT,
+    DISK_BYTES, DISK_FREE_BYTES, FINDINGS, OPEN_FILES, OPEN_FILES_MAX, READY, RESIDENT_BYTES,
     RETENTION_OVERDUE, ROUND_TRIP, UNREACHABLE_NODES, WITHOUT_MAJORITY,
 };
 use crate::findings::Finding;
@@ -35,6 +35,10 @@ pub(super) fn observe(running: &Running) {
         (BACKUP_ON, Some(u64::from(backup.is_on))),
         (BACKUP_AGE, Some(backup.age_ms / 1_000)),
         (BACKUP_CHECKED_AGE, Some(backup.checked_age_ms / 1_000)),
+        (
+            BUCKET_FAILING,
+            Some(u64::from(running.bucket.failure().is_some())),
+        ),
         (READY, Some(u64::from(health.is_ready()))),
         (RETENTION_OVERDUE, Some(overdue_seconds(running))),
         (UNREACHABLE_NODES, Some(outage.unreachable_nodes() as u64)),

@@ -55,6 +55,8 @@ pub(crate) struct NodeReport {
     pub check_unanswered: u64,
     /// Texts in which each word list has found something.
     pub word_matches: BTreeMap<String, u64>,
+    /// Why the last trial of `s3_bucket` has failed.
+    pub bucket_failure: Option<String>,
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,

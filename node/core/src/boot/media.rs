@@ -8,9 +8,12 @@ use anyhow::Context;
 use folkmoot_media::{Cdn, MediaOptions, Objects};
 use folkmoot_object_store::Bucket;
 use folkmoot_ops::{Folder, Identity};
+use tokio_util::task::AbortOnDropHandle;
 
 use crate::address_secrets::AddressSecrets;
+use crate::bucket_watch::BucketWatch;
 use crate::config::Config;
+use crate::node::Node;
 
 pub(super) const UNUSABLE_KEYS: &str =
     "check `s3_endpoint`, `s3_bucket`, `s3_region` and `s3_key_id`";
@@ -60,6 +63,14 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
         None => Objects::in_folder(&folder).with_context(unusable)?,
     };
     Ok((objects, folder))
+}
+
+/// Returns the task that tries the bucket; `None`: the files are in a folder.
+pub(super) fn watch_bucket(node: &Node, watch: &Arc<BucketWatch>) -> Option<AbortOnDropHandle<()>> {
+    let (media, _) = node.media.as_ref()?;
+    let objects = Some(media.objects().clone()).filter(Objects::is_shared)?;
+    let trials = Arc::clone(watch).run(objects, Arc::clone(&node.cluster));
+    Some(AbortOnDropHandle::new(tokio::spawn(trials)))
 }
 
 /// Checks the keys of the bucket, without calling it.

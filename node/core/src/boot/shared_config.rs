@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_cluster::Cluster;
+use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::shared_config::{Values, values};
 use folkmoot_wire::proto::MetaState;
@@ -12,7 +13,8 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-use super::{client_keys, ledger, media, push, restored_folder};
+use super::{Running, client_keys, ledger, media, push, restored_folder};
+use crate::bucket_watch;
 use crate::config::{Config, Layers, shared};
 use crate::node::Node;
 use crate::questions;
@@ -50,6 +52,30 @@ pub fn check(old: &Values, new: &Values) -> anyhow::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Tries the bucket that these shared values name, if any.
+///
+/// # Errors
+/// The reason why this node cannot use it.
+pub async fn try_bucket(running: &Running, values: &Values) -> anyhow::Result<()> {
+    // A node with a bucket of its own tries the shared one for the others.
+    let own = match running.own_config.is_set("s3_bucket") {
+        true => Config::load(Layers::default())?,
+        false => running.own_config.clone(),
+    };
+    let Some(bucket) = media::bucket(&own.with_shared(values, media::check).config) else {
+        return Ok(());
+    };
+    anyhow::ensure!(
+        !bucket.name.contains("://"),
+        "`s3_bucket` takes only the name of the bucket, without s3://"
+    );
+    let objects = Objects::in_bucket(&bucket)?;
+    let cluster = &running.node.cluster;
+    let writer = bucket_watch::writer(cluster);
+    let tried = bucket_watch::try_out(&objects, writer).await;
+    tried.map_err(|why| anyhow::anyhow!("node {} {why}", cluster.me()))
 }
 
 /// A copy from a backup must not use the services of its cluster.

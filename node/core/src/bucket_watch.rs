@@ -1,0 +1,122 @@
+//! Tries `s3_bucket` at the start and from then on. It has the only copy of the uploaded files and of
+//! the archive, and its failure would otherwise show only when somebody needs one of them.
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_cluster::Cluster;
+use folkmoot_object_store::{ObjectError, Objects};
+use folkmoot_ports::restored::is_paused;
+use folkmoot_wire::{NodeId, text};
+use parking_lot::Mutex;
+use tokio::time::{sleep, timeout};
+
+/// The pause after a trial that has worked, and after one that has failed.
+const PAUSE: Duration = Duration::from_secs(30);
+const RETRY: Duration = Duration::from_secs(5);
+/// One of so many trials writes, because a bucket with versions keeps each object for a while.
+const WRITE_EVERY: u32 = 10;
+/// How long a trial may take.
+const WAIT: Duration = Duration::from_secs(20);
+/// Most characters of a reason.
+const REASON_MAX: usize = 400;
+
+/// Whether the bucket of this node works.
+#[derive(Default)]
+pub struct BucketWatch {
+    last: Mutex<Option<Result<(), String>>>,
+}
+
+impl BucketWatch {
+    /// The result of the last trial; `None`: the node has no bucket, or has only just started.
+    #[must_use]
+    pub fn last(&self) -> Option<Result<(), String>> {
+        self.last.lock().clone()
+    }
+
+    /// Why the last trial has failed.
+    #[must_use]
+    pub fn failure(&self) -> Option<String> {
+        self.last()?.err()
+    }
+
+    /// Tries the bucket until it is dropped.
+    pub(crate) async fn run(self: Arc<Self>, objects: Objects, cluster: Arc<Cluster>) {
+        self.watch(&objects, || writer(&cluster)).await;
+    }
+
+    async fn watch(&self, objects: &Objects, writer: impl Fn() -> Option<NodeId>) {
+        let mut successes = 0;
+        loop {
+            let node = writer().filter(|_| successes == 0);
+            let result = try_out(objects, node).await;
+            let pause = match result {
+                Ok(()) => PAUSE,
+                Err(_) => RETRY,
+            };
+            // Only a trial that writes ends a failure.
+            successes = match result {
+                Ok(()) => (successes + 1) % WRITE_EVERY,
+                Err(_) => 0,
+            };
+            self.note(result);
+            sleep(pause).await;
+        }
+    }
+
+    fn note(&self, result: Result<(), String>) {
+        match (&result, self.failure()) {
+            (Err(why), None) => tracing::warn!(
+                %why,
+                "`s3_bucket` fails, and so do uploads and downloads: check the bucket and its access key"
+            ),
+            (Ok(()), Some(_)) => tracing::info!("`s3_bucket` works again"),
+            _ => {}
+        }
+        *self.last.lock() = Some(result);
+    }
+}
+
+/// This node, if it may write. A restored cluster may still have the bucket of the original.
+pub(crate) fn writer(cluster: &Cluster) -> Option<NodeId> {
+    (!is_paused(cluster.view.placement().state())).then_some(cluster.me())
+}
+
+/// Lists objects. With a `writer`, it also writes, reads and deletes the object `trial/NODE`.
+///
+/// # Errors
+/// What this node cannot do, and why, such as "cannot write: …".
+pub(crate) async fn try_out(objects: &Objects, writer: Option<NodeId>) -> Result<(), String> {
+    match timeout(WAIT, requests(objects, writer)).await {
+        Ok(result) => result,
+        Err(_) => Err(format!("gets no answer within {} s", WAIT.as_secs())),
+    }
+}
+
+async fn requests(objects: &Objects, writer: Option<NodeId>) -> Result<(), String> {
+    let listed = objects.try_list().await;
+    listed.map_err(|error| reason("list", &error))?;
+    let Some(node) = writer else {
+        return Ok(());
+    };
+    let name = format!("trial/{}", node.0);
+    let written = objects.put(&name, "trial").await;
+    written.map_err(|error| reason("write", &error))?;
+    let read = objects.get(&name).await;
+    let deleted = objects.delete(&name).await;
+    match read {
+        // Another trial of this node may have deleted it.
+        Ok(_) | Err(ObjectError::NotFound) => deleted.map_err(|error| reason("delete", &error)),
+        Err(error) => Err(reason("read", &error)),
+    }
+}
+
+fn reason(what: &str, error: &ObjectError) -> String {
+    let all = error.to_string();
+    // After its code, the answer can repeat the request, with a session token.
+    let first = all.split_inclusive("</Code>").next().unwrap_or_default();
+    format!("cannot {what}: {}", text::cut(first, REASON_MAX)).replace(char::is_control, " ")
+}
