@@ -15,6 +15,7 @@ use crate::state::sequence::committed;
 /// Appends a message or an action, with its poll, red packet or call.
 pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_poster(request)?;
+    group.take_headers_of(&request.append)?;
     posting::check_post(group, request, &actor)?;
     if request.append.mentions_all && !actor.sender.is_admin() {
         return refuse(Code::Forbidden, "only admins can mention all members");
@@ -71,6 +72,7 @@ pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
 /// Replaces the content of the sender's own message or action.
 pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_poster(request)?;
+    group.take_headers_of(&request.append)?;
     let message = group.target(request.sender, request.append.target)?;
     let mut responses = reactions::of_message(group, request.append.target)?;
     if responses.closed {

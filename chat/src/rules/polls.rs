@@ -7,7 +7,7 @@ use folkmoot_wire::entry::APPEND_POLL;
 use folkmoot_wire::proto::{Append, ClosePoll, Kind, PollRules, PollValue, ReactionsValue, Vote};
 use folkmoot_wire::{Code, UserId, limits, safeguard, version};
 
-use super::reactions;
+use super::{freeze, reactions};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
@@ -51,7 +51,7 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
         return refuse(Code::Invalid, "the user is missing");
     };
     group.check_timestamp(vote.hlc, "vote")?;
-    reactions::check_allowed(group, user, vote.seq)?;
+    check_voter(group, user, vote.seq)?;
     let mut all = reactions::of_message(group, vote.seq)?;
     let Some((mut poll, rules)) = all.poll.take().and_then(with_rules) else {
         return no_poll();
@@ -94,12 +94,26 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     done()
 }
 
+/// The row of a poll has all that a vote needs, so an archived poll takes votes without the bucket.
+fn check_voter(group: &mut Group, user: UserId, seq: u64) -> Checked<()> {
+    if !(group.supports(version::APPLY_RECOVERY) && group.is_archived(seq)?) {
+        return reactions::check_allowed(group, user, seq);
+    }
+    let member = group.active_member(user)?;
+    member.require_unmuted(group.now()?)?;
+    if seq < member.authority.visible_from {
+        return Err(Code::TargetNotFound.into());
+    }
+    freeze::require_unfrozen(group)
+}
+
 /// Closes a poll. Members close their own polls, and admins all polls.
 pub(crate) fn close(group: &mut Group, close: ClosePoll) -> Answer {
     let Ok(user) = UserId::from_slice(&close.user) else {
         return refuse(Code::Invalid, "the user is missing");
     };
     let member = group.active_member(user)?;
+    group.take_headers(&close.archived_headers)?;
     let message = group.target(user, close.seq)?;
     let mut all = reactions::of_message(group, close.seq)?;
     let Some(poll) = &mut all.poll else {

@@ -1,10 +1,11 @@
 //! What apply knows about archived entries. It has only their rows, and never reads the bucket.
 
+use bytes::Bytes;
 use folkmoot_wire::archive::{NEEDS_HEADERS, Part};
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, LINK_ROWS};
-use folkmoot_wire::proto::{EntryHeader, HoldCheck, LinksValue, PartValue, StalePartValue};
+use folkmoot_wire::proto::{Append, EntryHeader, HoldCheck, LinksValue, PartValue, StalePartValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, limits, without};
+use folkmoot_wire::{Code, Fault, limits, version, without};
 use prost::Message;
 
 use super::group::Group;
@@ -36,6 +37,34 @@ impl Group<'_> {
         }
     }
 
+    /// Lets the rules see the archived messages that an entry answers or edits, if the proposer has
+    /// added their headers.
+    pub(crate) fn take_headers_of(&mut self, append: &Append) -> Result<(), ApplyError> {
+        match &append.hold_check {
+            Some(check) => self.take_headers(&check.archived_headers),
+            None => Ok(()),
+        }
+    }
+
+    /// The same for these encoded headers.
+    pub(crate) fn take_headers(&mut self, headers: &[Bytes]) -> Result<(), ApplyError> {
+        match self.supports(version::APPLY_RECOVERY) {
+            true => self.keep_headers(headers),
+            false => Ok(()),
+        }
+    }
+
+    fn keep_headers(&mut self, headers: &[Bytes]) -> Result<(), ApplyError> {
+        for encoded in headers {
+            if let Ok(header) = EntryHeader::decode(encoded.clone())
+                && self.is_archived(header.seq)?
+            {
+                self.archived_headers.push(header);
+            }
+        }
+        Ok(())
+    }
+
     /// Lets the rules of a recall see its archived targets, or asks the proposer for their headers.
     pub(crate) fn require_headers(
         &mut self,
@@ -45,13 +74,7 @@ impl Group<'_> {
         let Some(check) = check else {
             return Ok(());
         };
-        for encoded in &check.archived_headers {
-            if let Ok(header) = EntryHeader::decode(encoded.clone())
-                && self.is_archived(header.seq)?
-            {
-                self.archived_headers.push(header);
-            }
-        }
+        self.keep_headers(&check.archived_headers)?;
         for seq in seqs {
             if self.is_archived(*seq)? && self.header(*seq)?.is_none() {
                 let fault = Fault::new(Code::Busy, NEEDS_HEADERS);

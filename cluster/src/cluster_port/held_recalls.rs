@@ -165,7 +165,7 @@ impl NodePort {
     }
 
     /// The headers of those entries that exist.
-    async fn headers(
+    pub(super) async fn headers(
         &self,
         group: GroupId,
         head: &Head,

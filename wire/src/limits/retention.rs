@@ -43,3 +43,6 @@ pub const ENTRIES_SINCE_COPY: u64 = 10_000;
 pub const DROPPED_COPIES: u32 = 128;
 /// Most rows of links that one read or command looks at. A thread has one for each part with replies.
 pub const LINK_ROWS: usize = 20_000;
+/// How long a reply, an edit or the end of a poll waits for the header of an archived message, in
+/// milliseconds. Beyond it, the reply does not notify the author, and the others are refused.
+pub const HEADERS_WAIT_MS: u64 = 2_000;

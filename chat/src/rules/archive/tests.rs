@@ -170,6 +170,38 @@ fn a_recall_obeys_rights_and_holds_and_reaches_edits_in_other_parts() {
 }
 
 #[test]
+fn with_its_header_an_archived_message_takes_edits_and_its_author_is_answered() {
+    let mut chat = Chat::archived();
+    let edit = |chat: &mut Chat, sender: u8| {
+        let append = Append {
+            target: 5,
+            hold_check: Some(Box::new(chat.with_header(5))),
+            ..chat.home.fresh(user(sender), Kind::Edit)
+        };
+        chat.home.one(group(1), append)
+    };
+    assert_eq!(edit(&mut chat, 2), Got::No(Code::TargetNotFound));
+    chat.home.raise(version::APPLY_RECOVERY);
+    assert_eq!(edit(&mut chat, 3), Got::No(Code::Forbidden));
+    assert_eq!(edit(&mut chat, 2), Got::Seq(13));
+
+    let answer = Append {
+        reply_to: 5,
+        hold_check: Some(Box::new(chat.with_header(5))),
+        ..chat.home.fresh(user(3), Kind::Message)
+    };
+    assert_eq!(chat.home.one(group(1), answer), Got::Seq(14));
+    let entry = log::read_entry(&*chat.home.store, &group(1), 14).unwrap();
+    let header = entry.unwrap().decode_header().unwrap();
+    assert_eq!(header.answers, user(2).to_bytes());
+
+    assert_eq!(chat.recall(2, 5, chat.with_header(5)), Got::Seq(15));
+    assert_eq!(edit(&mut chat, 2), Got::No(Code::TargetNotFound));
+    let edited = log::read_entry(&*chat.home.store, &group(1), 13).unwrap();
+    assert!(edited.unwrap().is_erased());
+}
+
+#[test]
 fn a_held_copy_must_not_lack_an_archived_edit() {
     let mut chat = Chat::archived();
     let mut check = chat.with_header(4);

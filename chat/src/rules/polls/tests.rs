@@ -1,6 +1,7 @@
 //! Polls and votes.
 
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::log;
 use folkmoot_wire::entry::{APPEND_POLL, holds};
 use folkmoot_wire::proto::{
     Append, ClosePoll, Kind, MuteBody, PollRules, PollValue, Role, RoleBody, Vote, command, row,
@@ -57,6 +58,7 @@ fn close(home: &mut Home, who: UserId) -> Got {
     let close = ClosePoll {
         user: who.to_bytes(),
         seq: POLL,
+        ..ClosePoll::default()
     };
     got(&home.quiet(Some(group(1)), command::Op::ClosePoll(close)))
 }
@@ -222,4 +224,29 @@ fn polls_need_valid_rules_and_nodes_that_know_them() {
     let refused = Got::No(Code::UnknownRequest);
     assert_eq!(vote(&mut home, user(1), &[0]), refused);
     assert_eq!(close(&mut home, user(1)), refused);
+}
+
+#[test]
+fn an_archived_poll_takes_votes_until_its_author_closes_it() {
+    let mut home = asked(three());
+    home.say(group(1), user(1));
+    let entry = log::read_entry(&*home.store, &group(1), POLL).unwrap();
+    let header = entry.unwrap().header;
+    home.archive(group(1), POLL);
+    assert_eq!(
+        vote(&mut home, user(3), &[1]),
+        Got::No(Code::TargetNotFound)
+    );
+    home.raise(version::APPLY_RECOVERY);
+    assert_eq!(vote(&mut home, user(3), &[1]), Got::Done);
+    for (who, outcome) in [(3, Got::No(Code::Forbidden)), (2, Got::Done)] {
+        let close = command::Op::ClosePoll(ClosePoll {
+            user: user(who).to_bytes(),
+            seq: POLL,
+            archived_headers: vec![header.clone()],
+        });
+        assert_eq!(got(&home.quiet(Some(group(1)), close)), outcome);
+    }
+    assert_eq!(vote(&mut home, user(4), &[0]), Got::No(Code::Forbidden));
+    assert_eq!(counted(&home), (vec![0, 1, 0], 1));
 }

@@ -73,6 +73,7 @@ pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_f
     let op = command::Op::ClosePoll(ClosePoll {
         user: session.user.to_bytes(),
         seq: request.seq,
+        ..ClosePoll::default()
     });
     ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
 }

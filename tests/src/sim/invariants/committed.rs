@@ -125,7 +125,7 @@ fn has_recall(end: &End<'_>, act: &Act) -> bool {
         .any(|header| header.kind() == Kind::Recall)
 }
 
-/// An archived message can be recalled, but not edited.
+/// An archived message takes an edit only while the bucket answers.
 fn may_be_archived(end: &End<'_>, act: &Act) -> bool {
     let log = end.logs.get(&act.group);
     act.kind == Kind::Edit && log.is_some_and(|log| log.head.has_archive())

@@ -370,7 +370,7 @@ export const en = {
   refusals: {
     word: "This contains a word that is not allowed here.",
     message: "This message is not allowed here.",
-    archived: "This message is archived. You cannot edit it, pin it or react to it.",
+    archived: "This message is archived. You cannot pin it or react to it. If an edit has failed, try again later.",
     unchecked: "The server cannot check messages at the moment.",
     newSends: (count: number) => `New accounts can send ${count} messages a minute.`,
     newBegins: (count: number) => `New accounts can begin ${count} groups or direct chats a day.`,
