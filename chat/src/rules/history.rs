@@ -155,14 +155,30 @@ fn count_messages(
     group.put_value(age, value.clone())
 }
 
+/// `None`: this entry takes no reactions. A message of an earlier import may be archived by now.
+fn hlc_of_message(group: &mut Group, seq: u64) -> Result<Option<u64>, ApplyError> {
+    let message = if group.supports(version::APPLY_RECOVERY)
+        && let Some(part) = group.part_with(seq)?
+    {
+        part.position(seq).filter(|_| part.is_imported_message(seq))
+    } else {
+        let header = group.header(seq)?;
+        header.filter(|header| matches!(header.kind(), Kind::Message | Kind::Action))
+    };
+    Ok(message.map(|message| message.hlc))
+}
+
 /// Adds the reactions and the vote of a user. Leaves out what exceeds the limits.
 fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyError> {
     let seq = response.seq;
-    let (Ok(user), Some(message)) = (UserId::from_slice(&response.user), group.header(seq)?) else {
+    let (Ok(user), Some(hlc)) = (
+        UserId::from_slice(&response.user),
+        hlc_of_message(group, seq)?,
+    ) else {
         return Ok(());
     };
     let mut all = reactions::of_message(group, seq)?;
-    if all.closed || !matches!(message.kind(), Kind::Message | Kind::Action) {
+    if all.closed {
         return Ok(());
     }
     let mut own = reactions::of_member(group, seq, user)?;
@@ -176,7 +192,7 @@ fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyErr
         {
             own.reactions.push(Reaction {
                 emoji,
-                hlc: message.hlc,
+                hlc,
                 removed: false,
             });
         }
@@ -190,7 +206,7 @@ fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyErr
         && own.voted_hlc == 0
     {
         polls::count(poll, &response.choices, 1);
-        (own.choices, own.voted_hlc) = (response.choices, message.hlc);
+        (own.choices, own.voted_hlc) = (response.choices, hlc);
     }
     if own == before {
         return Ok(());

@@ -231,3 +231,39 @@ fn the_trial_of_a_limit_counts_the_same_after_archiving() {
         assert_eq!(counts(&home), expected);
     }
 }
+
+#[test]
+fn a_later_import_adds_a_reaction_to_an_archived_message_once() {
+    let mut home = imported_group();
+    home.raise(version::APPLY_RECOVERY);
+    for after in [1, 2] {
+        assert_eq!(
+            add(&mut home, message(after, LONG_AGO_MS + after)),
+            Got::Done
+        );
+    }
+    let entry = |seq| log::read_entry(&*home.store, &group(1), seq).unwrap();
+    let entries: Vec<_> = (1..=2).filter_map(entry).collect();
+    let part = AddPart {
+        read_to: 3,
+        ..AddPart::of(&entries).unwrap()
+    };
+    let archived = home.quiet(Some(group(1)), command::Op::AddPart(part));
+    assert_eq!(got(&archived), Got::Done);
+    for seq in [1, 2, 2] {
+        let mut history = AddHistory::default();
+        history.responses.push(PastResponse {
+            seq,
+            user: user(8).to_bytes(),
+            emoji: vec!["a".into()],
+            choices: Vec::new(),
+        });
+        assert_eq!(add(&mut home, history), Got::Done);
+    }
+    assert_eq!(home.row(group(1), RowKey::Reactions(1)), None);
+    let Some(row::Value::Reactions(all)) = home.row(group(1), RowKey::Reactions(2)) else {
+        panic!("the message has no reactions");
+    };
+    assert_eq!((all.counts.len(), all.counts[0].count), (1, 1));
+    check_laws(&*home.store);
+}
