@@ -59,7 +59,7 @@ pub(super) fn command() -> Command {
                 .value_name("TIME")
                 .value_parser(seconds_or_off)
                 .conflicts_with_all(["enforce", "keep", "at-least", "dissolved"])
-                .help("Move messages older than this, such as 90d, into `s3_bucket`. They never move back. `off`: stop moving messages. Takes effect without --enforce"),
+                .help("Move messages older than this, such as 90d, into `s3_bucket`. They never move back, and leave the search, the inbox and the list of photos. `off`: stop moving messages. Takes effect without --enforce"),
         )
         .arg(
             Arg::new("enforce")
@@ -128,6 +128,11 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     if let Some(seconds) = args.get_one::<u64>("archive") {
         let body = json!({ "archive_seconds": seconds });
         let answer = api.post("/v1/retention/archive", &body).await?;
+        if *seconds > 0 {
+            note!(
+                "Archived messages leave the search, the inbox and the list of photos for good, and take no reaction or new pin. Members still scroll back to them"
+            );
+        }
         return match api.json {
             true => json_lines(&answer),
             false => print_archive(&answer),

@@ -63,6 +63,8 @@ pub(crate) struct HitList {
     /// Messages of groups with a home in these regions may be missing: no node with a complete index
     /// has answered.
     incomplete_regions: Vec<String>,
+    /// Old messages of these groups are in the archive, which no search covers.
+    archived: bool,
 }
 
 /// Search messages
@@ -125,6 +127,7 @@ async fn search_messages(
         hits: found.hits.iter().filter_map(hit).collect(),
         next: next_page(&found.next),
         incomplete_regions: found.incomplete_regions,
+        archived: found.archived,
     }))
 }
 

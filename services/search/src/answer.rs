@@ -156,11 +156,19 @@ impl LocalSearch {
                 if !coverage.has_all_of(&place) {
                     answer.incomplete.push(searched.group);
                 }
+                answer.archived =
+                    answer.archived || self.has_archive_from(&place, from).map_err(failed)?;
                 let hidden = searched.hidden;
                 visible.insert(group, Visible { from, hidden });
             }
         }
         Ok(visible)
+    }
+
+    /// Whether an entry from this seq on is archived.
+    fn has_archive_from(&self, place: &Place, from: u64) -> Result<bool, StoreError> {
+        let head = log::read_head(&place.keyspace(&*self.store), &place.group)?;
+        Ok(head.is_some_and(|head| head.has_archive() && from <= head.seq_before_stored()))
     }
 
     /// Whether a follower has all entries of a group, and its rows.

@@ -82,6 +82,8 @@ struct Run<'a> {
     silent: BTreeSet<NodeId>,
     /// Groups that no node has searched completely.
     incomplete: BTreeSet<GroupId>,
+    /// The reader can read archived messages, which no index has.
+    has_archive: bool,
 }
 
 /// The hits of several nodes, the newest one first, and where further ones begin.
@@ -117,6 +119,7 @@ impl SearchService for ClusterSearch {
             groups,
             silent: BTreeSet::new(),
             incomplete: BTreeSet::new(),
+            has_archive: false,
         };
         let mut found = run.gather(start).await;
         let has_few =
@@ -135,6 +138,7 @@ impl SearchService for ClusterSearch {
             hits: found.hits,
             next: found.next.map(PageStart::encode).unwrap_or_default(),
             incomplete_regions: self.regions_of(&run.incomplete),
+            archived: run.has_archive,
         })
     }
 }
@@ -273,6 +277,7 @@ impl Run<'_> {
                     self.silent.insert(node);
                     continue;
                 };
+                self.has_archive |= answer.archived;
                 let incomplete: BTreeSet<Bytes> = answer.incomplete.into_iter().collect();
                 let elsewhere: BTreeSet<Bytes> = answer.moved.into_iter().collect();
                 for (group, searched) in groups {

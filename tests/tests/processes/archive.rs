@@ -12,6 +12,7 @@ use futures_util::TryStreamExt;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::api::App;
 use super::backups::{Backup, moment};
 use super::full_size;
 use super::media::{has, photo, small_s3};
@@ -216,6 +217,12 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
         }
         people::until("an edit of an archived message", || async {
             anns.edit(root, "coffee?").await.is_ok().then_some(())
+        })
+        .await;
+        let app = App::new(node, "finder", "messages");
+        people::until("a search that names the archive", || async {
+            let (_, found) = app.get(&format!("/v1/search?q=number&group={id}")).await;
+            (found["archived"] == true).then_some(())
         })
         .await;
         assert!(anns.set(Settings::new().pin(root)).await.is_err());

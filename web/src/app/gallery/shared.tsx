@@ -1,6 +1,6 @@
 /** All photos, files and links of a conversation, the newest first. The server finds those that this device lacks. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
-import { useChat } from "../chat.ts";
+import { useChat, useConversation } from "../chat.ts";
 import { PHONE, useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { PreviewPicture } from "../links/card.tsx";
@@ -47,6 +47,7 @@ export function Shared({ group }: { group: Group }) {
 function Pages({ group, tab }: { group: Group; tab: Tab }) {
   const { client } = useChat();
   useEvents(group.view, "change");
+  const hasArchive = useConversation(group.id)?.hasArchive === true;
   const [pages, setPages] = useState<readonly SearchPage[]>([]);
   const [isBusy, setBusy] = useState(true);
   const [problem, setProblem] = useState<string>();
@@ -94,7 +95,7 @@ function Pages({ group, tab }: { group: Group; tab: Tab }) {
       ))}
       <p className="panel-help" role="status">
         {problem ?? (isBusy ? t.loading : pages.some(({ isLocal, incompleteRegions }) => isLocal || incompleteRegions.length > 0) ? w.onlyDevice
-          : messages.length === 0 && next === undefined && w.none[tab])}
+          : next === undefined && (hasArchive ? w.archived : messages.length === 0 && w.none[tab]))}
       </p>
       {!isBusy && (next !== undefined || problem !== undefined) && <button ref={older} className="button is-quiet" onClick={() => void load()}>{problem === undefined ? w.older : t.retry}</button>}
       {viewed !== undefined && <Suspense><Viewer group={group} viewed={viewed} among={messages} onView={setViewed} /></Suspense>}

@@ -78,6 +78,9 @@ export function Items() {
           <p>{words().emptyHelp}</p>
         </div>
       )}
+      {page !== undefined && conversations.some((one) => one.hasArchive) && (
+        <p className="list-help">{words().archived}</p>
+      )}
     </div>
   );
 }
