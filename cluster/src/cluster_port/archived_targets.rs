@@ -55,14 +55,24 @@ fn attach(op: &mut Op, found: &BTreeMap<u64, Bytes>) {
 }
 
 impl NodePort {
-    /// Always false in a cluster that never had an archive.
-    pub(super) fn may_name_archived(&self, ops: &[Op]) -> bool {
+    /// Always false in a cluster that never had an archive. Otherwise the local copy decides, so a
+    /// reply to a stored message waits for nobody, also while its home is unreachable.
+    pub(super) fn may_name_archived(&self, group: &GroupId, ops: &[Op]) -> bool {
         if ops.iter().all(|op| targets(op) == [0, 0]) {
             return false;
         }
         let placement = self.view.placement();
         let retention = placement.state().retention.as_ref();
-        retention.is_some_and(|retention| retention.archive.is_some())
+        if retention.is_none_or(|retention| retention.archive.is_none()) {
+            return false;
+        }
+        let home = self.view.home_in(group, &placement);
+        let head = home.and_then(|shard| self.read_router.followed_head(shard, group));
+        head.is_none_or(|head| {
+            ops.iter()
+                .flat_map(targets)
+                .any(|seq| head.is_archived(seq))
+        })
     }
 
     pub(super) async fn add_archived_headers(&self, group: GroupId, ops: &mut [Op]) {

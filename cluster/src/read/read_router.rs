@@ -190,6 +190,15 @@ impl ReadRouter {
         self.read_locally(shard, group, |place| self.reads.head(place))
     }
 
+    /// The head of a whole copy that this node keeps up to date, without asking anybody.
+    pub(crate) fn followed_head(&self, shard: &Shard, group: &GroupId) -> Option<Head> {
+        if !self.votes(shard.id) && !self.follows(shard.id, group) {
+            return None;
+        }
+        let head = self.reads.head(&shard.place(*group)).ok()?;
+        head.filter(|head| is_whole(Some(head)))
+    }
+
     /// Whether this node is a voter with a complete replica. A replica that is still learning,
     /// or that was removed from the voters, does not count.
     pub(crate) fn votes(&self, shard: ShardId) -> bool {
