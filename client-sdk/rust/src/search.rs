@@ -72,6 +72,8 @@ pub struct SearchPage {
     pub next: Option<Bytes>,
     /// Messages of groups with a home in these regions may be missing.
     pub incomplete_regions: Vec<String>,
+    /// Old messages of these groups are in the archive, which no search covers.
+    pub archived: bool,
 }
 
 impl Client {
@@ -110,6 +112,7 @@ impl Client {
             hits: hits.ok_or_else(|| ClientError::Protocol("an unreadable hit".into()))?,
             next: Some(found.next).filter(|next| !next.is_empty()),
             incomplete_regions: found.incomplete_regions,
+            archived: found.archived,
         })
     }
 

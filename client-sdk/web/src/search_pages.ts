@@ -51,6 +51,8 @@ export interface SearchPage {
   readonly next: string | undefined;
   /** Messages of groups with a home in these regions may be missing. */
   readonly incompleteRegions: readonly string[];
+  /** Old messages of these groups are in the archive, which no search covers. */
+  readonly archived?: boolean | undefined;
   /** No server has answered: these are only the hits of the store. */
   readonly isLocal: boolean;
 }
@@ -131,5 +133,5 @@ export async function search(client: Searcher, query: string, options: SearchOpt
   const isNew = ({ group, seq, time }: SearchHit): boolean =>
     (time > oldest || (options.group === undefined && isEncrypted(group))) && !found.some((hit) => hit.group === group && hit.seq === seq);
   const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
-  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
+  return { hits, next, incompleteRegions: answer.incompleteRegions, archived: answer.archived, isLocal: false };
 }

@@ -169,6 +169,11 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     assert.deepEqual(await found(undefined, { signal: AbortSignal.abort() }), ["new cafe"]);
   });
 
+  test("does not hide that a search leaves out the archive", async (t) => {
+    const request = async () => create(SearchResultsSchema, { archived: true });
+    assert.equal((await search({ store: prepare(t)(), request }, "cafe", {})).archived, true);
+  });
+
   test("hands unsent messages to the next run, once and in their order", async (t) => {
     const open = prepare(t);
     const first = open();

@@ -170,6 +170,8 @@ records! {
         next_page: Option<Bytes> = it.next,
         /// The regions that did not answer.
         incomplete_regions: Vec<String>,
+        /// Old messages of these groups are in the archive, which no search covers.
+        #[default(false)] archived: bool,
     }
     SearchHit(it: Hit) {
         message: Message,

@@ -31,7 +31,7 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
         <p>{text.trim() === "" ? words().help : summaryOf(found)}</p>
         {found.isLocal && <p>{onDevice ? words().onDevice : words().onlyLocal}</p>}
         {incompleteRegions.length > 0 && <p>{words().incomplete(incompleteRegions)}</p>}
-        {hasArchive && !onDevice && text.trim() !== "" && <p>{words().archived}</p>}
+        {(hasArchive || found.archived === true) && !onDevice && text.trim() !== "" && <p>{words().archived}</p>}
       </div>
       <ul>
         {hits.map((hit) => (
