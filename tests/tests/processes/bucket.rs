@@ -32,14 +32,16 @@ fn a_bucket_that_refuses_is_not_shared_by_accident_and_is_reported() {
         let words = format!("config set {keys} s3_bucket {more}");
         node.ask(&words.split(' ').collect::<Vec<_>>())
     };
-    for (name, why) in [("files", "QuotaExceeded"), ("s3://files", "only the name")] {
-        until(why, || {
-            let output = set(name);
-            assert!(!output.status.success(), "{output:?}");
-            has(&output.stderr, why).then_some(())
-        });
+    // The first bucket may begin to work later. A move from it must work at once.
+    for (name, is_stored, why) in [
+        ("s3://files", false, "only the name"),
+        ("first", true, "QuotaExceeded"),
+        ("files", false, "QuotaExceeded"),
+    ] {
+        let output = until(why, || Some(set(name)).filter(|it| has(&it.stderr, why)));
+        assert_eq!(output.status.success(), is_stored, "{output:?}");
     }
-    assert!(!has(&node.ask(&["config", "ls"]).stdout, "s3_bucket"));
+    assert!(has(&node.ask(&["config", "ls"]).stdout, "first"));
     assert!(set("files --no-trial").status.success());
     assert!(node.stop().success());
     node.again();

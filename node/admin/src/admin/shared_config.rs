@@ -78,22 +78,40 @@ pub(super) struct Changes {
     no_trial: bool,
 }
 
-/// Refuses a change after which the nodes would start with a bucket that does not work.
-async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<(), Fault> {
+impl Changes {
+    fn moves_bucket(&self) -> bool {
+        ["s3_bucket", "s3_endpoint"]
+            .iter()
+            .any(|key| self.values.contains_key(*key))
+    }
+}
+
+/// Refuses a bucket that can never work, and a move to one that fails. Returns a warning about any
+/// other failure: a script may create its first bucket later, or change a key and its secret in turn.
+async fn check_bucket(admin: &Admin, changes: &Changes) -> Result<Option<String>, Fault> {
     if changes.no_trial || !changes.values.keys().any(|key| key.starts_with("s3_")) {
-        return Ok(());
+        return Ok(None);
     }
     let state = Arc::clone(admin.running.node.cluster.view.placement().state());
     let Op::ChangeConfig(change) = command(&state, changes)? else {
-        return Ok(());
+        return Ok(None);
     };
-    let values = values_after(&state, &change.values);
-    try_bucket(&admin.running, &values).await.map_err(|error| {
+    let (old, new) = (values(&state), values_after(&state, &change.values));
+    if (new.get("s3_bucket")).is_some_and(|name| name.contains("://")) {
+        let detail = "`s3_bucket` takes only the name of the bucket, without s3://";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    let Err(error) = try_bucket(&admin.running, &new).await else {
+        return Ok(None);
+    };
+    let problem = format!("uploads would fail after a restart: {error:#}");
+    if changes.moves_bucket() && old.contains_key("s3_bucket") {
         let detail = format!(
-            "nothing has changed, because uploads would fail after a restart: {error:#}. Correct the `s3_*` keys, or add --no-trial if the bucket will work later"
+            "nothing has changed, because {problem}. Correct the `s3_*` keys, or add --no-trial if the bucket will work later"
         );
-        Fault::new(Code::Invalid, detail)
-    })
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(Some(format!("The keys are stored, but {problem}")))
 }
 
 pub(super) async fn set(
@@ -102,7 +120,7 @@ pub(super) async fn set(
     Json(changes): Json<Changes>,
 ) -> Result<Json<Value>, Refusal> {
     let view = &admin.running.node.cluster.view;
-    check_bucket(&admin, &changes).await?;
+    let failure = check_bucket(&admin, &changes).await?;
     let mut retries = 0..RETRIES.0;
     loop {
         let state = Arc::clone(view.placement().state());
@@ -116,13 +134,13 @@ pub(super) async fn set(
             changed => break changed?,
         }
     }
-    let moves_bucket = ["s3_bucket", "s3_endpoint"]
-        .iter()
-        .any(|key| changes.values.contains_key(*key));
-    let moves_archive = moves_bucket && setting_of(view.placement().state()).is_some();
+    let moves_archive = changes.moves_bucket() && setting_of(view.placement().state()).is_some();
     let Json(mut answer) = list(State(admin)).await;
     if moves_archive {
         answer["warning"] = ARCHIVE_STAYS.into();
+    }
+    if let Some(failure) = failure {
+        answer["warning"] = failure.into();
     }
     Ok(Json(answer))
 }

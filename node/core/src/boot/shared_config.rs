@@ -67,10 +67,6 @@ pub async fn try_bucket(running: &Running, values: &Values) -> anyhow::Result<()
     let Some(bucket) = media::bucket(&own.with_shared(values, media::check).config) else {
         return Ok(());
     };
-    anyhow::ensure!(
-        !bucket.name.contains("://"),
-        "`s3_bucket` takes only the name of the bucket, without s3://"
-    );
     let objects = Objects::in_bucket(&bucket)?;
     let cluster = &running.node.cluster;
     let writer = bucket_watch::writer(cluster);
