@@ -3,6 +3,7 @@
 pub mod compression;
 pub mod dialer;
 pub mod gossip_link;
+pub mod moved_nodes;
 pub mod name_resolver;
 pub mod older_nodes;
 pub mod path;

@@ -17,6 +17,7 @@ mod media;
 mod new_cluster;
 mod older_nodes;
 mod packs;
+mod peer_search;
 mod push;
 mod repeated_erasures;
 pub mod restored_folder;
@@ -322,6 +323,12 @@ async fn open(
         );
     }
     let gossip = gossip_parts(config, &identity, &meta, gossip, &at)?;
+    let peer_search = peer_search::PeerSearch {
+        joins: config.joins()?,
+        seeds: gossip.seeds.clone(),
+        own: gossip.addr,
+        dial: quic.clone(),
+    };
     let (issuer, audience) = (
         config.text("issuer").to_owned(),
         config.text("audience").to_owned(),
@@ -443,6 +450,7 @@ async fn open(
         )),
     ];
     finding.extend(collector);
+    finding.push(peer_search.start(Arc::clone(&node)));
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
         finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));

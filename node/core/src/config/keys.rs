@@ -139,7 +139,7 @@ pub const KEYS: &[Key] = &[
     key(
         "join",
         "",
-        "hosts and ports of cluster nodes to join through, separated by commas",
+        "hosts and ports of cluster nodes to join through, or to find them at new addresses, separated by commas",
     ),
     secret("token", "join token from `folkmoot token create`"),
     secret(
