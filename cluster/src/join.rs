@@ -4,6 +4,7 @@ pub(crate) mod address_announcer;
 mod ca_key;
 pub(crate) mod join_client;
 pub(crate) mod join_server;
+mod new_regions;
 
 pub use crate::environment::{Names, Numeric};
 pub use join_client::{JoinToken, ask};

@@ -1,6 +1,7 @@
 //! Starts and stops the replicas and followers of this node, so that they match the
 //! placement.
 
+mod lost_shards;
 mod meta_replica;
 mod replicas;
 
@@ -117,6 +118,7 @@ impl Reconciler {
         }
         let placement = self.shared.view.placement();
         self.reconcile_meta(&placement).await?;
+        self.drop_lost_shards(&placement).await?;
         self.retime(&placement).await?;
         for shard in placement.shards() {
             self.follow_less(shard).await?;
@@ -140,6 +142,10 @@ impl Reconciler {
                 }
                 _ => {}
             }
+        }
+        for lost in &placement.state().given_up {
+            let wanted = self.shared.followers.wanted(ShardId(lost.id));
+            self.resubscriber.follow(wanted);
         }
         for shard in placement.shards().filter(|shard| shard.was_split()) {
             let follower = self.shared.followers.get(shard.id);

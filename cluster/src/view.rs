@@ -26,6 +26,9 @@ use tokio_util::sync::CancellationToken;
 /// Gossip reports every living node within this time after its first report.
 pub(crate) const FIRST_REPORT: Duration = Duration::from_secs(10);
 
+/// The reason with which nodes refuse the connections of a node whose region was removed.
+pub(crate) const REGION_REMOVED: &str = "the region of this node was removed";
+
 /// The members that gossip reports.
 #[derive(Default)]
 struct Members {
@@ -258,7 +261,10 @@ impl ClusterView {
         // The placement on this node still contains this node. A temporary one needs only half:
         // it has no vote, and nodes with votes have copies of the messages that it has accepted.
         let others = lasting.count().saturating_sub(1);
-        if denied_by.len() * 2 > others {
+        // The other nodes of a removed region never confirm it, and may be the majority.
+        let is_region =
+            matches!(why, TransportError::Closed { reason, .. } if reason == REGION_REMOVED);
+        if is_region || denied_by.len() * 2 > others {
             self.denied.cancel();
         }
     }
@@ -386,10 +392,13 @@ impl ClusterView {
     }
 
     /// Learns that the shard `asked` is not the home of a group. Returns the error `moved`, on
-    /// which the caller tries the new home.
+    /// which the caller tries the new home, or `not_found` if that was lost with its region.
     pub fn moved(&self, group: &GroupId, asked: ShardId, moved: Moved) -> Fault {
         tracing::debug!(%group, asked = asked.0, shard = moved.shard, epoch = moved.epoch, "the group has another home");
         let placement = self.placement();
+        if placement.is_given_up(ShardId(moved.shard)) {
+            return Fault::new(Code::NotFound, "the group was lost with its region");
+        }
         self.homes.learn(*group, asked, moved, &placement);
         Code::Moved.into()
     }

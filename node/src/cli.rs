@@ -225,7 +225,7 @@ fn token_command() -> Command {
     let region = Arg::new("region")
         .long("region")
         .default_value("")
-        .help("Region that the new node must have [default: any]");
+        .help("Region that the new node must have; it may be a new one [default: any]");
     let create = Command::new("create")
         .about("Create a join token for one new node, and print the command that uses it")
         .args([seconds, region]);

@@ -16,6 +16,7 @@ mod owner_link;
 mod provider_roles;
 mod providers;
 mod removed_nodes;
+mod removed_regions;
 mod retention;
 mod roles;
 pub mod shared_config;
@@ -83,6 +84,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SettleShard(settled)) => voter_changes::settle(state, &settled),
         Some(meta_command::Op::DrainNode(drain)) => voter_changes::drain(state, &drain),
         Some(meta_command::Op::RemoveNode(remove)) => voter_changes::remove(state, &remove),
+        Some(meta_command::Op::RemoveRegion(remove)) => removed_regions::remove(state, &remove),
         Some(meta_command::Op::SplitShard(split)) => splits::start(state, &split),
         Some(meta_command::Op::SettleSplit(settled)) => splits::settle(state, &settled),
         Some(meta_command::Op::AddHook(hook)) => hooks::add(state, now, hook),
@@ -243,7 +245,9 @@ fn region_for(
     shards: u32,
     (goal, voters): (SurvivalGoal, u32),
 ) -> Result<(), Fault> {
-    if state.regions.iter().any(|region| region.name == name) {
+    if let Some(region) = state.regions.iter_mut().find(|region| region.name == name) {
+        // A removed region gets its shards back with its first new node.
+        region.heir = 0;
         return Ok(());
     }
     add_region(

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use folkmoot_storage::Place;
 use folkmoot_storage::keys::slots::{self, Slots, has_slot};
-use folkmoot_wire::proto::{MetaState, NodeRecord, RetentionLimits, ShardRecord};
+use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, RetentionLimits, ShardRecord};
 use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
 
 use folkmoot_chat::directory_place;
@@ -225,11 +225,20 @@ impl Placement {
     /// may have been split off from that shard in the meantime.
     #[must_use]
     pub fn shard_since(&self, said: ShardId, group: &GroupId) -> Option<&Shard> {
-        let said = self.shard(said)?;
+        let Some(said) = self.shard(said) else {
+            let lost = self.state.given_up.iter().find(|lost| lost.id == said.0)?;
+            return self.shard_of_slot(RegionId(lost.region as u16), group.slot());
+        };
         match said.id == ShardId::META || said.has_slot_of(group) {
             true => Some(said),
             false => self.shard_of_slot(said.region, group.slot()),
         }
+    }
+
+    /// Whether a shard was lost with its region.
+    #[must_use]
+    pub fn is_given_up(&self, shard: ShardId) -> bool {
+        self.state.given_up.iter().any(|lost| lost.id == shard.0)
     }
 
     /// The shard in which a group was created.
@@ -257,15 +266,35 @@ impl Placement {
         Some(RegionId(region.id as u16))
     }
 
-    /// The name of the region with this id.
+    /// The region that keeps the shards with this region's id: itself, or its heir after a removal.
+    #[must_use]
+    pub fn keeper(&self, id: RegionId) -> Option<&RegionRecord> {
+        let with_id = |id: u32| self.state.regions.iter().find(|region| region.id == id);
+        let region = with_id(u32::from(id.0))?;
+        match region.heir {
+            0 => Some(region),
+            heir => with_id(heir),
+        }
+    }
+
+    /// The name of the region with this id, or of its heir.
     #[must_use]
     pub fn region_name(&self, id: RegionId) -> Option<&str> {
-        let region = self
-            .state
-            .regions
-            .iter()
-            .find(|r| r.id == u32::from(id.0))?;
-        Some(&region.name)
+        Some(&self.keeper(id)?.name)
+    }
+
+    /// The regions that operators see. A removed one goes with its last node.
+    pub fn regions(&self) -> impl Iterator<Item = &RegionRecord> {
+        let regions = self.state.regions.iter();
+        regions.filter(|region| region.heir == 0 || self.regions.contains_key(&region.name))
+    }
+
+    /// Whether a node has left the cluster together with its region.
+    #[must_use]
+    pub fn has_left_with_region(&self, id: NodeId) -> bool {
+        let mut removed = self.state.regions.iter().filter(|region| region.heir != 0);
+        let node = self.node(id).filter(|node| node.left);
+        node.is_some_and(|node| removed.any(|region| region.name == node.region))
     }
 
     /// The record of a node.

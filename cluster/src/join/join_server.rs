@@ -18,6 +18,7 @@ use folkmoot_wire::{Code, Fault, NodeId, limits};
 use prost::Message;
 use tokio::time::timeout;
 
+use super::new_regions;
 use crate::deps::Joins;
 use crate::environment::Clock;
 use crate::peers::rpc_client::{Class, RpcClient};
@@ -240,7 +241,8 @@ impl CaJoins {
             );
             return Err(Fault::new(Code::UnknownRegion, detail));
         }
-        Ok(())
+        let placement = self.view.placement();
+        new_regions::check_consent(placement.state(), &record.region, self.clock.wall_ms())
     }
 }
 
@@ -252,7 +254,7 @@ fn check_without_votes(
     let mut regions = state.regions.iter();
     let (code, lack) = if !supports(state, folkmoot_wire::version::APPLY_NO_VOTES) {
         (Code::Unavailable, "a cluster whose upgrade is finished")
-    } else if !regions.any(|region| region.name == node.region && region.made) {
+    } else if !regions.any(|region| region.name == node.region && region.made && region.heir == 0) {
         (
             Code::Invalid,
             "a region that has its shards: start its nodes with votes first",

@@ -104,7 +104,11 @@ impl Outbox {
                 None if is_unknown(outcome) => all = Err(Code::Unavailable.into()),
                 None => {}
                 Some(Unsettled::Moved(moved)) => {
-                    all = Err(self.view.moved(target, shard.id, moved))
+                    let fault = self.view.moved(target, shard.id, moved);
+                    // Nobody will ever take a delivery to a lost group.
+                    if fault.code != Code::NotFound {
+                        all = Err(fault);
+                    }
                 }
                 Some(Unsettled::Fenced) => all = Err(Code::Unavailable.into()),
             }

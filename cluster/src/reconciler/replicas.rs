@@ -64,7 +64,7 @@ impl Reconciler {
     }
 
     /// Deletes this node's copy of a shard. `slots`: the slots of this copy.
-    fn deletion(&self, shard: &Shard, slots: Slots) -> Batch {
+    pub(super) fn deletion(&self, shard: &Shard, slots: Slots) -> Batch {
         let mut batch = Batch::new();
         for (table, from, to) in state_ranges(shard, slots, &self.directory_of(shard)) {
             batch.delete_range(table, from, to);
@@ -81,8 +81,9 @@ impl Reconciler {
         if let Some(follower) = &followed {
             follower.end().await;
         }
-        // The first voters of a shard have no older copy to delete.
-        if shard.change > 0 && !has_replica(shard.id, self.stores.stored())? {
+        // The first voters of a shard have no older copy to delete, unless it replaces a lost one.
+        let may_have_copy = shard.change > 0 || shard.generation > 1;
+        if may_have_copy && !has_replica(shard.id, self.stores.stored())? {
             // A follower's copy differs from the state that the log builds. Apply must
             // start from an empty state or from a snapshot.
             let mut batch = self.deletion(shard, self.slots_at_first(shard)?);

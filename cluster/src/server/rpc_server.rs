@@ -104,7 +104,10 @@ impl RpcServer {
                 biased;
                 () = self.stop.cancelled() => return,
                 () = &mut left => {
-                    let why = "this node has left the cluster";
+                    let why = match self.shared.view.placement().has_left_with_region(from) {
+                        true => crate::view::REGION_REMOVED,
+                        false => "this node has left the cluster",
+                    };
                     return connection.close(Code::Forbidden as u32, why);
                 }
                 () = &mut distrusted => return refuse(from, &*connection),

@@ -126,6 +126,24 @@ fn only_enough_permanent_nodes_can_tell_a_node_that_it_was_removed() {
     assert!(!is_removed(3, &[1, 2, 3], Code::Unavailable));
 }
 
+#[test]
+fn one_node_can_tell_another_that_its_region_was_removed() {
+    let record = |id| folkmoot_wire::proto::NodeRecord {
+        id,
+        ..Default::default()
+    };
+    let view = ClusterView::new(MetaState {
+        nodes: (1..=4).map(record).collect(),
+        ..MetaState::default()
+    });
+    let closed = TransportError::Closed {
+        code: Code::Forbidden as u32,
+        reason: REGION_REMOVED.to_owned(),
+    };
+    view.handle_close(NodeId(1), &closed);
+    assert!(view.denied.is_cancelled());
+}
+
 const BIRTH: ShardId = ShardId(1);
 
 fn view() -> ClusterView {

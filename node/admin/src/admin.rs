@@ -20,6 +20,7 @@ mod hooks;
 mod keys;
 mod laptops;
 mod login;
+mod node_files;
 mod nodes;
 mod openapi;
 mod owner_link;
@@ -28,6 +29,7 @@ mod pending_laptops;
 mod providers;
 #[cfg(test)]
 mod reference;
+mod region_removal;
 mod regions;
 mod remote_metrics;
 mod retention;

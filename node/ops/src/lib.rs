@@ -11,6 +11,7 @@ pub mod inspect;
 mod offline_log;
 pub mod open_files;
 pub mod private_folder;
+pub mod region_removal;
 pub mod repair;
 
 pub use admin_client::AdminClient;

@@ -12,6 +12,17 @@ use folkmoot_ops::AdminClient;
 
 /// How often to ask how many shards are left.
 const POLL: Duration = Duration::from_millis(500);
+/// A shard may lack its majority for this many polls, as while a node restarts.
+const STOPPED_POLLS: u32 = 40;
+
+pub(super) const ACCEPT_LOSS: &str = "accept-loss";
+
+pub(super) fn accept_loss(help: &'static str) -> Arg {
+    Arg::new(ACCEPT_LOSS)
+        .long(ACCEPT_LOSS)
+        .action(ArgAction::SetTrue)
+        .help(help)
+}
 
 fn name() -> Arg {
     Arg::new("node")
@@ -41,6 +52,7 @@ pub(super) fn commands(node: Command) -> Command {
         Command::new("decommission")
             .about("Move all shards away from a node, and remove the node from the cluster for ever")
             .arg(name())
+            .arg(accept_loss("Give up the uploaded files that only this node has").alias("yes"))
             .arg(dry_run::flag()),
     )
 }
@@ -49,7 +61,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     match args.subcommand() {
         Some(("ls", _)) => views::nodes(api).await,
         Some((command @ ("drain" | "decommission"), args)) if dry_run::is_wanted(args) => {
-            dry_run::show(api, &json!({ "action": "drain", "node": node(args) })).await?;
+            let keep_files = command == "decommission" && !args.get_flag(ACCEPT_LOSS);
+            let drain = json!({ "action": "drain", "node": node(args), "keep_files": keep_files });
+            dry_run::show(api, &drain).await?;
             if command == "decommission" && !api.json {
                 out!("This command then removes it for ever.")?;
             }
@@ -57,9 +71,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(("drain", args)) => {
             let undo = args.get_flag("undo");
-            let mut answer = drain(api, node(args), undo).await?;
+            let mut answer = drain(api, node(args), &json!({ "undo": undo })).await?;
             if !undo {
-                wait(api, &answer).await?;
+                wait(api, &answer["node"]).await?;
                 answer["replicas"] = 0.into();
             }
             let what = if undo {
@@ -70,13 +84,12 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             tell(api, &answer, what)
         }
         Some(("decommission", args)) => {
-            let drained = drain(api, node(args), false).await?;
+            let accepts_loss = args.get_flag(ACCEPT_LOSS);
+            let drained = drain(api, node(args), &json!({ "keep_files": !accepts_loss })).await?;
             if let Some(warning) = drained["removal_warning"].as_str() {
                 note!("{warning}");
             }
-            wait(api, &drained).await?;
-            let path = format!("/v1/nodes/{}/remove", drained["node"]);
-            let answer = api.post(&path, &json!({})).await?;
+            let answer = remove(api, &drained["node"], accepts_loss).await?;
             tell(api, &answer, "is removed from the cluster")
         }
         _ => bail!("unknown command"),
@@ -87,27 +100,47 @@ fn node(args: &ArgMatches) -> &str {
     args.get_one::<String>("node").map_or("", String::as_str)
 }
 
-async fn drain(api: &AdminClient, node: &str, undo: bool) -> anyhow::Result<Value> {
-    let path = format!("/v1/nodes/{node}/drain");
-    api.post(&path, &json!({ "undo": undo })).await
+async fn drain(api: &AdminClient, node: &str, request: &Value) -> anyhow::Result<Value> {
+    api.post(&format!("/v1/nodes/{node}/drain"), request).await
+}
+
+/// Removes the draining node with this number, once it has no replica.
+pub(super) async fn remove(
+    api: &AdminClient,
+    number: &Value,
+    accepts_loss: bool,
+) -> anyhow::Result<Value> {
+    wait(api, number).await?;
+    let path = format!("/v1/nodes/{number}/remove?accept_loss={accepts_loss}");
+    api.post(&path, &json!({})).await
 }
 
 /// Waits until the node has no replica, and prints how many are left.
-async fn wait(api: &AdminClient, drained: &Value) -> anyhow::Result<()> {
-    let mut last = None;
+async fn wait(api: &AdminClient, number: &Value) -> anyhow::Result<()> {
+    let (mut last, mut stopped_polls) = (None, 0);
     loop {
         let answer = api.get("/v1/nodes").await?;
         let nodes = answer["nodes"]
             .as_array()
             .context("the response has no list")?;
-        let found = nodes.iter().find(|node| node["node"] == drained["node"]);
+        let found = nodes.iter().find(|node| node["node"] == *number);
         // A node that is no longer listed has no replicas either.
         let left = found.map_or(0, |node| node["replicas"].as_u64().unwrap_or(0));
         if left == 0 {
             return Ok(());
         }
+        let stopped = found.and_then(|node| node["replicas_without_majority"].as_u64());
+        let stopped = stopped.unwrap_or(0);
+        stopped_polls = if stopped > 0 { stopped_polls + 1 } else { 0 };
+        if stopped_polls > STOPPED_POLLS {
+            bail!(
+                "{stopped} of the shards cannot leave node {number}, because too few of their voters answer. \
+                 Start the nodes that `folkmoot status` names, and repeat this command. If they are lost, \
+                 restore the cluster, or give up their whole region with `folkmoot region remove`"
+            );
+        }
         if last.replace(left) != Some(left) {
-            note!("node {}: {left} shards left", drained["node"]);
+            note!("node {number}: {left} shards left");
         }
         tokio::time::sleep(POLL).await;
     }

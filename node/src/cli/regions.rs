@@ -1,13 +1,14 @@
-//! `region ls` and `region goal`.
+//! `region ls`, `region goal` and `region remove`.
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use serde_json::json;
 
-use super::output::{json_lines, out};
+use super::output::{json_lines, note, out};
 use super::table::Column;
-use super::{dry_run, views};
+use super::{dry_run, leave, views};
 use folkmoot_ops::AdminClient;
+use folkmoot_ops::region_removal::{RemovalAnswer, RemovalRequest};
 
 const REGIONS: &[Column] = &[
     ("region", "region"),
@@ -21,7 +22,7 @@ const REGIONS: &[Column] = &[
 ];
 
 pub(super) fn commands(region: Command) -> Command {
-    region.subcommand(
+    region.subcommand(remove_command()).subcommand(
         Command::new("goal")
             .about("Set the survival goal of a region")
             .long_about(
@@ -55,10 +56,51 @@ pub(super) fn commands(region: Command) -> Command {
     )
 }
 
+fn remove_command() -> Command {
+    let yes = Arg::new("yes").long("yes").action(ArgAction::SetTrue);
+    let to = Arg::new("to").long("to").value_name("REGION");
+    Command::new("remove")
+        .about("Give the shards of a region to another one, and remove its nodes for ever")
+        .long_about(
+            "Give the shards of a region to another one, and remove its nodes for ever. Without a \
+             flag, the command only says what it would do. If you interrupt it, repeat it.",
+        )
+        .arg(Arg::new("region").required(true).help("Name of the region"))
+        .arg(to.help("Region that takes the shards [default: that of the node that you ask]"))
+        .arg(yes.help("Remove the region if no data is lost"))
+        .arg(leave::accept_loss(
+            "Remove it even if shards without a majority or uploaded files are lost",
+        ))
+}
+
+async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let region = views::text(args, "region");
+    let request = RemovalRequest {
+        to: args.get_one::<String>("to").cloned(),
+        yes: args.get_flag("yes"),
+        accept_loss: args.get_flag(leave::ACCEPT_LOSS),
+    };
+    let path = format!("/v1/regions/{region}/remove");
+    let answer = api.post(&path, &serde_json::to_value(&request)?).await?;
+    let removal: RemovalAnswer = serde_json::from_value(answer.clone())?;
+    for loss in &removal.lost {
+        note!("giving up {loss}");
+    }
+    for node in removal.nodes {
+        leave::remove(api, &node.into(), request.accept_loss).await?;
+    }
+    if api.json {
+        return json_lines(&answer);
+    }
+    let heir = removal.to;
+    out!("region {region} is removed, and region {heir} has its shards")
+}
+
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
         Some(("ls", _)) => views::list(api, "/v1/regions", "regions", REGIONS).await,
         Some(("goal", args)) => set_goal(api, args).await,
+        Some(("remove", args)) => remove(api, args).await,
         _ => bail!("unknown command"),
     }
 }

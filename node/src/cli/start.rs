@@ -27,6 +27,8 @@ use crate::pages;
 use crate::traces::{self, Sampler};
 use folkmoot_ops::Kind;
 
+/// A removed node runs on for this long: the command that has removed it may wait for its answer.
+const LAST_ANSWER: Duration = Duration::from_secs(2);
 /// How many log lines wait for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
 /// How long a temporary node continues to start after a signal.
@@ -239,6 +241,7 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
         }
         removed = running.node.removed() => {
             running.give_up_ca_key();
+            tokio::time::sleep(LAST_ANSWER).await;
             return Err(removed.into());
         }
         () = signals.received() => {}

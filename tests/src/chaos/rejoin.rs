@@ -86,7 +86,7 @@ async fn number_of(field: &Field, machine: &Machine) -> anyhow::Result<u64> {
 async fn forget(field: &Field, node: u64) -> anyhow::Result<()> {
     let api = field.founder()?.place()?.api;
     let end = Instant::now() + PATIENCE;
-    for step in ["drain", "remove"] {
+    for step in ["drain", "remove?accept_loss=true"] {
         let path = format!("/v1/nodes/{node}/{step}");
         while let Err(error) = api.post(&path, &json!({})).await {
             if Instant::now() > end {

@@ -44,7 +44,7 @@ mod full_size {
         let joins: u32 = std::env::var("JOINS").map_or(105, |text| text.parse().expect("a number"));
         let mut cluster = Cluster::start(&["eu", "eu"], &["--shards", "1", "--voters", "1"]);
         cluster.nodes[1].kill();
-        post(&cluster.nodes[0], "/v1/nodes/2/remove");
+        post(&cluster.nodes[0], "/v1/nodes/2/remove?accept_loss=true");
         runtime().block_on(async {
             let dial = QuicEndpoint::bind(QuicConfig {
                 bind: "127.0.0.1:0".parse().expect("an address"),
@@ -56,7 +56,10 @@ mod full_size {
             let (dial, founder) = (dial.expect("a socket"), &cluster.nodes[0]);
             for _ in 0..joins {
                 let node = join(&dial, founder).await;
-                post(founder, &format!("/v1/nodes/{node}/remove"));
+                post(
+                    founder,
+                    &format!("/v1/nodes/{node}/remove?accept_loss=true"),
+                );
             }
         });
 

@@ -13,6 +13,7 @@ use folkmoot_wire::{Code, Fault, limits};
 
 use super::checks::{current, invalid};
 use super::splits;
+use crate::placement::plan::takes_votes;
 
 fn node(state: &mut MetaState, id: u32) -> Result<&mut NodeRecord, Fault> {
     let node = state.nodes.iter_mut().find(|node| node.id == id);
@@ -72,6 +73,13 @@ pub(super) fn drain(state: &mut MetaState, drain: &DrainNode) -> Result<u32, Fau
         return Err(invalid(format!("node {} has left", drain.node)));
     }
     node.draining = drain.draining;
+    if takes_votes(node) {
+        // This undoes the removal of the node's region.
+        let name = node.region.clone();
+        if let Some(region) = state.regions.iter_mut().find(|region| region.name == name) {
+            region.heir = 0;
+        }
+    }
     Ok(drain.node)
 }
 

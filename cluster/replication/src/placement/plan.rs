@@ -17,7 +17,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::proto::{NodeRecord, RegionRecord};
+use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{NodeId, ShardId};
 
 use super::{Placement, Shard};
@@ -220,9 +220,7 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     if shard.id == ShardId::META {
         return goals::of_meta(view, shard);
     }
-    let state = view.placement.state();
-    let home = |region: &&RegionRecord| region.id == u32::from(shard.region.0);
-    let record = state.regions.iter().find(home)?;
+    let record = view.placement.keeper(shard.region)?;
     let here = record.name.as_str();
     let (home, regions) = strength(view.placement, here);
     match goals::voter_regions(record, home, regions) {

@@ -13,6 +13,7 @@ use folkmoot_wire::{Code, Fault, NodeId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::node_files;
 use super::state::{Admin, Refusal};
 pub(super) use crate::words::node_name as name;
 
@@ -52,6 +53,13 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let placement = node.cluster.view.placement();
     let now_ms = node.cluster.wall_ms();
     let holders = placement.ca_holders();
+    let outage = node.cluster.outage();
+    let stopped = |id: NodeId| {
+        let shards = placement.all_shards();
+        let own = shards.filter(|shard| shard.replicas.contains(&id));
+        own.filter(|shard| outage.stopped_shards().contains(&shard.id))
+            .count()
+    };
     let nodes: Vec<Value> = placement
         .nodes()
         .map(|(id, record)| {
@@ -72,6 +80,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 "temporary": record.temporary,
                 "has_ca": holders.contains(&id),
                 "replicas": replicas(&admin, id),
+                "replicas_without_majority": stopped(id),
                 "incarnation": member.map_or(0, |member| member.incarnation),
                 "started": member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
                 "joined_ms": record.joined_ms,
@@ -102,6 +111,9 @@ fn replicas(admin: &Admin, node: NodeId) -> usize {
 pub(super) struct DrainRequest {
     #[serde(default)]
     undo: bool,
+    /// Refuses a node whose removal would give up files.
+    #[serde(default)]
+    keep_files: bool,
 }
 
 /// Starts to move all shards away from a node, or cancels that. The cluster continues without
@@ -118,31 +130,38 @@ pub(super) async fn drain(
     if draining && !before {
         check_survival(&admin, node)?;
     }
+    if request.keep_files {
+        node_files::check_none(&admin.running, node).await?;
+    }
+    let removal_warning = node_files::removal_warning(&admin.running, node).await;
     let node = node.0;
     run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
     Ok(Json(json!({
         "node": node,
         "draining": draining,
         "replicas": replicas(&admin, NodeId(node)),
-        "removal_warning": removal_warning(&admin),
+        "removal_warning": removal_warning,
     })))
 }
 
-/// What a removal loses although the node is drained: a drain moves only shards.
-pub(super) fn removal_warning(admin: &Admin) -> Option<&'static str> {
-    let (media, _) = admin.running.node.media.as_ref()?;
-    (!media.objects().is_shared()).then_some(
-        "Without `s3_bucket`, the uploaded files in the node's folder leave with it, and only a backup has a copy. If you need them, keep that folder.",
-    )
+#[derive(Deserialize)]
+pub(super) struct RemoveQuery {
+    /// Gives up the files that only this node has: a drain moves only shards.
+    #[serde(default)]
+    accept_loss: bool,
 }
 
 /// Removes a node for ever.
 pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(name): Path<String>,
+    query: RemoveQuery,
 ) -> Result<Json<Value>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
+    if !query.accept_loss {
+        node_files::check_none(&admin.running, node).await?;
+    }
     run(&admin, Op::RemoveNode(RemoveNode { node: node.0 })).await?;
     Ok(Json(json!({ "node": node.0, "left": true })))
 }

@@ -23,9 +23,11 @@ fn shards_of<'a>(
     region: &RegionRecord,
 ) -> impl Iterator<Item = &'a Shard> {
     let id = region.id;
-    placement
-        .shards()
-        .filter(move |shard| u32::from(shard.region.0) == id)
+    let is_kept = move |shard: &&Shard| {
+        let keeper = placement.keeper(shard.region);
+        keeper.is_some_and(|keeper| keeper.id == id)
+    };
+    placement.shards().filter(is_kept)
 }
 
 /// The further loss that all shards of a region survive, or `None` if it has no shards yet.
@@ -53,8 +55,9 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
         )),
         _ => None,
     };
-    let over = placement.state().regions.len() > 1;
-    let regions = placement.state().regions.iter().filter_map(|region| {
+    let staying = || placement.regions().filter(|region| region.heir == 0);
+    let over = staying().count() > 1;
+    let regions = staying().filter_map(|region| {
         let name = &region.name;
         if stopped_shards(&outage, placement, region) > 0 {
             // This loss has happened, and the problems say so.
@@ -71,7 +74,7 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
             Some(_) => None,
         }
     });
-    let sites = placement.state().regions.iter().flat_map(|region| {
+    let sites = staying().flat_map(|region| {
         let shards = shards_of(placement, region).filter(|shard| shard.voters.len() > 1);
         let sites: BTreeSet<&str> = shards.filter_map(|shard| fatal_site(placement, shard)).collect();
         let name = &region.name;
@@ -79,11 +82,18 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
             format!("region {name}: the loss of site {site} stops shards, which need nodes at three sites")
         })
     });
-    meta.into_iter()
-        .chain(ca)
-        .chain(regions)
-        .chain(sites)
-        .collect()
+    let losses = meta.into_iter().chain(ca).chain(regions).chain(sites);
+    let mut losses: Vec<String> = losses.collect();
+    let is_below_goal = |region: &RegionRecord| {
+        of_region(cluster, placement, region)
+            .is_some_and(|now| now < survives_with_goal(placement, region))
+    };
+    let is_moving =
+        placement.all_shards().any(|shard| !shard.next.is_empty()) || staying().any(is_below_goal);
+    if is_moving && !losses.is_empty() && outage.unreachable_nodes() == 0 {
+        losses.push("voters are still moving, so this list may get shorter".to_owned());
+    }
+    losses
 }
 
 fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord) -> usize {
@@ -97,6 +107,7 @@ fn view(cluster: &Cluster, placement: &Placement, outage: &Outage, region: &Regi
         "region": region.name,
         "id": region.id,
         "state": match stopped_shards(outage, placement, region) {
+            _ if region.heir != 0 => "being removed",
             0 => "working",
             _ => "no majority",
         },
@@ -113,7 +124,7 @@ fn view(cluster: &Cluster, placement: &Placement, outage: &Outage, region: &Regi
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let cluster = &admin.running.node.cluster;
     let (placement, outage) = (cluster.view.placement(), cluster.outage());
-    let regions = placement.state().regions.iter();
+    let regions = placement.regions();
     let regions = regions.map(|region| view(cluster, &placement, &outage, region));
     Json(json!({ "regions": regions.collect::<Vec<_>>() }))
 }

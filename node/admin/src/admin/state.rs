@@ -13,6 +13,7 @@ use serde_json::json;
 
 use super::console_host::ConsoleHost;
 use super::login::Login;
+use super::node_files;
 use super::pending_laptops::PendingLaptops;
 
 /// The state that the handlers share.
@@ -34,6 +35,7 @@ impl Admin {
     /// When the data folder is not writable.
     pub fn of(config: &Config, running: &Arc<Running>) -> anyhow::Result<Arc<Self>> {
         crate::doctor::answer_probes(&running.node.cluster);
+        node_files::serve(running);
         Ok(Arc::new(Self {
             running: Opaque::new(Arc::clone(running)),
             config: config.clone(),

@@ -92,7 +92,7 @@ pub(super) async fn status(
         "local_http": running.at.local_http.map(|addr| addr.to_string()),
         "certificate": running.certificate.fingerprint().to_string(),
         "nodes": placement.nodes().count(),
-        "regions": placement.state().regions.len(),
+        "regions": placement.regions().count(),
         "shards": placement.shards().count(),
         "shards_voted": voted,
         "shards_led": led,

@@ -30,7 +30,7 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
         nodes.any(|(id, _)| !survey.has_answered(id) || survey.located.contains(&id))
     };
     let mut nodes = placement.nodes();
-    if placement.state().regions.len() > 1 && !nodes.all(|(_, node)| has_location(&node.region)) {
+    if placement.regions().count() > 1 && !nodes.all(|(_, node)| has_location(&node.region)) {
         let meaning = "Set `location` on a node of each region: it leads new users to the nearest one, and puts it on the map.";
         lacks.push(lack("location", "Say where the regions are", meaning));
     }

@@ -111,8 +111,11 @@ impl Plan {
             at_ms,
             short_shards: Vec::new(),
         };
-        let meta = planner.meta().await?;
         let is_chosen = wanted.at_ms.is_some() || wanted.accepts_loss;
+        if !is_chosen && at_ms + SILENT_LOSS_MS < newest_ms {
+            planner.pass_lost_shards().await?;
+        }
+        let meta = planner.meta().await?;
         if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
             let (all, some) = (second(planner.at_ms), second(newest_ms));
             let what = format!("the backup has all shards up to {all}, and some up to {some}");
@@ -166,6 +169,24 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
+    /// Moves the time beyond the ends of shards that were given up with their region.
+    async fn pass_lost_shards(&mut self) -> anyhow::Result<()> {
+        let Some(meta_ms) = self
+            .shards
+            .get(&ShardId::META)
+            .and_then(ShardObjects::end_ms)
+        else {
+            return Ok(());
+        };
+        self.at_ms = meta_ms;
+        let lost = self.meta().await?.given_up;
+        let shards = self.shards.iter();
+        let others = shards.filter(|(id, _)| lost.iter().all(|lost| lost.id != id.0));
+        let ends = others.filter_map(|(_, objects)| objects.end_ms());
+        self.at_ms = ends.min().unwrap_or(meta_ms);
+        Ok(())
+    }
+
     /// The meta state at the time of the restore. If the operator has not chosen this time, it moves
     /// before the creation of a shard that was too young to be saved.
     async fn meta(&mut self) -> anyhow::Result<MetaState> {

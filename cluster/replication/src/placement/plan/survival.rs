@@ -92,7 +92,8 @@ pub fn lost_without(view: &View<'_>, node: NodeId) -> Vec<String> {
     let voting = placement
         .shards()
         .filter(|shard| shard.replicas.contains(&node));
-    let homes: BTreeSet<u32> = voting.map(|shard| u32::from(shard.region.0)).collect();
+    let homes = voting.filter_map(|shard| placement.keeper(shard.region));
+    let homes: BTreeSet<u32> = homes.map(|region| region.id).collect();
     for region in &placement.state().regions {
         if homes.contains(&region.id) {
             lost.extend(lost_in(view, region, node));
@@ -124,7 +125,7 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
     }
     if home == 0 {
         return Some(format!(
-            "region {name}: its shards would have no node left, and its groups would stop"
+            "region {name}: its shards would have no node left, and its groups would stop. To close the region, use `folkmoot region remove {name}`"
         ));
     }
     match (before, after) {

@@ -31,7 +31,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
     };
     let survey = lookup.survey(wanted).await;
     let outage = survey.outage();
-    let regions = survey.placement.state().regions.iter();
+    let regions = survey.placement.regions();
     let regions = regions.map(|region| region_json(&admin.running.node, &survey, &outage, region));
     lookup.answer(json!({
         "regions": regions.collect::<Vec<_>>(),

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use super::lookup::{Lookup, joined};
 use super::plans::Plan;
 use crate::admin::state::{Admin, Refusal};
-use crate::admin::{groups, homes, nodes, regions, shards};
+use crate::admin::{groups, homes, node_files, nodes, regions, shards};
 use crate::report::answers::{self, GroupReport, Wanted};
 use crate::report::blocking;
 use crate::survey::Survey;
@@ -30,6 +30,9 @@ use crate::words::counted;
 enum Command {
     Drain {
         node: String,
+        /// Also checks that a removal after the drain would give up no files.
+        #[serde(default, skip_serializing)]
+        keep_files: bool,
     },
     Remove {
         node: String,
@@ -56,7 +59,7 @@ impl Command {
     fn request(&self) -> ([String; 3], Value) {
         let path = |kind: &str, name: &str, verb: &str| [kind, name, verb].map(str::to_owned);
         match self {
-            Self::Drain { node } => (path("nodes", node, "drain"), json!({})),
+            Self::Drain { node, .. } => (path("nodes", node, "drain"), json!({})),
             Self::Remove { node } => (path("nodes", node, "remove"), json!({})),
             Self::Goal {
                 region,
@@ -77,7 +80,14 @@ impl Command {
     }
 
     fn digest(&self, plan: &Plan) -> String {
-        plan.digest(&json!(self).to_string())
+        plan.digest(&json!([self, self.loss(plan)]).to_string())
+    }
+
+    /// What the command gives up. Who confirms a preview that names it accepts the loss.
+    fn loss<'a>(&self, plan: &'a Plan) -> Option<&'a String> {
+        let is_removal = matches!(self, Self::Remove { .. });
+        let mut warnings = plan.warnings.iter();
+        warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
     }
 
     /// The request that runs the command if the plan is still this one.
@@ -86,7 +96,8 @@ impl Command {
         // Only the path counts. A URL escapes the names in it.
         let mut url = Url::parse("http://node/v1").ok()?;
         url.path_segments_mut().ok()?.extend(parts);
-        let path = format!("{}?previewed={}", url.path(), self.digest(plan));
+        let accepts = self.loss(plan).map_or("", |_| "&accept_loss=true");
+        let path = format!("{}?previewed={}{accepts}", url.path(), self.digest(plan));
         let is_allowed = plan.refusals.is_empty();
         is_allowed.then(|| json!({ "path": path, "body": body }))
     }
@@ -114,8 +125,13 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &Command) -> Result<P
     };
     let survey = lookup.survey(wanted).await;
     let mut plan = match command {
-        Command::Drain { node } => {
-            plan_drain(admin, &survey, nodes::find_node(admin, node)?).await?
+        Command::Drain { node, keep_files } => {
+            let node = nodes::find_node(admin, node)?;
+            let mut plan = plan_drain(admin, &survey, node).await?;
+            if *keep_files && let Err(fault) = node_files::check_none(&admin.running, node).await {
+                plan.refusals.push(fault.detail);
+            }
+            plan
         }
         Command::Remove { node } => {
             plan_removal(admin, &survey, nodes::find_node(admin, node)?).await?
@@ -207,8 +223,8 @@ async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Pl
             "{name} leaves the cluster for ever, and its process stops. The machine can only return as a new node."
         );
         plan.summary.insert(0, sentence);
-        let warning = nodes::removal_warning(admin);
-        plan.warnings.extend(warning.map(str::to_owned));
+        let warning = node_files::removal_warning(&admin.running, node).await;
+        plan.warnings.extend(warning);
     }
     Ok(plan)
 }
@@ -292,8 +308,11 @@ pub(in crate::admin) async fn drain(
     Query(previewed): Query<Previewed>,
     request: Json<nodes::DrainRequest>,
 ) -> Result<Json<Value>, Refusal> {
-    let node = name.0.clone();
-    previewed.check(&admin, Command::Drain { node }).await?;
+    let command = Command::Drain {
+        node: name.0.clone(),
+        keep_files: false,
+    };
+    previewed.check(&admin, command).await?;
     nodes::drain(admin, name, request).await
 }
 
@@ -301,10 +320,11 @@ pub(in crate::admin) async fn remove(
     admin: State<Arc<Admin>>,
     name: Path<String>,
     Query(previewed): Query<Previewed>,
+    Query(query): Query<nodes::RemoveQuery>,
 ) -> Result<Json<Value>, Refusal> {
     let node = name.0.clone();
     previewed.check(&admin, Command::Remove { node }).await?;
-    nodes::remove(admin, name).await
+    nodes::remove(admin, name, query).await
 }
 
 pub(in crate::admin) async fn set_goal(

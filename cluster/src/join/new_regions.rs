@@ -1,0 +1,66 @@
+//! Decides whether a join may create a region. Its name may be a slip in the node's configuration.
+
+use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::{Code, Fault};
+
+/// For this long after its creation, a cluster is being set up, often by a script whose tokens name
+/// no region.
+const SETUP_MS: u64 = 24 * 3_600_000;
+/// The region of a node whose configuration names none.
+const UNNAMED: &str = "local";
+
+/// An operator consents to a region with an open token for it. The node may show another one: with
+/// `join_secret`, it fetches its own.
+pub(super) fn check_consent(state: &MetaState, name: &str, now_ms: u64) -> Result<(), Fault> {
+    let known = state.regions.iter().find(|region| region.name == name);
+    let mut open = state.tokens.iter().filter(|token| !token.used);
+    let created_ms = state.nodes.iter().map(|node| node.joined_ms).min();
+    let is_setup = now_ms.saturating_sub(created_ms.unwrap_or(0)) < SETUP_MS;
+    if known.map_or(is_setup && name != UNNAMED, |region| region.heir == 0)
+        || open.any(|token| token.region == name && token.expires_ms > now_ms)
+    {
+        return Ok(());
+    }
+    let regions = state.regions.iter().filter(|region| region.heir == 0);
+    let names: Vec<&str> = regions.map(|region| region.name.as_str()).collect();
+    let detail = format!(
+        "the cluster has no region {name:?}. Set `region` to one of {}, or allow the new one with `folkmoot token create --region {name}`",
+        names.join(", ")
+    );
+    Err(Fault::new(Code::UnknownRegion, detail))
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{JoinToken, RegionRecord};
+
+    use super::*;
+
+    #[test]
+    fn a_new_region_needs_a_token_with_its_name_except_during_the_setup() {
+        let region = |name: &str, heir| RegionRecord {
+            name: name.into(),
+            heir,
+            ..RegionRecord::default()
+        };
+        let token = |region: &str, used| JoinToken {
+            region: region.into(),
+            used,
+            expires_ms: 2 * SETUP_MS,
+            ..JoinToken::default()
+        };
+        let state = MetaState {
+            regions: vec![region("eu", 0), region("closed", 1)],
+            tokens: vec![token("", false), token("us", false), token("closed", true)],
+            ..MetaState::default()
+        };
+        let allowed = |now_ms| {
+            let mut names = vec!["eu", "us", "ue", "local", "closed"];
+            names.retain(|name| check_consent(&state, name, now_ms).is_ok());
+            names
+        };
+        assert_eq!(allowed(0), ["eu", "us", "ue"]);
+        assert_eq!(allowed(SETUP_MS), ["eu", "us"]);
+        assert_eq!(allowed(2 * SETUP_MS), ["eu"]);
+    }
+}
