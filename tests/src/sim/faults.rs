@@ -60,6 +60,9 @@ pub enum Fault {
     Rehome { group: usize, to: usize },
     /// The shard of a group is split, at the group's slot or behind it.
     Split { group: usize, behind: bool },
+    /// A region is removed, and the next one takes its shards. Its nodes stay in the cluster,
+    /// because people use them. The end of a drain there undoes the removal.
+    RemoveRegion { region: usize },
 }
 
 impl Fault {
@@ -94,6 +97,7 @@ impl Fault {
             Self::Drain { .. } => "a node is drained",
             Self::Rehome { .. } => "a group is moved",
             Self::Split { .. } => "a shard is split",
+            Self::RemoveRegion { .. } => "a region is removed",
         }
     }
 }
@@ -132,6 +136,7 @@ impl fmt::Display for Fault {
             Self::Step { machine, by_ms } => write!(f, "machine {machine} steps {by_ms} ms"),
             Self::Join { machine } => write!(f, "machine {machine} joins"),
             Self::Drain { machine } => write!(f, "machine {machine} is drained"),
+            Self::RemoveRegion { region } => write!(f, "region {region} is removed"),
             Self::Rehome { group, to } => write!(f, "group {group} is moved to region {to}"),
             Self::Split { group, behind } => {
                 let place = if *behind { "behind" } else { "at" };

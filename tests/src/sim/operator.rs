@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use folkmoot_consensus::Sequencer;
 use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::FOUNDER;
-use folkmoot_wire::proto::{DrainNode, JoinReply, meta_command};
+use folkmoot_wire::proto::{DrainNode, JoinReply, RemoveRegion, meta_command};
 use folkmoot_wire::{Code, GroupId, NodeId, ShardId, Slot};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -34,6 +34,8 @@ pub struct Operator<'a> {
     rehomes: BTreeMap<usize, usize>,
     /// Groups whose shard is to be split, at the group's slot or behind it.
     splits: BTreeMap<usize, bool>,
+    /// The region to remove.
+    removal: Option<usize>,
     /// The last reason why a group did not move.
     not_moved: Option<String>,
     /// All sets of voters that shards had.
@@ -56,6 +58,7 @@ impl<'a> Operator<'a> {
             splits: BTreeMap::new(),
             joining: None,
             drains: BTreeMap::new(),
+            removal: None,
             not_moved: None,
             voters: BTreeSet::new(),
             abroad: BTreeSet::new(),
@@ -92,6 +95,11 @@ impl<'a> Operator<'a> {
         self.splits.insert(group, behind);
     }
 
+    /// Removes a region.
+    pub fn remove_region(&mut self, region: usize) {
+        self.removal = Some(region);
+    }
+
     /// Continues with all tasks. Returns a machine that was admitted and must be
     /// started.
     ///
@@ -112,6 +120,11 @@ impl<'a> Operator<'a> {
             if !self.try_split(world, group, behind).await {
                 self.splits.insert(group, behind);
             }
+        }
+        if let Some(region) = self.removal
+            && try_removal(world, region).await
+        {
+            self.removal = None;
         }
         self.see(world);
         let Some((machine, asked)) = self.joining.take_if(|(_, asked)| asked.is_finished()) else {
@@ -135,14 +148,15 @@ impl<'a> Operator<'a> {
     /// If tasks stay open for too long.
     pub async fn rests(&self, since: Instant) -> anyhow::Result<bool> {
         let none = self.drains.is_empty() && self.rehomes.is_empty() && self.splits.is_empty();
-        if self.joining.is_none() && none {
+        if self.joining.is_none() && self.removal.is_none() && none {
             return Ok(true);
         }
         if since.elapsed() > WITHIN {
             let (joins, drains) = (self.joining.is_some(), &self.drains);
             let (rehomes, splits) = (&self.rehomes, &self.splits);
             bail!(
-                "{WITHIN:?} after the faults, joining: {joins}, to drain: {drains:?}, to move: {rehomes:?}, to split at: {splits:?}, not moved: {:?}",
+                "{WITHIN:?} after the faults, joining: {joins}, to drain: {drains:?}, to move: {rehomes:?}, to split at: {splits:?}, to remove: {:?}, not moved: {:?}",
+                self.removal,
                 self.not_moved
             );
         }
@@ -170,6 +184,11 @@ impl<'a> Operator<'a> {
         let Some((_, node)) = world.nodes().next() else {
             return false;
         };
+        let placement = node.cluster.view.placement();
+        let mut regions = placement.state().regions.iter();
+        if regions.any(|region| region.name == REGIONS[to] && region.heir != 0) {
+            return true;
+        }
         let asked = node
             .cluster
             .rehome_requests
@@ -246,6 +265,21 @@ impl<'a> Operator<'a> {
             }
         }
     }
+}
+
+/// Whether the removal is decided.
+async fn try_removal(world: &World, region: usize) -> bool {
+    let heir = world.of_region((region + 1) % REGIONS.len())[0];
+    let (Some((_, node)), Some(heir)) = (world.nodes().next(), world.machines[heir].id()) else {
+        return false;
+    };
+    let op = meta_command::Op::RemoveRegion(RemoveRegion {
+        region: REGIONS[region].to_owned(),
+        heir_node: heir.0,
+        give_up: Vec::new(),
+    });
+    let done = timeout(PATIENCE, node.cluster.change_meta(op)).await;
+    matches!(done, Ok(Ok(_)))
 }
 
 async fn command(node: &Node, id: NodeId, draining: bool) -> bool {

@@ -99,7 +99,18 @@ pub fn draw(seed: u64, shape: &Shape) -> Vec<Planned> {
     planned.extend(moves(&mut Draw::of(seed, "moves")));
     planned.extend(splits(&mut Draw::of(seed, "splits")));
     planned.sort_by_key(|planned| planned.at);
+    // Last, because the histories that once failed name their faults by position.
+    planned.extend(removed(&mut Draw::of(seed, "a region removed"), shape));
     planned
+}
+
+/// In every sixth seed, the operator removes a region, unless a machine must join it.
+fn removed(draw: &mut Draw, shape: &Shape) -> Option<Planned> {
+    let (at, length) = (at(draw), Duration::from_millis(1));
+    let region = draw.below(REGIONS.len());
+    let fault = Fault::RemoveRegion { region };
+    let is_removed = draw.one_in(6) && shape.joins != Some(region);
+    is_removed.then_some(Planned { at, length, fault })
 }
 
 /// In every third seed, a whole region loses power and comes back.

@@ -206,6 +206,7 @@ pub const FAULTS: &[&str] = &[
     "a node is drained",
     "a group is moved",
     "a shard is split",
+    "a region is removed",
 ];
 
 /// Counts, by name.

@@ -243,6 +243,7 @@ impl<'a> Suffering<'a> {
             Fault::Drain { machine } => self.operator.drain(machine, true),
             Fault::Rehome { group, to } => self.operator.rehome(group, to),
             Fault::Split { group, behind } => self.operator.split(group, behind),
+            Fault::RemoveRegion { region } => self.operator.remove_region(region),
             _ => self.links(),
         }
         Ok(())
