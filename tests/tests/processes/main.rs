@@ -61,6 +61,7 @@ mod presence;
 mod push;
 mod raw;
 mod recalls;
+mod regions;
 mod released;
 mod replay;
 mod retention;
