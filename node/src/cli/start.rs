@@ -27,8 +27,9 @@ use crate::pages;
 use crate::traces::{self, Sampler};
 use folkmoot_ops::Kind;
 
-/// A removed node runs on for this long: the command that has removed it may wait for its answer.
-const LAST_ANSWER: Duration = Duration::from_secs(2);
+/// A removed node runs on for this long: the command that has removed it may wait for its answer,
+/// which first waits up to two seconds for the audit log.
+const LAST_ANSWER: Duration = Duration::from_secs(4);
 /// How many log lines wait for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
 /// How long a temporary node continues to start after a signal.

@@ -175,6 +175,40 @@ fn a_node_gets_its_share_drains_and_leaves() {
     assert_eq!(said, wanted);
 }
 
+#[test]
+fn a_decommission_says_why_it_cannot_go_on_and_succeeds_on_the_node_itself() {
+    let mut cluster = Cluster::start(&["eu", "eu"], &["--shards=2", "--voters=1"]);
+    placed(&cluster.nodes[0], "its share", |voters| {
+        voters.iter().any(|voters| voters.contains(&2))
+    });
+    cluster.nodes[1].kill();
+    let first = &cluster.nodes[0];
+    until("a shard that cannot leave", || {
+        let listed = first.at.get("/v1/nodes")?;
+        (listed["nodes"][1]["replicas_without_majority"] == 1).then_some(())
+    });
+    let refusal = |args: &[&str]| {
+        let refused = first.ask(args);
+        assert!(!refused.status.success());
+        String::from_utf8_lossy(&refused.stderr).into_owned()
+    };
+    let said = refusal(&["node", "decommission", "2"]);
+    assert!(said.contains("any uploaded files"), "{said}");
+    if crate::full_size() {
+        // The command first gives the node the time for a restart.
+        let said = refusal(&["node", "decommission", "2", "--accept-loss"]);
+        assert!(said.contains("cannot leave node 2"), "{said}");
+    }
+
+    cluster.nodes[1].again();
+    let second = &cluster.nodes[1];
+    until("a node that knows the other one", || {
+        (second.at.get("/v1/status")?["healthy"] == true).then_some(())
+    });
+    assert_eq!(second.json(&["node", "decommission", "2"])["left"], true);
+    assert_eq!(cluster.nodes[1].ended().code(), Some(3));
+}
+
 /// The nodes have the [`NAMES`].
 fn a_number_comes_before_a_name_and_a_name_that_two_have_is_refused(node: &Node) {
     assert_eq!(node.json(&["node", "drain", "2", "--undo"])["node"], 2);

@@ -17,6 +17,9 @@ use super::node_files;
 use super::state::{Admin, Refusal};
 pub(super) use crate::words::node_name as name;
 
+/// A node learns of its own removal within this time.
+const REMOVAL_ARRIVES: Duration = Duration::from_secs(2);
+
 fn state_name(state: MemberState) -> &'static str {
     match state {
         MemberState::Alive => "alive",
@@ -162,8 +165,28 @@ pub(super) async fn remove(
     if !query.accept_loss {
         node_files::check_none(&admin.running, node).await?;
     }
-    run(&admin, Op::RemoveNode(RemoveNode { node: node.0 })).await?;
+    let op = Op::RemoveNode(RemoveNode { node: node.0 });
+    match node.0 == admin.running.identity.node {
+        true => remove_this_node(&admin, op).await?,
+        false => run(&admin, op).await?,
+    }
     Ok(Json(json!({ "node": node.0, "left": true })))
+}
+
+/// The other nodes close their connections to a removed one, perhaps before they have answered it.
+async fn remove_this_node(admin: &Admin, op: Op) -> Result<(), Fault> {
+    let answered = async {
+        let answer = run(admin, op).await;
+        if answer.is_err() {
+            tokio::time::sleep(REMOVAL_ARRIVES).await;
+        }
+        answer
+    };
+    tokio::select! {
+        biased;
+        _ = admin.running.node.removed() => Ok(()),
+        answer = answered => answer,
+    }
 }
 
 fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
