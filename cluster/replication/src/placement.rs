@@ -10,7 +10,7 @@ use std::sync::Arc;
 use folkmoot_storage::Place;
 use folkmoot_storage::keys::slots::{self, Slots, has_slot};
 use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, RetentionLimits, ShardRecord};
-use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot};
 
 use folkmoot_chat::directory_place;
 
@@ -281,6 +281,19 @@ impl Placement {
     #[must_use]
     pub fn region_name(&self, id: RegionId) -> Option<&str> {
         Some(&self.keeper(id)?.name)
+    }
+
+    /// Checks the name of a region that somebody has chosen, as for a new group.
+    ///
+    /// # Errors
+    /// `unknown_region` for a removed one: its shards are somewhere else than its name says.
+    pub fn check_not_removed(&self, name: &str) -> Result<(), Fault> {
+        let keeper = self.region_id(name).and_then(|id| self.region_name(id));
+        let Some(heir) = keeper.filter(|keeper| *keeper != name) else {
+            return Ok(());
+        };
+        let detail = format!("region {name} was removed: name another one, such as {heir}");
+        Err(Fault::new(Code::UnknownRegion, detail))
     }
 
     /// The regions that operators see. A removed one goes with its last node.

@@ -96,6 +96,7 @@ impl RehomeRequests {
         group: &GroupId,
         region: &str,
     ) -> Result<&'a Shard, Fault> {
+        placement.check_not_removed(region)?;
         let id: RegionId = placement.region_id(region).ok_or_else(|| {
             Fault::new(Code::UnknownRegion, format!("no region is called {region}"))
         })?;

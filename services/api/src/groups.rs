@@ -466,6 +466,9 @@ impl Api {
     /// The region for a new group.
     fn home(&self, name: Option<&str>, user: Option<UserId>) -> Result<RegionId, Failure> {
         let placement = self.cluster_port.placement();
+        if let Err(fault) = placement.check_not_removed(name.unwrap_or_default()) {
+            return Err(Failure::new(fault.code, fault.detail));
+        }
         let home = match (name, user) {
             (Some(name), _) => placement.region_id(name),
             (None, Some(user)) => Some(user.region()),

@@ -142,6 +142,10 @@ fn a_closed_region_hands_its_groups_over_and_loses_no_file_unasked() {
     // A repetition finds nothing left to do.
     assert_eq!(eu.json(&without_loss)["to"], "eu");
     assert_eq!(count_regions(eu), 1);
+    let create = ["group", "create", "late", "--region", "us"];
+    assert!(refusal(&eu.ask(&create)).contains("region us was removed"));
+    let rehome = ["group", "rehome", &lounge_id, "us"];
+    assert!(refusal(&eu.ask(&rehome)).contains("region us was removed"));
     say(eu, lounge, "after the removal");
     wait_for_text(eu, &lounge_id, "before the removal");
 }

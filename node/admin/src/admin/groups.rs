@@ -183,6 +183,7 @@ pub(super) async fn create(
         in_team: folkmoot_ports::team::of(placement.state()).is_some(),
     };
     let mut first = commands::create_group(new)?;
+    placement.check_not_removed(&request.region)?;
     let region = match request.region.as_str() {
         "" => &running.identity.region,
         region => region,

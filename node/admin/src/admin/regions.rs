@@ -153,6 +153,7 @@ pub(super) async fn set_goal(
     })?;
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
+    placement.check_not_removed(&name)?;
     let mut regions = placement.state().regions.iter();
     let present = regions.find(|region| region.name == name);
     let wanted = present.map(|region| RegionRecord {

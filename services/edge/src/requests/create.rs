@@ -105,11 +105,13 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
 /// The region with this name, or this node's region without one.
 pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
     let cluster_port = &session.core.cluster_port;
+    let placement = cluster_port.placement();
+    placement.check_not_removed(region)?;
     let name = match region {
         "" => cluster_port.region(),
         name => name.to_owned(),
     };
-    let id = cluster_port.placement().region_id(&name);
+    let id = placement.region_id(&name);
     id.ok_or_else(|| Fault::new(Code::UnknownRegion, name))
 }
 

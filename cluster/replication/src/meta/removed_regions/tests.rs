@@ -118,6 +118,18 @@ fn an_heir_passes_on_what_it_keeps_and_a_new_node_takes_it_back() {
 }
 
 #[test]
+fn nobody_can_choose_a_removed_region() {
+    let mut state = cluster();
+    assert!(run(&mut state, removal("ap", 2, &[])));
+    let placement = placed(&state);
+    let refusal = placement.check_not_removed("ap").unwrap_err();
+    assert!(refusal.detail.contains("such as us"), "{refusal}");
+    for name in ["eu", "us", ""] {
+        assert!(placement.check_not_removed(name).is_ok(), "{name}");
+    }
+}
+
+#[test]
 fn the_end_of_a_drain_undoes_the_removal() {
     let mut state = cluster();
     assert!(run(&mut state, removal("ap", 2, &[])));
