@@ -10,7 +10,8 @@ program=${PROGRAM:-$name}
 tools="$("$(dirname "$0")/tools-dir.sh")"
 mkdir -p "$tools"
 exec 9>"$tools/lock"
-flock 9
+# macOS has no flock.
+if command -v flock >/dev/null; then flock 9; fi
 if ! "$tools/bin/$program" --version 2>/dev/null | grep -qF "$version"; then
     echo "==> Installing $name $version into $tools: some minutes on two cores" >&2
     export CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16

@@ -3,10 +3,7 @@
 //! The ports are below the range that systems use for outgoing connections. A port is
 //! therefore still free when its node starts again.
 
-use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
-use std::os::linux::net::SocketAddrExt;
-use std::os::unix::net::{self as unix, UnixDatagram};
 
 use anyhow::bail;
 
@@ -31,19 +28,40 @@ pub fn free() -> anyhow::Result<SocketAddr> {
     bail!("no port from {FIRST} to {} is free", FIRST + PORTS - 1)
 }
 
-/// The reservation is an abstract socket: it needs no file, and ends with its process. It comes
-/// first, because trying a port could disturb the node for which it is reserved.
+/// The reservation comes first, because trying a port could disturb the node for which it is
+/// reserved.
 fn reserve(addr: SocketAddr) -> std::io::Result<bool> {
-    let name = unix::SocketAddr::from_abstract_name(format!("folkmoot-port-{}", addr.port()))?;
-    let reservation = match UnixDatagram::bind_addr(&name) {
-        Err(error) if error.kind() == ErrorKind::AddrInUse => return Ok(false),
-        bound => bound?,
+    let Some(reservation) = claim(&format!("folkmoot-port-{}", addr.port()))? else {
+        return Ok(false);
     };
     let is_free = UdpSocket::bind(addr).is_ok() && TcpListener::bind(addr).is_ok();
     if is_free {
         std::mem::forget(reservation);
     }
     Ok(is_free)
+}
+
+/// An abstract socket needs no file, and ends with its process. `None`: the name is taken.
+#[cfg(target_os = "linux")]
+fn claim(name: &str) -> std::io::Result<Option<std::os::unix::net::UnixDatagram>> {
+    use std::os::linux::net::SocketAddrExt;
+    use std::os::unix::net::{self as unix, UnixDatagram};
+
+    match UnixDatagram::bind_addr(&unix::SocketAddr::from_abstract_name(name)?) {
+        Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => Ok(None),
+        bound => bound.map(Some),
+    }
+}
+
+/// The lock of a file ends with its process too. `None`: the name is taken.
+#[cfg(not(target_os = "linux"))]
+fn claim(name: &str) -> std::io::Result<Option<std::fs::File>> {
+    let file = std::fs::File::create(std::env::temp_dir().join(name))?;
+    match file.try_lock() {
+        Ok(()) => Ok(Some(file)),
+        Err(std::fs::TryLockError::WouldBlock) => Ok(None),
+        Err(std::fs::TryLockError::Error(error)) => Err(error),
+    }
 }
 
 #[cfg(test)]

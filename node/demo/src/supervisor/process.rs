@@ -8,7 +8,7 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use rustix::process::{Pid, Signal, getppid, kill_process, set_parent_process_death_signal};
+use rustix::process::{Pid, Signal, getppid, kill_process};
 use tokio::time::sleep;
 
 /// A process that takes longer than this to stop is killed.
@@ -209,11 +209,13 @@ pub fn clean_command(program: impl AsRef<OsStr>) -> Command {
 }
 
 /// Lets this process stop when `parent` ends, even if that is killed. This lasts across `exec`.
+/// Only Linux can do that: elsewhere, a parent that is killed leaves its children running.
 ///
 /// # Errors
 /// When the parent has already ended.
 pub fn end_with_parent(parent: u32) -> anyhow::Result<()> {
-    set_parent_process_death_signal(Some(Signal::TERM))
+    #[cfg(target_os = "linux")]
+    rustix::process::set_parent_process_death_signal(Some(Signal::TERM))
         .context("preparing to stop with the parent process")?;
     let now = getppid().and_then(|pid| u32::try_from(pid.as_raw_nonzero().get()).ok());
     ensure!(now == Some(parent), "the parent process has ended");
