@@ -51,6 +51,17 @@ has hpa/chat-us-temp '{"spec":{"minReplicas":4}}'
 object Role chat-us-temp-schedule
 lacks statefulsets
 
+# The values of a release that had neither key.
+render --set checkBeforeUpgrade=null
+object Job chat-check
+object StatefulSet chat-eu
+has $'FOLKMOOT_CALLS\n              value: "off"'
+render --set checkBeforeUpgrade=false,config.calls=on
+object StatefulSet chat-eu
+has $'FOLKMOOT_CALLS\n              value: "on"'
+text=$(<"$scratch/all")
+lacks chat-check
+
 refuses certificateSecret= 'need `certificateSecret`'
 refuses 'regions[0].temporary=true' 'needs `enabled`'
 refuses 'regions[0].temporary.timezone=UTC' 'unknown key `timezone`'
@@ -89,3 +100,8 @@ TEMPORARY_NODES=unknown run check.sh
 has 'at b is not ready'
 TEMPORARY_NODES=all run check.sh
 has 'no permanent pod'
+NODES=unknown:7446 run check.sh
+has 'DNS does not answer' 'checkBeforeUpgrade: false' 'exit 1'
+mock getent '[ "$2" = kubernetes.default.svc ] && echo "c RAW"'
+run check.sh
+has 'No node runs yet' 'exit 0'

@@ -52,9 +52,9 @@ checkBeforeUpgrade: true
 serviceAccountName: ""
 
 # Keys of the configuration, such as `url: https://chat.example.org`.
-config:
-  # A call goes to one certain pod, which people outside of Kubernetes cannot reach.
-  calls: "off"
+# `calls` is off unless you set it: a call goes to one certain pod, which people outside of
+# Kubernetes cannot reach.
+config: {}
 
 storage:
   size: 50Gi

@@ -4,7 +4,7 @@
 set -euo pipefail
 
 refuse() {
-    echo "No upgrade: $1. Repair this first, or upgrade anyway with --no-hooks." >&2
+    echo "No upgrade: $1. Repair this first, or upgrade anyway with --no-hooks or the value checkBeforeUpgrade: false." >&2
     exit 1
 }
 
@@ -16,6 +16,14 @@ get() {
 resolve() {
     getent ahosts "$1" | cut -d ' ' -f 1 | sort -u
 }
+
+# Argo CD runs this check before the first install too. Without pods, an update stops none. The name
+# of the API server shows that DNS works: getent fails alike for an unknown name and without an answer.
+if ! resolve "${NODES%:*}" >/dev/null; then
+    resolve kubernetes.default.svc >/dev/null || refuse "DNS does not answer"
+    echo "No node runs yet."
+    exit 0
+fi
 
 # Temporary pods start and stop at any time. If their name has no answer, all pods are checked.
 temporary=$([ -n "${TEMPORARY_NODES:-}" ] && resolve "$TEMPORARY_NODES") || temporary=

@@ -1,4 +1,5 @@
-{{- if .Values.checkBeforeUpgrade }}
+{{- /* After `--reuse-values`, the key can be missing. */}}
+{{- if ne (toString .Values.checkBeforeUpgrade) "false" }}
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,7 +1,8 @@
 {{- range $region := .Values.regions }}
 {{- include "folkmoot.checkTemporary" (list $ $region) }}
 {{- range $isTemporary := ternary (list false true) (list false) (not (empty ($region.temporary).enabled)) }}
-{{- $defaults := dict "log_format" "json" "admin_login" "on" "listen" "0.0.0.0:7443" "gossip" "0.0.0.0:7444" "metrics" "0.0.0.0:7446" }}
+{{- /* Not in values.yaml, whose new keys `--reuse-values` leaves out. */}}
+{{- $defaults := dict "calls" "off" "log_format" "json" "admin_login" "on" "listen" "0.0.0.0:7443" "gossip" "0.0.0.0:7444" "metrics" "0.0.0.0:7446" }}
 {{- if $.Values.certificateSecret }}
 {{- $_ := set $defaults "certificate" "/etc/folkmoot/tls/tls.crt" }}
 {{- $_ := set $defaults "certificate_key" "/etc/folkmoot/tls/tls.key" }}
