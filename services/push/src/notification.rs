@@ -77,6 +77,7 @@ struct Words {
     messages: fn(&str) -> String,
     of_many: fn(&str, usize) -> String,
     between: &'static str,
+    test_title: &'static str,
     test: &'static str,
     recalled: &'static str,
     voice_call: &'static str,
@@ -90,6 +91,7 @@ const ENGLISH: Words = Words {
         format!("{count} new messages in {conversations} conversations")
     },
     between: ", ",
+    test_title: "Folkmoot",
     test: "This is a test: notifications reach this device.",
     recalled: "Message deleted",
     voice_call: "Incoming voice call",
@@ -100,7 +102,9 @@ const CHINESE: Words = Words {
     messages: |count| format!("{count} 条新消息"),
     of_many: |count, conversations| format!("{conversations} 个会话中有 {count} 条新消息"),
     between: "、",
-    test: "这是一条测试：此设备可以收到通知。",
+    // vivo refuses a text without Chinese, and the word for "test".
+    test_title: "Folkmoot 通知",
+    test: "此设备可以收到通知。",
     recalled: "消息已撤回",
     voice_call: "语音来电",
     video_call: "视频来电",
@@ -116,7 +120,7 @@ fn words(language: &str) -> &'static Words {
 /// The notification with which an operator tests a device.
 pub(crate) fn test_notification(language: &str) -> Notification {
     Notification {
-        title: "Folkmoot".to_owned(),
+        title: words(language).test_title.to_owned(),
         body: words(language).test.to_owned(),
         ..Notification::default()
     }

@@ -3,6 +3,7 @@
 mod answers;
 mod keys;
 mod notice;
+mod quota;
 mod requests;
 
 use std::time::Duration;
@@ -16,6 +17,7 @@ use super::{DEADLINE, Explained, Sent, SettingsError, unanswered};
 use crate::sealed::Payload;
 use keys::Keys;
 use notice::Notice;
+use quota::Quota;
 
 /// The shortest time between two logins. Makers limit them, and a login that hangs must not be
 /// repeated for each notification that has waited for it.
@@ -65,6 +67,7 @@ pub(super) struct Maker {
     caller: Caller,
     /// The lock lets one task at a time log in.
     login: Mutex<Login>,
+    quota: Quota,
 }
 
 impl Maker {
@@ -80,6 +83,7 @@ impl Maker {
                 access: None,
                 next_attempt: Instant::now(),
             }),
+            quota: Quota::default(),
         });
         Ok(makers.collect())
     }
@@ -94,21 +98,51 @@ impl Maker {
         if !is_token(device) {
             return Sent::Refused("the token of the device is not one of its maker".to_owned());
         }
-        let Some(notice) = Notice::of(self.brand, payload) else {
+        let Some(mut notice) = Notice::of(self.brand, payload) else {
             return Sent::Done;
         };
+        if let Some(wait) = self.quota.wait(now_ms) {
+            return Sent::Later(Some(wait));
+        }
+        let mut answer = self.submit(device, &notice, id, now_ms).await;
+        if (answer.as_ref()).is_ok_and(|answer| answers::refuses_text(self.brand, answer)) {
+            notice.replace_refused_texts();
+            // vivo refuses an id that it has seen.
+            answer = self
+                .submit(device, &notice, &format!("{id}-2"), now_ms)
+                .await;
+        }
+        match answer {
+            Ok(answer) if answers::ends_quota(self.brand, &answer) => {
+                tracing::warn!(
+                    service = self.name(),
+                    "the quota of the day is used up: notifications wait until midnight in China. Ask the maker for a larger one"
+                );
+                self.quota.use_up(now_ms);
+                Sent::Later(self.quota.wait(now_ms))
+            }
+            Ok(answer) => answers::outcome(self.brand, &answer),
+            Err(sent) => sent,
+        }
+    }
+
+    /// The maker's answer to a notification, after a new login if it asks for one.
+    async fn submit(
+        &self,
+        device: &str,
+        notice: &Notice,
+        id: &str,
+        now_ms: u64,
+    ) -> Result<Explained, Sent> {
         let mut refused: Option<String> = None;
         for _ in 0..2 {
             let Some(access) = self.access(refused.as_deref(), now_ms).await else {
-                return Sent::Later(None);
+                return Err(Sent::Later(None));
             };
-            let request = self.send_request(&access, device, &notice, (id, now_ms));
-            let answer = match self.call(request).await {
-                Ok(answer) => answer,
-                Err(sent) => return sent,
-            };
+            let request = self.send_request(&access, device, notice, (id, now_ms));
+            let answer = self.call(request).await?;
             if !answers::refuses_login(self.brand, &answer) {
-                return answers::outcome(self.brand, &answer);
+                return Ok(answer);
             }
             refused = Some(access);
         }
@@ -116,7 +150,7 @@ impl Maker {
             service = self.name(),
             "a maker refuses its new access token: check `push_makers`. Trying again later"
         );
-        Sent::Later(None)
+        Err(Sent::Later(None))
     }
 
     /// An access token. `refused`: one that no longer works. `None`: there is none now.

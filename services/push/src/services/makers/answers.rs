@@ -11,8 +11,6 @@ use crate::services::{Explained, Sent, judged};
 
 /// Longest use of an access token, in seconds. Those of OPPO and vivo last a day.
 const ACCESS_LIFE: i64 = 2 * 3_600;
-/// How long to wait when the quota of the day is used up.
-const QUOTA_PAUSE: Duration = Duration::from_hours(1);
 
 fn number(value: &Value) -> Option<i64> {
     value.as_i64().or_else(|| value.as_str()?.parse().ok())
@@ -52,6 +50,19 @@ pub(super) fn refuses_login(brand: Brand, answer: &Explained) -> bool {
     }
 }
 
+/// Whether the notification may pass with other texts.
+pub(super) fn refuses_text(brand: Brand, answer: &Explained) -> bool {
+    matches!((brand, code(answer)), (Vivo, Some(10_085 | 10_104)))
+}
+
+/// Whether the app has used up its quota of the day.
+pub(super) fn ends_quota(brand: Brand, answer: &Explained) -> bool {
+    matches!(
+        (brand, code(answer)),
+        (Xiaomi, Some(200_001)) | (Oppo, Some(33)) | (Vivo, Some(10_070 | 10_073))
+    )
+}
+
 /// Each call names one device, so a list of bad tokens can only have that one.
 fn ends_device(brand: Brand, code: i64, body: &Value) -> bool {
     let data = &body["data"];
@@ -85,16 +96,15 @@ pub(super) fn outcome(brand: Brand, answer: &Explained) -> Sent {
         return Sent::Ended;
     }
     let reason = format!("code {code} of {service}");
-    let later = |wait: Option<Duration>| {
-        tracing::info!(service, code, "a maker is busy: trying again later");
-        Sent::Later(wait)
-    };
     match (brand, code) {
         (Huawei | Honor, 81_000_001)
-        | (Xiaomi, 10_001..=10_003 | 10_027 | 200_002)
+        | (Xiaomi, 10_001..=10_003 | 10_009..=10_011)
+        | (Xiaomi, 10_022..=10_024 | 10_027 | 10_028 | 200_002)
         | (Oppo, -2 | -1 | 13)
-        | (Vivo, 10_072) => later(answer.wait),
-        (Xiaomi, 200_001) | (Vivo, 10_070 | 10_073) => later(Some(QUOTA_PAUSE)),
+        | (Vivo, 10_072) => {
+            tracing::info!(service, code, "a maker is busy: trying again later");
+            Sent::Later(answer.wait)
+        }
         _ if !status.is_success() => judged(service, status, answer.wait, Some(&reason)),
         (Huawei, 80_000_000) | (Xiaomi | Oppo | Vivo, 0) => Sent::Done,
         (Honor, 200) if answer.body["data"]["sendResult"].as_bool() == Some(true) => Sent::Done,

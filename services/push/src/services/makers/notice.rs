@@ -4,6 +4,7 @@ use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
 
 use super::Brand;
+use crate::notification;
 use crate::sealed::Payload;
 
 /// What the system of a phone shows, and what the app gets when the user taps it.
@@ -65,6 +66,17 @@ impl Notice {
         })
     }
 
+    /// Puts a Chinese placeholder in place of the texts that vivo has refused: of both, if neither
+    /// breaks a rule that we know.
+    pub fn replace_refused_texts(&mut self) {
+        let is_cause_unknown = suits_vivo(&self.title) && suits_vivo(&self.body);
+        for text in [&mut self.title, &mut self.body] {
+            if is_cause_unknown || !suits_vivo(text) {
+                notification::placeholder("zh").clone_into(text);
+            }
+        }
+    }
+
     /// A value of the operator's `fields`, with the texts in place of `$title` and `$body`.
     pub fn fill(&self, value: &Value) -> Value {
         match value {
@@ -79,6 +91,13 @@ impl Notice {
             other => other.clone(),
         }
     }
+}
+
+/// vivo refuses a text of only digits, English or symbols, with brackets, or with the word "test".
+fn suits_vivo(text: &str) -> bool {
+    text.contains(|letter: char| matches!(letter, '\u{4e00}'..='\u{9fff}'))
+        && !text.contains(['[', ']', '{', '}', '【', '】'])
+        && !text.contains("测试")
 }
 
 /// Counts units of UTF-16, the stricter reading of "characters". vivo counts Chinese ones twice.

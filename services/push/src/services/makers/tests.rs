@@ -13,7 +13,7 @@ use tokio::time::{Duration, Instant};
 use super::Brand::{self, Honor, Huawei, Oppo, Vivo, Xiaomi};
 use super::notice::Notice;
 use super::{BRANDS, Maker, answers};
-use crate::notification::Notification;
+use crate::notification::{Notification, test_notification};
 use crate::sealed::Payload;
 use crate::services::lanes::Lanes;
 use crate::services::{Explained, OtherOptions, PushOptions, Sent, Services};
@@ -50,6 +50,16 @@ struct Mock {
     /// The only access token that works.
     access: String,
     got: Vec<Value>,
+    /// Calls with a valid access token and device, also the refused ones.
+    calls: usize,
+    is_quota_used_up: bool,
+}
+
+/// The rules behind vivo's code 10104.
+fn vivo_refuses(text: &Value) -> bool {
+    let text = text.as_str().expect("a text");
+    let is_english = |letter: char| letter.is_ascii() || !letter.is_alphabetic();
+    text.chars().all(is_english) || text.contains(['[', ']', '{', '}']) || text.contains("测试")
 }
 
 impl Mock {
@@ -107,6 +117,16 @@ impl Mock {
         }
         if body.pointer(device).and_then(Value::as_str) != Some("phone") {
             return gone;
+        }
+        self.calls += 1;
+        match (brand, self.is_quota_used_up) {
+            (Xiaomi, true) => return json!({ "result": "error", "code": 200_001 }),
+            (Oppo, true) => return json!({ "code": 33 }),
+            (Vivo, true) => return json!({ "result": 10_070 }),
+            (Vivo, false) if vivo_refuses(&body["title"]) || vivo_refuses(&body["content"]) => {
+                return json!({ "result": 10_104 });
+            }
+            _ => {}
         }
         self.got.push(body);
         done
@@ -230,13 +250,53 @@ async fn each_maker_gets_a_chat_message_and_ends_a_device_that_it_does_not_know(
                 "/notification/content": "茶 & 1+1", "/target_type": 2,
             }),
             Vivo => json!({
-                "/category": "IM", "/classification": 1, "/content": "茶 & 1+1", "/requestId": "id",
+                "/category": "IM", "/classification": 1, "/content": "茶 & 1+1", "/requestId": "id-2",
             }),
         };
         let got = mock.lock().got.remove(0);
         for (path, value) in expected.as_object().expect("an object") {
             assert_eq!(got.pointer(path), Some(value), "{brand:?} {path}");
         }
+    }
+}
+
+#[tokio::test]
+async fn vivo_gets_a_placeholder_for_each_text_that_it_refuses() {
+    let (services, mock) = start(Vivo, json!({})).await;
+    let test = |language: &str| Payload::Plain(test_notification(language));
+    for (payload, title, body, calls) in [
+        (plain("小安", "喝茶"), "小安", "喝茶", 1),
+        (plain("Ann", "喝茶"), "新消息", "喝茶", 2),
+        (plain("小安", "666"), "小安", "新消息", 2),
+        (plain("测试群", "[图片]"), "新消息", "新消息", 2),
+        (test("zh"), "Folkmoot 通知", "此设备可以收到通知。", 1),
+        (test("en"), "新消息", "新消息", 2),
+    ] {
+        let sent = send_payload(&services, target(Vivo, "phone"), payload).await;
+        assert_eq!(sent, Sent::Done, "{title} {body}");
+        let mut mock = mock.lock();
+        let got = mock.got.remove(0);
+        assert_eq!(got["title"], title);
+        assert_eq!(got["content"], body);
+        assert_eq!(std::mem::take(&mut mock.calls), calls);
+    }
+}
+
+#[tokio::test]
+async fn a_maker_whose_quota_is_used_up_gets_no_call_until_the_next_day() {
+    // From 06:13:20 to 00:05 in China.
+    let rest_ms = 64_300_000;
+    let later = |ms: u64| Sent::Later(Some(Duration::from_millis(ms)));
+    for brand in [Xiaomi, Oppo, Vivo] {
+        let (services, mock) = start(brand, json!({})).await;
+        let (maker, payload) = (&services.makers[0], plain("小安", "喝茶"));
+        let send_after = |ms: u64| maker.send("phone", &payload, "id", NOW_MS + ms);
+        mock.lock().is_quota_used_up = true;
+        assert_eq!(send_after(0).await, later(rest_ms), "{brand:?}");
+        assert_eq!(send_after(rest_ms - 1).await, later(1));
+        assert_eq!(mock.lock().calls, 1);
+        mock.lock().is_quota_used_up = false;
+        assert_eq!(send_after(rest_ms).await, Sent::Done);
     }
 }
 
@@ -298,7 +358,12 @@ async fn a_device_with_a_key_gets_the_sealed_text_and_no_silent_push() {
         let got = mock.lock().got.clone();
         assert_eq!(got.len(), 1);
         let text = got[0].to_string();
-        assert!(text.contains("c2Vh+/==") && text.contains("New message"));
+        let shown = if brand == Vivo {
+            "新消息"
+        } else {
+            "New message"
+        };
+        assert!(text.contains("c2Vh+/==") && text.contains(shown));
         assert!(brand != Vivo || got[0]["timeToLive"] == 60);
     }
 }
@@ -361,7 +426,10 @@ fn an_error_is_no_success_and_ends_no_device() {
         (Xiaomi, 200, json!({ "code": 21_301 }), false),
         (Xiaomi, 200, json!({ "code": 200_002 }), true),
         (Oppo, 200, json!({ "code": -2 }), true),
-        (Vivo, 200, json!({ "result": 10_073 }), true),
+        (Xiaomi, 200, json!({ "code": 10_009 }), true),
+        (Xiaomi, 200, json!({ "code": 10_023 }), true),
+        (Vivo, 200, json!({ "result": 10_072 }), true),
+        (Vivo, 200, json!({ "result": 10_104 }), false),
     ] {
         let status = StatusCode::from_u16(status).expect("a status");
         let answer = Explained {
