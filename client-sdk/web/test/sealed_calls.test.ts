@@ -51,6 +51,38 @@ test("a WebRTC library whose tracks have no transform makes no connection", () =
   assert.ok(isClosed);
 });
 
+test("Safari before 17.2 sends its camera in one layer if the call is sealed", (t) => {
+  const before = Object.getOwnPropertyDescriptor(globalThis, "navigator");
+  t.after(() => {
+    if (before === undefined) Reflect.deleteProperty(globalThis, "navigator");
+    else Object.defineProperty(globalThis, "navigator", before);
+  });
+  const layersOf = (userAgent: string, sealer?: Sealer): number | undefined => {
+    Object.defineProperty(globalThis, "navigator", { value: { userAgent }, configurable: true });
+    const layers: (number | undefined)[] = [];
+    class RTCPeerConnection extends EventTarget {
+      addTransceiver(_: string, { sendEncodings }: RTCRtpTransceiverInit): object {
+        layers.push(sendEncodings?.length);
+        return { sender: {}, receiver: {} };
+      }
+      createDataChannel = () => new EventTarget();
+      close(): void {}
+    }
+    new Link({ RTCPeerConnection }, { opened() {}, heard() {} }, sealer).close();
+    return layers[1];
+  };
+  const sealer = { attach() {} } as unknown as Sealer;
+  for (const [userAgent, layers] of [
+    ["(Macintosh; Intel Mac OS X 10_15_7) Version/16.4 Safari/605.1.15", 1],
+    ["(iPhone; CPU iPhone OS 17_1_2 like Mac OS X) CriOS/120.0 Safari/604.1", 1],
+    ["(iPad; CPU OS 17_2 like Mac OS X) Version/17.2 Safari/604.1", 3],
+    ["(Linux; Android 14; wv) Version/4.0 Chrome/120.0 Safari/537.36", 3],
+  ] as const) {
+    assert.equal(layersOf(userAgent, sealer), layers, userAgent);
+    assert.equal(layersOf(userAgent), 3);
+  }
+});
+
 const CALL_SEQ = 10;
 
 /** A call that sends. Its home fails the requests in `failing`, never answers a rekey, and the core takes `step`. */

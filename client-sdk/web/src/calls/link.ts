@@ -29,6 +29,11 @@ const SOURCES: readonly (readonly [CallSource, "audio" | "video", RTCRtpEncoding
   ["screenSound", "audio"],
 ];
 
+/** Viewers of all sizes get this one, so it is the middle one. */
+const ONE_LAYER: RTCRtpEncodingParameters[] = [{ scaleResolutionDownBy: 2, maxBitrate: 500_000 }];
+/** Safari before 17.2, and so each browser on such an iOS, breaks simulcast under a transform: WebKit's bug 257803. */
+const BREAKS_SEALED_LAYERS = /\b(?:Version\/|(?:iPhone|CPU) OS )(?:1[56][._]|17[._][01](?!\d))/;
+
 export type Said = NonNullable<MessageInitShape<typeof ToForwarderSchema>["what"]>;
 
 export interface LinkHooks {
@@ -68,7 +73,9 @@ export class Link {
         throw error;
       }
     };
-    for (const [source, kind, sendEncodings] of SOURCES) {
+    const hasOneLayer = this.#isSealed && BREAKS_SEALED_LAYERS.test(globalThis.navigator?.userAgent ?? "");
+    for (const [source, kind, layers] of SOURCES) {
+      const sendEncodings = source === "camera" && hasOneLayer ? ONE_LAYER : layers;
       const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...(sendEncodings && { sendEncodings }) });
       attach(sender, source);
       this.#senders.set(source, sender);
