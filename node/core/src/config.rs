@@ -277,6 +277,7 @@ impl Config {
         self.one_of("calls", &["on", "off"], "`on` or `off`")?;
         self.above_zero("calls_mbit")?;
         self.calls_addresses()?;
+        self.calls_relay()?;
         self.number("opening_balance")?;
         self.one_of("s3_checksums", &["on", "off"], "`on` or `off`")?;
         self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
@@ -533,6 +534,20 @@ impl Config {
             let expected = "IP addresses with ports, for example 203.0.113.7:443,[2001:db8::7]:443";
             self.invalid("calls_address", expected)
         })
+    }
+
+    /// The `host:port` in `calls_relay`.
+    ///
+    /// # Errors
+    /// When it has another form.
+    pub fn calls_relay(&self) -> Result<Option<&str>, ConfigError> {
+        match self.optional("calls_relay") {
+            Some(text) if !is_host_port(text) => {
+                let expected = "a host with a port, for example eu-1.example.org:443";
+                Err(self.invalid("calls_relay", expected))
+            }
+            relay => Ok(relay),
+        }
     }
 
     /// The nodes to join through, each as `host:port`.

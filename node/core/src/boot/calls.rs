@@ -65,9 +65,11 @@ pub(super) fn start(
         }
         started => started.context("cannot start the forwarder of calls")?,
     };
+    let advertised = at.advertise.to_string();
+    let relay = config.calls_relay()?.unwrap_or(&advertised);
     Ok(Some(Arc::new(NodeForwarder {
         forwarder,
-        relay_url: format!("turns:{}?transport=tcp", at.advertise),
+        relay_url: format!("turns:{relay}?transport=tcp"),
     })))
 }
 

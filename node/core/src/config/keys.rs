@@ -410,6 +410,11 @@ pub const KEYS: &[Key] = &[
         "IP addresses with ports at which people reach the UDP port of `listen`, separated by commas; default: the address of `advertise`",
     ),
     key(
+        "calls_relay",
+        "",
+        "host and port at which people reach the TCP port of `listen` of this node alone, for calls without UDP. The node's certificate must have that name; default: `advertise`",
+    ),
+    key(
         "calls_mbit",
         "200",
         "bandwidth that this node may send for calls, in Mbit/s",
