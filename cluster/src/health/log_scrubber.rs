@@ -16,7 +16,7 @@ use folkmoot_wire::entry::Chain;
 use folkmoot_wire::proto::{FetchLog, Head, SealedEntry, node_reply, node_request};
 use folkmoot_wire::{GroupId, NodeId, limits, without};
 use prost::Message;
-use tokio::time::{Instant, timeout, timeout_at};
+use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use crate::health::log_walk::LogWalk;
@@ -50,51 +50,24 @@ pub struct LogScrubber {
 impl LogScrubber {
     /// Runs until the node stops.
     pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
+        let repair = |place: Place| self.try_repair(place);
+        let work = scrub(&*self.store, &self.cluster, &self.damaged, repair);
+        let _ = stop.run_until_cancelled(work).await;
     }
 
-    async fn work(&self) {
-        let mut walk = LogWalk::resume(&*self.store, keys::node::SCRUBBED);
-        let mut next_page = Instant::now() + limits::SCRUB_EVERY;
-        let mut began = None;
-        loop {
-            let _ = timeout_at(next_page, self.damaged.added.notified()).await;
-            while self.repair_all().await {
-                let _ = timeout(limits::MEND_AGAIN, self.damaged.added.notified()).await;
+    async fn try_repair(&self, place: Place) {
+        let group = place.group;
+        match self.repair(&place).await {
+            Ok(entries) => {
+                self.damaged.note_repair(&place);
+                tracing::info!(%group, entries, "replaced the damaged entries with correct copies");
             }
-            let now = Instant::now();
-            let next_check = *began.get_or_insert(now) + limits::SCRUB_AGAIN;
-            next_page = match check_page(&*self.store, &self.cluster, &self.damaged, &mut walk) {
-                Ok(true) => now + limits::SCRUB_EVERY,
-                Ok(false) => {
-                    began = None;
-                    next_check
-                }
-                Err(error) => {
-                    tracing::error!(%error, "cannot check the logs for damage: trying again");
-                    now + limits::SCRUB_AGAIN
-                }
-            };
-        }
-    }
-
-    /// Repairs the known damage. Returns whether a log is still damaged.
-    async fn repair_all(&self) -> bool {
-        let mut left = false;
-        for place in self.damaged.all() {
-            let group = place.group;
-            match self.repair(&place).await {
-                Ok(entries) => {
-                    self.damaged.copies.lock().remove(&place);
-                    tracing::info!(%group, entries, "replaced the damaged entries with correct copies");
-                }
-                Err(error) => {
+            Err(error) => {
+                if self.damaged.note_failure(&place) {
                     tracing::warn!(%group, %error, "cannot repair a damaged log yet: trying again");
-                    left = true;
                 }
             }
         }
-        left
     }
 
     /// Checks a log from its beginning, and replaces each damaged entry. Returns the number
@@ -216,6 +189,45 @@ impl LogScrubber {
         nodes.retain(|node| *node != self.peers.me() && self.view.alive(*node));
         nodes.truncate(limits::MEND_ASKS);
         nodes
+    }
+}
+
+/// Takes turns between one repair and one page of the check, so that a log that cannot be repaired
+/// keeps no other from being checked. Never ends.
+async fn scrub<F: Future<Output = ()>>(
+    store: &dyn Store,
+    cluster: &[u8; 16],
+    damaged: &DamagedLogs,
+    repair: impl Fn(Place) -> F,
+) {
+    let mut walk = LogWalk::resume(store, keys::node::SCRUBBED);
+    let mut next_page = Instant::now() + limits::SCRUB_EVERY;
+    let mut began = None;
+    loop {
+        let wake = (damaged.next_repair()).map_or(next_page, |(at, _)| at.min(next_page));
+        // New damage begins a check at once: a disk seldom changes only one entry.
+        let is_new = timeout_at(wake, damaged.added.notified()).await.is_ok();
+        if let Some((at, place)) = damaged.next_repair()
+            && at <= Instant::now()
+        {
+            repair(place).await;
+        }
+        let now = Instant::now();
+        if !is_new && now < next_page {
+            continue;
+        }
+        let next_check = *began.get_or_insert(now) + limits::SCRUB_AGAIN;
+        next_page = match check_page(store, cluster, damaged, &mut walk) {
+            Ok(true) => now + limits::SCRUB_EVERY,
+            Ok(false) => {
+                began = None;
+                next_check
+            }
+            Err(error) => {
+                tracing::error!(%error, "cannot check the logs for damage: trying again");
+                now + limits::SCRUB_AGAIN
+            }
+        };
     }
 }
 

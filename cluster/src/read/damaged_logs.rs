@@ -1,17 +1,26 @@
 //! Remembers the local logs that have corrupt entries, until they are repaired.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use folkmoot_storage::Place;
 use folkmoot_wire::limits;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+use tokio::time::Instant;
+
+/// The next attempt to repair a copy.
+struct Attempt {
+    at: Instant,
+    /// The pause before it; zero: it is the first.
+    pause: Duration,
+}
 
 /// Copies with corrupt entries, and statistics about them.
 #[derive(Default)]
 pub struct DamagedLogs {
-    pub(crate) copies: Mutex<BTreeSet<Place>>,
+    copies: Mutex<BTreeMap<Place, Attempt>>,
     pub(crate) added: Notify,
     found: AtomicU64,
     pub(crate) mended: AtomicU64,
@@ -23,7 +32,9 @@ impl DamagedLogs {
     /// again.
     pub fn add(&self, place: Place, seq: u64) {
         let mut copies = self.copies.lock();
-        if copies.len() < limits::SUSPECTS && copies.insert(place) {
+        if copies.len() < limits::SUSPECTS && !copies.contains_key(&place) {
+            let (at, pause) = (Instant::now(), Duration::ZERO);
+            copies.insert(place, Attempt { at, pause });
             tracing::error!(
                 group = %place.group, seq,
                 "corrupt log entry: fetching a correct copy from another node. Check the disk and memory of this machine"
@@ -40,7 +51,37 @@ impl DamagedLogs {
         (read(&self.found), read(&self.mended))
     }
 
+    /// Number of copies whose last repair has failed.
+    #[must_use]
+    pub fn unrepaired(&self) -> usize {
+        let copies = self.copies.lock();
+        copies.values().filter(|next| !next.pause.is_zero()).count()
+    }
+
+    /// The copy to repair next, and when.
+    pub(crate) fn next_repair(&self) -> Option<(Instant, Place)> {
+        let copies = self.copies.lock();
+        copies.iter().map(|(place, next)| (next.at, *place)).min()
+    }
+
+    pub(crate) fn note_repair(&self, place: &Place) {
+        self.copies.lock().remove(place);
+    }
+
+    /// Puts off the next attempt, longer each time. Returns whether this was the first failure.
+    pub(crate) fn note_failure(&self, place: &Place) -> bool {
+        let mut copies = self.copies.lock();
+        let Some(next) = copies.get_mut(place) else {
+            return false;
+        };
+        let is_first = next.pause.is_zero();
+        next.pause = (next.pause * 2).clamp(limits::MEND_AGAIN, limits::MEND_AGAIN_MAX);
+        next.at = Instant::now() + next.pause;
+        is_first
+    }
+
+    #[cfg(test)]
     pub(crate) fn all(&self) -> Vec<Place> {
-        self.copies.lock().iter().copied().collect()
+        self.copies.lock().keys().copied().collect()
     }
 }

@@ -233,6 +233,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
     let mut report = NodeReport {
         unready: Health::of(running).unready,
         warnings: Vec::from_iter(cluster.clock_warning()),
+        unrepaired_logs: cluster.reads.damaged.unrepaired(),
         hook_calls: by_name(running.hooks.last_calls()),
         bot_calls: by_name(running.commands.last_calls()),
         check_calls: by_name(Vec::from_iter(check_calls)),

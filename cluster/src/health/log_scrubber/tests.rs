@@ -145,3 +145,26 @@ fn a_resumed_check_also_finds_damage_before_its_position() {
     damage(&store, places[0], 1);
     assert_eq!(check_after_start(&store, 10), (vec![places[0]], true));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_log_that_cannot_be_repaired_stops_no_check_and_is_tried_ever_less_often() {
+    let (store, places) = logs(&[2; 3 * limits::SCRUB_LOGS]);
+    let wrong = [places[0], places[places.len() - 1]];
+    for place in wrong {
+        damage(&store, place, 2);
+    }
+    let (damaged, attempts) = (DamagedLogs::default(), std::cell::Cell::new(0));
+    let fail = |place: Place| {
+        damaged.note_failure(&place);
+        attempts.set(attempts.get() + 1);
+        std::future::ready(())
+    };
+    let work = scrub(&store, &CLUSTER, &damaged, fail);
+    let _ = tokio::time::timeout(std::time::Duration::from_secs(100), work).await;
+    assert_eq!(damaged.all(), wrong);
+    assert_eq!(damaged.unrepaired(), 2);
+    // After 0, 2, 6, 14, 30, 60 and 90 seconds.
+    assert_eq!(attempts.get(), 2 * 7);
+    damaged.note_repair(&wrong[0]);
+    assert_eq!(damaged.unrepaired(), 1);
+}

@@ -60,6 +60,12 @@ pub(super) fn of_node(survey: &Survey, id: NodeId, record: &NodeRecord) -> Vec<F
             let clock = finding(Area::Clock, "node_warning", "has a warning", meaning);
             findings.push(clock.because(warning).in_readyz(warning));
         }
+        if report.unrepaired_logs > 0 {
+            let logs = counted(report.unrepaired_logs, "damaged log");
+            let text = format!("cannot repair {logs}");
+            let meaning = "It does not serve the damaged messages, and keeps asking other nodes for them. Its log names the groups. Start the nodes that have a copy, or restore a backup, and check its disk and memory.";
+            findings.push(finding(Area::Disk, "logs_damaged", &text, meaning));
+        }
     }
     findings.extend(of_disk(survey, id));
     if record.draining && survey.is_empty(id) {

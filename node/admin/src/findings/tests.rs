@@ -53,6 +53,16 @@ fn only_finding(report: NodeReport) -> Option<Finding> {
 }
 
 #[test]
+fn a_log_that_cannot_be_repaired_is_a_finding() {
+    let report = NodeReport {
+        unrepaired_logs: 2,
+        ..NodeReport::default()
+    };
+    let finding = only_finding(report).expect("a finding");
+    assert_eq!(finding.text, "Node eu-2 cannot repair 2 damaged logs");
+}
+
+#[test]
 fn a_silent_region_is_one_problem_and_a_silent_node_another() {
     assert!(texts(&survey(&[1, 2, 3, 4, 5])).is_empty());
     assert_eq!(

@@ -33,6 +33,8 @@ pub(crate) struct NodeReport {
     /// Why the node should receive no new clients.
     pub unready: Vec<String>,
     pub warnings: Vec<String>,
+    /// Damaged logs whose last repair has failed.
+    pub unrepaired_logs: usize,
     pub disk: Option<Disk>,
     /// For each shard on which the node votes.
     pub entries_per_minute: BTreeMap<u32, f64>,

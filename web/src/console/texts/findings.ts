@@ -18,6 +18,7 @@ const CHINESE: Readonly<Record<string, (subject: string) => [string, string]>> =
   node_drained: (node) => [`节点 ${node} 已排空`, "它不再持有分片。你可以移除它，或让它恢复服务。"],
   disk_short: (node) => [`节点 ${node} 磁盘空间不足`, "它会拒绝新消息和上传。请释放空间，或排空该节点。"],
   disk_full_soon: (node) => [`节点 ${node} 的磁盘即将写满`, "请扩容磁盘或添加节点。"],
+  logs_damaged: (node) => [`节点 ${node} 无法修复损坏的日志`, "它不会提供损坏的消息，并会持续向其他节点索取。请启动持有副本的节点或从备份恢复，并检查它的磁盘和内存。"],
   hook_failing: (hook) => [`钩子 ${hook} 调用失败`, "事件正在等待，节点会持续重试。请修复接收方的系统，然后发送测试。"],
   hook_off: (hook) => [`钩子 ${hook} 已关闭`, "它不再收到事件。如仍需要，请移除后重新添加。"],
   push_failing: (service) => [`推送服务 ${service} 调用失败`, "用户可能错过通知。请检查该服务的设置，然后发送测试。"],
