@@ -122,12 +122,6 @@ where
     .boxed()
 }
 
-/// The last entry of a log that has accepted `request`.
-pub(crate) fn last_of(request: &Request) -> Option<LogId> {
-    let last = request.entries.last().map(|entry| entry.log_id);
-    last.or(request.prev_log_id)
-}
-
 impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
     async fn next(&mut self) -> Option<Request> {
         let mut request = self.receive().await?;
@@ -163,8 +157,8 @@ impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
         let mut awaited = None;
         while bytes < LARGE {
             awaited = awaited.filter(|(entry, _)| held.leader_commit < *entry);
-            if awaited.is_none() && held.leader_commit < last_of(held) {
-                awaited = Some((last_of(held), Instant::now() + self.spare.commit_wait));
+            if awaited.is_none() && held.leader_commit < held.last_log_id() {
+                awaited = Some((held.last_log_id(), Instant::now() + self.spare.commit_wait));
             }
             let deadline = match awaited {
                 Some((_, commit_due)) => commit_due.min(until),

@@ -7,9 +7,7 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use folkmoot_wire::{NodeId, ShardId, proto, without};
 use openraft::async_runtime::WatchReceiver;
-use openraft::raft::{
-    AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
-};
+use openraft::raft::{SnapshotResponse, TransferLeaderRequest, VoteResponse};
 use tokio::time::Instant;
 
 use crate::applier::{Snapshot, SnapshotData};
@@ -19,7 +17,7 @@ use crate::log::ShardLog;
 use crate::snapshot::manifest::{Step, decode_chunks, decode_part};
 use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
 use crate::types::{SnapshotMeta, Types, Vote};
-use crate::wire::{Kind, decode, decode_append, encode};
+use crate::wire::{AppendAnswer, Kind, decode, decode_append, decode_vote, encode};
 use crate::{Mark, SharedHeartbeat};
 
 /// Receives the messages for one replica.
@@ -134,7 +132,8 @@ impl Inbound {
                         request.vote = now;
                     }
                     let answer = raft.append_entries(request).await;
-                    return Ok((kind, encode(&answer.map_err(io::Error::other)?)?));
+                    let answer = AppendAnswer::of(&answer.map_err(io::Error::other)?);
+                    return Ok((kind, encode(&answer)?));
                 });
                 let arrived = Instant::now();
                 let commit = request.leader_commit.map(|commit| Mark {
@@ -142,8 +141,8 @@ impl Inbound {
                     index: commit.index,
                 });
                 let answer = raft.append_entries(request).await;
-                let answer = answer.map_err(io::Error::other)?;
-                if let AppendEntriesResponse::HigherVote(vote) = &answer {
+                let answer = AppendAnswer::of(&answer.map_err(io::Error::other)?);
+                if let AppendAnswer::HigherVote(vote) = &answer {
                     self.stale.fetch_add(1, Ordering::Relaxed);
                     tracing::info!(
                         shard = %self.shard, %from, %vote,
@@ -158,7 +157,8 @@ impl Inbound {
                 encode(&answer)
             }
             Kind::Vote | Kind::PreVote => {
-                let request: VoteRequest<Types> = decode(&bytes)?;
+                let own_vote = raft.metrics().borrow_watched().vote;
+                let request = decode_vote(&bytes, own_vote)?;
                 check_sender(from, &request.vote)?;
                 if self.log.is_short(request.last_log_id.as_ref()) {
                     return Err(io::Error::other(
@@ -166,7 +166,7 @@ impl Inbound {
                     ));
                 }
                 let has_leader = (self.liveness).has_shared_lease(&raft.metrics().borrow_watched());
-                if has_leader && !request.leadership_transfer {
+                if has_leader && request.leadership_transfer_from.is_none() {
                     return Ok((kind, encode(&self.deny_vote().await?)?));
                 }
                 let answer = if kind == Kind::Vote {

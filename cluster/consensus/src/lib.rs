@@ -28,6 +28,7 @@ mod purge;
 mod records;
 mod replica_tombstone;
 mod report;
+mod role;
 mod shard;
 mod shared_heartbeat;
 mod snapshot;

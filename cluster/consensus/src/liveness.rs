@@ -5,6 +5,7 @@
 //! elections: no commit and no read relies on it.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -12,11 +13,12 @@ use folkmoot_wire::{NodeId, ShardId};
 use openraft::async_runtime::WatchReceiver;
 use openraft::{Instant as _, Raft, RaftMetrics, ReadPolicy};
 use serde::{Deserialize, Serialize};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
 use crate::Status;
 use crate::applier::Applier;
+use crate::role::{Role, watch_role};
 use crate::types::{Types, Vote};
 
 /// Where the log of a sleeping shard ends. All replicas have applied it.
@@ -47,6 +49,9 @@ struct State {
 pub(crate) struct Liveness {
     pub(crate) shard: ShardId,
     pub(crate) raft: Raft<Types, Applier>,
+    pub(crate) role: watch::Receiver<Role>,
+    /// Whether the engine was asked to stop.
+    pub(crate) stopped: AtomicBool,
     pub(crate) lease: Duration,
     /// Signals the end of a sleep, and a transfer.
     pub(crate) woken: Notify,
@@ -65,6 +70,8 @@ impl Liveness {
         };
         Self {
             shard,
+            role: watch_role(&raft),
+            stopped: AtomicBool::new(false),
             raft,
             lease,
             woken: Notify::new(),

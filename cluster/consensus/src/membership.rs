@@ -1,6 +1,7 @@
 //! The voters of a shard, and how they change: new voters first receive the log as
 //! learners, then a majority of the old and one of the new voters must agree (joint
-//! consensus), then the new voters decide alone. Each step can be repeated.
+//! consensus), then the new voters decide alone. The engine skips the joint step if each old
+//! majority overlaps each new one. Each step can be repeated.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,7 +41,7 @@ impl Membership {
         Self {
             voters: effective.voter_ids().map(NodeId).collect(),
             joint,
-            learners: effective.learner_ids().map(NodeId).collect(),
+            learners: effective.non_write_voter_ids().map(NodeId).collect(),
             settled: !joint && committed == metrics.membership_config.log_id(),
             matched: matched
                 .map(|(node, at)| (NodeId(*node), at.map_or(0, |at| at.index)))
@@ -71,6 +72,14 @@ impl RaftShard {
         }
         self.check_running()?;
         self.liveness.wake_to_write().await;
+        // A new leader may change nothing until an entry of its own term is committed.
+        let is_established = |now: &RaftMetrics<Types>| {
+            let applied_term = now.last_applied.map(|last| *last.leader_id);
+            !now.state.is_leader() || applied_term == Some(now.current_term)
+        };
+        let wait = self.raft.wait(Some(self.lease()));
+        // The change reports a failure.
+        let _ = wait.metrics(is_established, "an entry of this term").await;
         let wanted: BTreeSet<NodeId> = voters.iter().copied().collect();
         let before = self.membership();
         for node in &wanted {
@@ -128,7 +137,8 @@ impl RaftShard {
     fn change_error(&self, error: RaftError<Types, ClientWriteError<Types>>) -> ProposeError {
         match error {
             RaftError::APIError(ClientWriteError::ChangeMembershipError(
-                ChangeMembershipError::InProgress(_),
+                ChangeMembershipError::InProgress(_)
+                | ChangeMembershipError::UncommittedLeaderLog(_),
             )) => ProposeError::Busy,
             other => self.write_error(other),
         }

@@ -17,20 +17,20 @@ use openraft::errors::{
 };
 use openraft::network::{RPCOption, RPCTypes, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
-    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use crate::append_pacer::{SpareFollower, last_of, pace};
+use crate::append_pacer::{SpareFollower, pace};
 use crate::applier::{Snapshot, SnapshotData};
 use crate::codec::damaged;
 use crate::log::ShardLog;
 use crate::snapshot::stats::SnapshotCounters;
 use crate::types::{Types, Vote};
-use crate::wire::{Kind, decode, encode, encode_append};
+use crate::wire::{AppendAnswer, Kind, decode, encode, encode_append, encode_vote};
 use crate::{Inspector, LinkError, Mark, RaftLink, RaftOptions};
 
 type RpcError = RPCError<Types>;
@@ -181,7 +181,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         &'s mut self,
         requests: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<Types>, RpcError>>, RpcError>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<Types>, RpcError>>, RpcError>>
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {
@@ -193,7 +193,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RpcError> {
+    ) -> Result<AppendResult<Types>, RpcError> {
         // A late heartbeat is useless; late entries are still useful.
         let deadline = if request.entries.is_empty() {
             option.soft_ttl()
@@ -205,21 +205,17 @@ impl RaftNetworkV2<Types> for PeerClient {
         let term = request.vote.leader_id.term;
         let held = self.network.log.held_in(term);
         let sent = Instant::now();
-        let answer = self
+        let answer: AppendAnswer = self
             .ask_holding(Kind::Append, action, payload, held, deadline)
             .await?;
-        let last = match &answer {
-            AppendEntriesResponse::Success => Some(last_of(&request)),
-            AppendEntriesResponse::PartialSuccess(last) => Some(*last),
-            _ => None,
-        };
-        if let Some(last) = last {
+        let result = answer.result_of(&request).map_err(|error| broken(&error))?;
+        if let Ok(last) = result {
             self.saw(term, last.map_or(0, |last| last.index));
             if let Some(last) = last.filter(|_| !request.entries.is_empty()) {
                 self.network.spare.acknowledged(self.to, last, sent);
             }
         }
-        Ok(answer)
+        Ok(result)
     }
 
     async fn vote(
@@ -227,7 +223,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RpcError> {
-        let payload = encode(&request);
+        let payload = encode_vote(&request);
         let answer: VoteResponse<Types> = self
             .ask(Kind::Vote, RPCTypes::Vote, payload, option.soft_ttl())
             .await?;
@@ -242,8 +238,8 @@ impl RaftNetworkV2<Types> for PeerClient {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RpcError> {
-        let payload = encode(&request);
-        self.ask(Kind::PreVote, RPCTypes::Vote, payload, option.soft_ttl())
+        let payload = encode_vote(&request);
+        self.ask(Kind::PreVote, RPCTypes::PreVote, payload, option.soft_ttl())
             .await
     }
 

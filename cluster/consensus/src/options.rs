@@ -137,8 +137,7 @@ impl RaftOptions {
         self
     }
 
-    /// `elect`: whether the replica may start elections from the beginning.
-    pub(crate) fn config(&self, elect: bool) -> Result<Arc<Config>, ConsensusError> {
+    pub(crate) fn config(&self) -> Result<Arc<Config>, ConsensusError> {
         let wrong = |text: &str| Err(ConsensusError::Options(text.into()));
         if self.max_payload > self.max_inflight_bytes {
             return wrong("max_payload is larger than max_inflight_bytes");
@@ -160,8 +159,9 @@ impl RaftOptions {
         Config {
             cluster_name: "folkmoot".into(),
             heartbeat_interval: millis(self.heartbeat),
-            // `crate::timekeeper` enables the ticks when they are needed.
+            // `crate::timekeeper` sends the heartbeats, and allows elections when they are needed.
             enable_tick: false,
+            enable_elect: false,
             // A follower that has just acknowledged entries needs no heartbeat.
             heartbeat_min_interval: Some(millis(self.heartbeat / 3)),
             election_timeout_min: millis(self.election_min),
@@ -173,7 +173,6 @@ impl RaftOptions {
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
             // The engine never purges by itself: `crate::purge` asks it to.
             max_in_snapshot_log_to_keep: u64::MAX,
-            enable_elect: elect,
             enable_pre_vote: Some(true),
             // A restarted leader must win a new term, so that each term is one run of
             // one leader.

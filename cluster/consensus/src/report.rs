@@ -1,23 +1,20 @@
-//! Publishes the leader and the status of a replica, and adjusts the engine to them: purges and
-//! elections.
+//! Publishes the leader and the status of a replica, and asks the engine to purge its log.
 //!
 //! The engine's full metrics change several times with each entry and each heartbeat. Tasks that
-//! run all the time therefore wait for its server metrics, which change only with an election or
-//! with the voters.
+//! run all the time therefore wait for the replica's role, which changes only with an election
+//! or with the voters.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
-use folkmoot_wire::{NodeId, ShardId};
-use openraft::Raft;
+use folkmoot_wire::NodeId;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::Fatal;
 use tokio::sync::watch;
 
-use crate::applier::Applier;
 use crate::liveness::Liveness;
-use crate::log::ShardLog;
 use crate::purge::PurgePolicy;
-use crate::types::{LogId, Types};
+use crate::types::LogId;
 use crate::{RaftOptions, Status};
 
 fn index(of: Option<LogId>) -> Option<u64> {
@@ -27,17 +24,17 @@ fn index(of: Option<LogId>) -> Option<u64> {
 /// Completes when the replica leads and a quorum has answered it recently. Never completes after
 /// the replica has stopped.
 pub(crate) async fn wait_until_leading(replica: &Liveness) {
-    let (mut metrics, mut server) = (replica.raft.metrics(), replica.raft.server_metrics());
+    let (mut metrics, mut role) = (replica.raft.metrics(), replica.role.clone());
     loop {
-        let is_elected = server.borrow_and_update().state.is_leader();
+        let is_elected = role.borrow_and_update().is_elected;
         if replica.leads(&metrics.borrow_and_update(), replica.lease) {
             return;
         }
-        let changed = match is_elected {
-            true => metrics.changed().await,
-            false => server.changed().await,
+        let has_ended = match is_elected {
+            true => metrics.changed().await.is_err(),
+            false => role.changed().await.is_err(),
         };
-        if changed.is_err() {
+        if has_ended {
             return std::future::pending().await;
         }
     }
@@ -72,23 +69,20 @@ pub(crate) async fn publish_status(replica: Arc<Liveness>, status: watch::Sender
 
 /// Keeps the published leader current and the log short until the replica stops.
 pub(crate) async fn report(
-    shard: ShardId,
-    raft: Raft<Types, Applier>,
-    log: ShardLog,
+    replica: Arc<Liveness>,
     options: RaftOptions,
     leader: watch::Sender<Option<NodeId>>,
     failed: watch::Sender<Option<String>>,
 ) {
-    let (mut metrics, mut server) = (raft.metrics(), raft.server_metrics());
+    let (shard, raft) = (replica.shard, &replica.raft);
+    let (mut metrics, mut role) = (raft.metrics(), replica.role.clone());
     let mut marks = raft.watch_snapshot_progress();
     let mut policy = PurgePolicy::of(&options);
-    // Only then can a change of the log decide whether this replica may start elections.
-    let has_promised_entries = log.is_short(None);
     let (mut last_term, mut has_ended) = (0, false);
     loop {
         let election = {
-            let server = server.borrow_and_update();
-            (server.vote, server.current_leader)
+            let role = role.borrow_and_update();
+            (role.vote, role.leader)
         };
         let (state, purged, term, led_by, is_current) = {
             let metrics = metrics.borrow_and_update();
@@ -97,7 +91,7 @@ pub(crate) async fn report(
                 index(metrics.purged),
                 metrics.current_term,
                 metrics.current_leader.map(NodeId),
-                // The engine publishes its server metrics first.
+                // The role can be ahead of the full metrics.
                 election == (metrics.vote, metrics.current_leader),
             )
         };
@@ -105,12 +99,13 @@ pub(crate) async fn report(
             // The engine's state shows a failure in the next round.
             let _ = raft.trigger().purge_log(up_to).await;
         }
-        raft.runtime_config().elect(!log.lacks_acknowledged());
         let is_new_term = std::mem::replace(&mut last_term, term) != term;
         leader.send_if_modified(|last| std::mem::replace(last, led_by) != led_by || is_new_term);
         match state {
             Ok(()) if !has_ended => {}
-            Ok(()) | Err(Fatal::Stopped) => return,
+            Ok(()) => return,
+            // The engine can also say so when its state machine has failed.
+            Err(Fatal::Stopped) if replica.stopped.load(Ordering::Acquire) => return,
             Err(fault) => {
                 tracing::error!(%shard, error = %fault, "a replica stopped after a failure: this node no longer votes on or serves the shard. Check the disk, then restart the node");
                 failed.send_replace(Some(fault.to_string()));
@@ -120,9 +115,9 @@ pub(crate) async fn report(
         // The engine's last metrics say why it has ended.
         has_ended = tokio::select! {
             biased;
-            changed = server.changed() => changed.is_err(),
+            changed = role.changed() => changed.is_err(),
             changed = marks.changed() => changed.is_err(),
-            changed = metrics.changed(), if has_promised_entries || !is_current => changed.is_err(),
+            changed = metrics.changed(), if !is_current => changed.is_err(),
         };
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -48,7 +48,6 @@ pub struct RaftShard {
     counters: Arc<SnapshotCounters>,
     pub(crate) leader: watch::Receiver<Option<NodeId>>,
     failed: watch::Receiver<Option<String>>,
-    stopped: AtomicBool,
     /// A requested purge waits while it would delete entries after this one.
     kept_after: AtomicU64,
     gate: Gate,
@@ -82,7 +81,7 @@ impl RaftShard {
         sync(&*stores.state_commit).await.map_err(broken)?;
         check_purge_mark(shard, stores.stored())?;
         let log = ShardLog::open(shard, &stores, &options)?;
-        let config = options.config(!log.lacks_acknowledged())?;
+        let config = options.config()?;
         let (inspector, counters) = (machine.inspector(), Arc::new(SnapshotCounters::default()));
         let receiver = SnapshotReceiver::new(
             shard,
@@ -132,15 +131,14 @@ impl RaftShard {
         let (leader_tx, leader) = watch::channel(liveness.status().leader);
         let (failed_tx, failed) = watch::channel(None);
         tokio::spawn(report(
-            shard,
-            raft.clone(),
-            kept.clone(),
+            Arc::clone(&liveness),
             options.clone(),
             leader_tx,
             failed_tx,
         ));
         tokio::spawn(keep_time(
             Arc::clone(&liveness),
+            kept.clone(),
             Arc::clone(&shared),
             options.clone(),
             seed,
@@ -161,7 +159,6 @@ impl RaftShard {
             raft,
             leader,
             failed,
-            stopped: AtomicBool::new(false),
             kept_after: AtomicU64::new(u64::MAX),
             gate,
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
@@ -279,7 +276,7 @@ impl RaftShard {
         if let Some(cause) = self.failed.borrow().clone() {
             return Err(ProposeError::Failed(cause));
         }
-        if self.stopped.load(Ordering::Acquire) {
+        if self.liveness.stopped.load(Ordering::Acquire) {
             return Err(ProposeError::Stopped);
         }
         Ok(())
@@ -499,8 +496,8 @@ impl Sequencer for RaftShard {
     }
 
     async fn shutdown(&self) {
-        self.stopped.store(true, Ordering::Release);
-        if let Err(error) = self.raft.shutdown().await {
+        self.liveness.stopped.store(true, Ordering::Release);
+        if let Err(error) = self.raft.try_shutdown().await {
             tracing::warn!(shard = %self.shard, %error, "could not stop a replica cleanly");
         }
         *self.gate.lock().await = true;

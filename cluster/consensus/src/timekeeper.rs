@@ -1,20 +1,20 @@
 //! Tells the engine of a replica when to send heartbeats and when to watch for a dead leader.
 //!
-//! The engine can do this by itself, but then it wakes each replica 60 times a second. A node
-//! has many replicas, and most of them have nothing to do.
+//! The engine can do this by itself, but it knows nothing of the shared heartbeat, and would wake
+//! each replica at other times. A node has many replicas, and most of them have nothing to do.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::beat::next_beat;
 use openraft::async_runtime::WatchReceiver;
-use openraft::metrics::RaftServerMetrics;
 use tokio::time::{Instant, sleep_until};
 
 use crate::RaftOptions;
 use crate::liveness::Liveness;
+use crate::log::ShardLog;
+use crate::role::Role;
 use crate::shared_heartbeat::SharedHeartbeat;
-use crate::types::Types;
 
 /// The duty of a replica.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,10 +28,9 @@ enum Duty {
 }
 
 impl Duty {
-    fn of(metrics: &RaftServerMetrics<Types>) -> Self {
-        let is_alone = metrics.membership_config.nodes().take(2).count() == 1;
-        match metrics.state.is_leader() {
-            true if is_alone => Self::None,
+    fn of(role: Role) -> Self {
+        match role.is_elected {
+            true if role.is_alone => Self::None,
             true => Self::Lead,
             false => Self::Watch,
         }
@@ -41,6 +40,7 @@ impl Duty {
 /// Runs until the replica stops. `seed` differs for each replica.
 pub(crate) async fn keep_time(
     replica: Arc<Liveness>,
+    log: ShardLog,
     shared: Arc<SharedHeartbeat>,
     options: RaftOptions,
     seed: u64,
@@ -48,13 +48,17 @@ pub(crate) async fn keep_time(
     let started = options.heartbeats_from.unwrap_or_else(Instant::now);
     let beat_after = |time| next_beat(started, time, options.heartbeat);
     let raft = &replica.raft;
-    let mut metrics = raft.server_metrics();
+    let mut role = replica.role.clone();
     loop {
-        let duty = Duty::of(&metrics.borrow_and_update());
+        let duty = Duty::of(*role.borrow_and_update());
         let now = Instant::now();
         let quiet_until = quiet_until(&replica, &options, seed).filter(|until| now < *until);
-        // The engine's ticks start elections.
-        (raft.runtime_config()).tick(duty == Duty::Watch && quiet_until.is_none());
+        // A replica must not win without entries that it once acknowledged.
+        let may_elect = duty == Duty::Watch && quiet_until.is_none() && !log.lacks_acknowledged();
+        // Only this task sets the flag. Setting it wakes the engine.
+        if raft.runtime_config().is_elect_enabled() != may_elect {
+            raft.runtime_config().elect(may_elect);
+        }
         let wake = match (duty, quiet_until) {
             (Duty::None, _) => None,
             (Duty::Lead, _) if replica.is_asleep() => None,
@@ -66,7 +70,7 @@ pub(crate) async fn keep_time(
         };
         tokio::select! {
             biased;
-            changed = metrics.changed() => match changed {
+            changed = role.changed() => match changed {
                 Ok(()) => continue,
                 Err(_) => break,
             },
@@ -95,7 +99,7 @@ fn quiet_until(replica: &Liveness, options: &RaftOptions, seed: u64) -> Option<I
         // The engine adds its election timeout.
         return Some(replica.heard()? + lease);
     };
-    // The engine has heard nothing for long, and would begin at its first tick.
+    // The engine has heard nothing for long, and would begin at once.
     Some(heartbeat + lease + election_timeout(options, seed, metrics.current_term))
 }
 

@@ -4,7 +4,7 @@
 use std::io;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use openraft::raft::AppendEntriesRequest;
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -121,6 +121,71 @@ pub(crate) fn decode_append(mut bytes: Bytes) -> io::Result<AppendEntriesRequest
         prev_log_id: header.prev,
         leader_commit: header.commit,
         entries,
+    })
+}
+
+/// The answer to an append. Sent to other nodes; never reorder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum AppendAnswer {
+    /// All entries of the request are on disk.
+    Success,
+    /// No version sends this.
+    Reserved,
+    /// The log lacks the entry before those of the request.
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl AppendAnswer {
+    pub(crate) fn of(result: &AppendResult<Types>) -> Self {
+        match result {
+            Ok(_) => Self::Success,
+            Err(AppendError::Conflict { .. }) => Self::Conflict,
+            Err(AppendError::HigherVote(vote)) => Self::HigherVote(*vote),
+        }
+    }
+
+    /// What it means for the engine that sent `request`.
+    pub(crate) fn result_of(
+        self,
+        request: &AppendEntriesRequest<Types>,
+    ) -> io::Result<AppendResult<Types>> {
+        match (self, request.prev_log_id) {
+            (Self::Success, _) => Ok(Ok(request.last_log_id())),
+            (Self::Conflict, Some(log_id)) => Ok(Err(AppendError::Conflict { log_id, hint: None })),
+            (Self::HigherVote(vote), _) => Ok(Err(AppendError::HigherVote(vote))),
+            (Self::Conflict, None) | (Self::Reserved, _) => {
+                Err(damaged("the answer does not fit the append"))
+            }
+        }
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Candidacy {
+    vote: Vote,
+    last: Option<LogId>,
+    /// The leader has handed over to the candidate, so its lease does not count.
+    is_transfer: bool,
+}
+
+/// Encodes a request for a vote or a pre-vote.
+pub(crate) fn encode_vote(request: &VoteRequest<Types>) -> io::Result<Bytes> {
+    encode(&Candidacy {
+        vote: request.vote,
+        last: request.last_log_id,
+        is_transfer: request.leadership_transfer_from.is_some(),
+    })
+}
+
+/// Reads what [`encode_vote`] wrote. The message does not name the leader that hands over, so that
+/// is the leader of `own_vote`.
+pub(crate) fn decode_vote(bytes: &[u8], own_vote: Vote) -> io::Result<VoteRequest<Types>> {
+    let candidacy: Candidacy = decode(bytes)?;
+    Ok(VoteRequest {
+        vote: candidacy.vote,
+        last_log_id: candidacy.last,
+        leadership_transfer_from: candidacy.is_transfer.then_some(own_vote),
     })
 }
 

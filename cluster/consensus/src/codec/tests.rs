@@ -2,7 +2,7 @@ use bytes::Bytes;
 use openraft::EntryPayload;
 
 use super::{decode_entry, decode_record, encode_entry, encode_record};
-use crate::types::{Command, Entry, LogId, Membership, Vote};
+use crate::types::{Command, Entry, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 
 fn entry(payload: crate::types::Payload) -> Entry {
     Entry {
@@ -58,6 +58,22 @@ fn damaged_bytes_are_errors() {
     wrong[0] = 1;
     wrong[1] = 9;
     assert!(decode_entry(42, wrong.into()).is_err());
+}
+
+#[test]
+fn records_have_the_bytes_of_released_versions() {
+    let voters = Membership::new_with_defaults(vec![[1, 2].into()], [4]);
+    let applied = SnapshotMeta {
+        last_log_id: Some(LogId::new_term_index(7, 42)),
+        last_membership: StoredMembership::new(Some(LogId::new_term_index(3, 9)), voters),
+    };
+    // Version, last entry, entry of the members, sets of voters, nodes, empty id of the snapshot.
+    let bytes = vec![1_u8, 1, 7, 42, 1, 3, 9, 1, 2, 1, 2, 3, 1, 2, 4, 0];
+    assert_eq!(encode_record(&applied).unwrap(), bytes);
+    let read: SnapshotMeta = decode_record("the position", &bytes).unwrap();
+    assert_eq!(read, applied);
+    let vote = encode_record(&Vote::new_committed(3, 2)).unwrap();
+    assert_eq!(vote, vec![1_u8, 3, 1, 2, 1]);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use openraft::raft::{AppendEntriesRequest, VoteRequest};
 
 use super::{Cluster, SHARD};
 use crate::types::{Types, Vote};
-use crate::wire::{Kind, encode, encode_append};
+use crate::wire::{Kind, encode_append, encode_vote};
 use crate::{RaftOptions, Sequencer};
 
 fn message(kind: u32, payload: Bytes) -> proto::RaftMessage {
@@ -33,8 +33,8 @@ async fn no_node_acts_in_the_name_of_another() {
     let request = VoteRequest::<Types>::new(Vote::new(term + 5, 2), None);
     for forged in [
         message(Kind::Append as u32, encode_append(&append).unwrap()),
-        message(Kind::Vote as u32, encode(&request).unwrap()),
-        message(Kind::PreVote as u32, encode(&request).unwrap()),
+        message(Kind::Vote as u32, encode_vote(&request).unwrap()),
+        message(Kind::PreVote as u32, encode_vote(&request).unwrap()),
     ] {
         let answer = cluster.shard(1).handle(NodeId(3), forged).await;
         assert_eq!(answer.kind, Kind::Refused as u32);
