@@ -214,7 +214,11 @@ impl RaftStateMachine<Types> for Applier {
         while let Some((entry, responder)) = entries.try_next().await? {
             let outcome = match entry.payload {
                 Payload::Blank => Bytes::new(),
-                Payload::Normal(command) => {
+                Payload::Normal(mut command) => {
+                    // The log gives the engine no large payloads to keep until now.
+                    if command.data.is_empty() {
+                        command.data = self.log.payload(entry.log_id.index)?;
+                    }
                     let at = Position {
                         index: entry.log_id.index,
                         term: *entry.log_id.leader_id,

@@ -8,6 +8,7 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use bytes::Bytes;
 use folkmoot_storage::keys::raft as keys;
 use folkmoot_storage::{Batch, Commit, Store, StoreError, Table};
 use folkmoot_wire::{ShardId, without};
@@ -22,8 +23,12 @@ use crate::log_cache::{Found, LogCache};
 use crate::log_page;
 use crate::records::{last_stored, record};
 use crate::replica_tombstone;
-use crate::types::{Entry, LogId, Types, Vote};
+use crate::types::{Entry, LogId, Payload, Types, Vote};
 use crate::{ConsensusError, Promise, RaftOptions, Stores};
+
+/// The engine keeps about two thousand entries in memory while they wait to be applied, whatever
+/// their size. It gets a payload of more bytes than this as an empty one.
+const PREFETCH_BYTES: usize = 16 * 1024;
 
 /// The log of one shard. Clones share the log.
 #[derive(Clone)]
@@ -136,6 +141,18 @@ impl ShardLog {
         }
     }
 
+    /// The payload of the command at `index`.
+    pub(crate) fn payload(&self, index: u64) -> io::Result<Bytes> {
+        let entry = self.read(index, index + 1, usize::MAX)?.pop();
+        match entry.map(|entry| entry.payload) {
+            Some(Payload::Normal(command)) => Ok(command.data),
+            _ => Err(damaged(format!(
+                "the log of shard {} lacks the command of entry {index}",
+                self.0.shard
+            ))),
+        }
+    }
+
     /// Entries of `[from, to)`, at most `max_bytes` of them. Returns at least one
     /// entry if there is one, however large it is.
     fn read(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
@@ -193,6 +210,15 @@ impl ShardLog {
     }
 }
 
+fn without_large_payload(mut entry: Entry) -> Entry {
+    if let Payload::Normal(command) = &mut entry.payload
+        && command.data.len() > PREFETCH_BYTES
+    {
+        command.data = Bytes::new();
+    }
+    entry
+}
+
 fn bounds(range: &impl RangeBounds<u64>) -> (u64, u64) {
     let from = match range.start_bound() {
         Bound::Included(&from) => from,
@@ -223,13 +249,13 @@ impl RaftLogReader<Types> for ShardLog {
     where
         R: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
-        // Page by page: a replica that catches up must not load all entries that it
-        // has to apply into memory.
+        // Only the applier gets these entries, and it reads a missing payload when it is due. So
+        // a replica that catches up has the large payloads of only one page in memory.
         let (from, to) = bounds(&range);
         let state = (self.clone(), from, Vec::new().into_iter());
         stream::unfold(state, move |(log, mut next, mut page)| async move {
             if let Some(entry) = page.next() {
-                return Some((Ok(entry), (log, next, page)));
+                return Some((Ok(without_large_payload(entry)), (log, next, page)));
             }
             if next >= to {
                 return None;
@@ -239,7 +265,7 @@ impl RaftLogReader<Types> for ShardLog {
                     next += entries.len() as u64;
                     page = entries.into_iter();
                     let entry = page.next()?;
-                    Some((Ok(entry), (log, next, page)))
+                    Some((Ok(without_large_payload(entry)), (log, next, page)))
                 }
                 Err(error) => Some((Err(error), (log, to, Vec::new().into_iter()))),
             }

@@ -6,12 +6,42 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use folkmoot_storage::{CommitOptions, Crash, RocksOptions, RocksStore, Store, ThreadCommit};
 use folkmoot_wire::NodeId;
+use futures_util::TryStreamExt;
+use openraft::RaftLogReader;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::ledger::{Counters, Ledger};
-use super::{Cluster, FSYNC, SHARD, hub, ledger, number};
+use super::{Cluster, FSYNC, SHARD, hub, ledger, number, texts};
+use crate::codec::entry_len;
+use crate::types::Entry;
 use crate::{RaftOptions, RaftShard, Sequencer, Stores};
+
+#[tokio::test(start_paused = true)]
+async fn large_payloads_are_applied_whole_and_do_not_wait_in_memory() {
+    // With and without the log's cache.
+    for tail_bytes in [1, 1024 * 1024] {
+        let options = RaftOptions {
+            tail_bytes,
+            ..RaftOptions::default()
+        };
+        let cluster = Cluster::new(1, options).await;
+        cluster.leader().await;
+        let large = "x".repeat(100_000);
+        let sent = ["small", large.as_str(), "", large.as_str()];
+        for text in sent {
+            number(cluster.propose(1, text).await);
+        }
+        assert_eq!(texts(&cluster.payloads(1)), sent);
+
+        let last = cluster.shard(1).status().last_log;
+        let mut log = cluster.shard(1).inbound.log.clone();
+        let stream = log.entries_stream(last - 3..=last).await;
+        let waiting: Vec<Entry> = stream.try_collect().await.unwrap();
+        assert_eq!(waiting.len(), 4);
+        assert!(waiting.iter().all(|entry| entry_len(entry) < 100));
+    }
+}
 
 #[tokio::test(start_paused = true)]
 async fn proposals_are_numbered_without_gaps() {
