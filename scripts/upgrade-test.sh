@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Upgrades nine nodes of the last release, one after the other, while clients use them, and reports
-# whether messages were lost, duplicated or reordered. RELEASED names another commit to start from.
+# whether messages were lost, duplicated or reordered, or a shard kept its old apply version.
+# RELEASED names another commit to start from.
 # As root, or where users may create network namespaces. Arguments are for folkmoot-chaos.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -28,7 +28,7 @@ pub struct Field {
     /// The current binary, and the one for the next rolling restart.
     binaries: Mutex<[PathBuf; 2]>,
     /// Whether an older build cannot run again after the first rolling restart.
-    upgrades: bool,
+    pub upgrades: bool,
 }
 
 impl Field {

@@ -4,12 +4,17 @@
 //! one of the same length; `--version` must report it. Where the compiler stored the
 //! version in instructions, as for the node's status, the old version remains.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::Duration;
 
 use anyhow::{Context, bail};
+use folkmoot_wire::version::APPLY;
+use serde_json::Value;
+use tokio::time::{Instant, sleep};
 
 use super::field::{Field, PATIENCE};
 use super::machine::Machine;
@@ -17,11 +22,12 @@ use super::rejoin;
 
 /// The version of this build.
 const VERSION: &str = env!("CARGO_PKG_VERSION");
+const LOOK: Duration = Duration::from_millis(250);
 
 /// Restarts all nodes, each after the one before it serves again.
 ///
 /// # Errors
-/// If a node does not stop or start as it should.
+/// If a node does not stop or start as it should, or the shards keep older rules after an upgrade.
 pub async fn roll(field: &Field) -> anyhow::Result<String> {
     let now = field.binary();
     let next = field.change_binary();
@@ -33,7 +39,57 @@ pub async fn roll(field: &Field) -> anyhow::Result<String> {
             restarted => restarted?,
         }
     }
+    if field.upgrades {
+        wait_for_apply_version(field).await?;
+        notes.push(format!("apply version {APPLY}"));
+    }
     Ok(notes.join("; "))
+}
+
+/// Waits until all replicas of all shards follow the rules of this build.
+async fn wait_for_apply_version(field: &Field) -> anyhow::Result<()> {
+    let end = Instant::now() + PATIENCE;
+    loop {
+        let checked = check_nodes(field).await;
+        if checked.is_ok() || Instant::now() >= end {
+            return checked
+                .with_context(|| format!("the cluster has not reached apply version {APPLY}"));
+        }
+        sleep(LOOK).await;
+    }
+}
+
+async fn check_nodes(field: &Field) -> anyhow::Result<()> {
+    let mut answers = Vec::new();
+    for machine in &field.machines {
+        let api = machine.place()?.api;
+        answers.push((machine.name(), api.get("/v1/shards").await?));
+    }
+    check_apply_versions(&answers)
+}
+
+/// `answers`: the name of each node, and its list of the shards.
+fn check_apply_versions(answers: &[(&str, Value)]) -> anyhow::Result<()> {
+    let (mut listed, mut raised) = (BTreeSet::new(), BTreeSet::new());
+    for (name, answer) in answers {
+        for shard in answer["shards"].as_array().context("no list of shards")? {
+            let id = shard["shard"].as_u64().context("a shard has no number")?;
+            listed.insert(id);
+            // This node has no replica.
+            if shard["applied"] == 0 {
+                continue;
+            }
+            let version = &shard["apply_version"];
+            if version.as_u64() < Some(u64::from(APPLY)) {
+                bail!("shard {id} has version {version} on {name}");
+            }
+            raised.insert(id);
+        }
+    }
+    if let Some(id) = listed.difference(&raised).next() {
+        bail!("no node has a replica of shard {id}");
+    }
+    Ok(())
 }
 
 async fn restart(machine: &Machine, next: &Path) -> anyhow::Result<()> {
@@ -105,7 +161,20 @@ fn replace(bytes: &mut [u8], from: &[u8], to: &[u8]) {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+
+    #[test]
+    fn each_replica_must_have_the_new_apply_version() {
+        let node = |applied: u64, version: u32| {
+            let shard = json!({ "shard": 1, "applied": applied, "apply_version": version });
+            ("eu-1", json!({ "shards": [shard] }))
+        };
+        assert!(check_apply_versions(&[node(9, APPLY), node(0, 0)]).is_ok());
+        assert!(check_apply_versions(&[node(9, APPLY), node(8, APPLY - 1)]).is_err());
+        assert!(check_apply_versions(&[node(0, 0)]).is_err());
+    }
 
     #[test]
     fn the_version_is_replaced_whatever_is_next_to_it() {

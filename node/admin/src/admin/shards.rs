@@ -25,6 +25,10 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
             let upstream = node
                 .cluster.follower(shard.id)
                 .and_then(|follower| follower.status().upstream);
+            let apply_version = match shard.id == ShardId::META {
+                true => placement.state().apply_version,
+                false => here.map_or(0, |s| s.apply_version),
+            };
             json!({
                 "shard": shard.id.0,
                 "region": placement.region_name(shard.region).unwrap_or_default(),
@@ -44,6 +48,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 "leader": here.map_or(0, |s| s.leader),
                 "term": here.map_or(0, |s| s.term),
                 "applied": here.map_or(0, |s| s.last_applied),
+                "apply_version": apply_version,
                 "behind": behind.unwrap_or(0),
                 "watermark": here.map_or(0, |s| s.followed),
                 "followers": here.map_or(0, |s| s.followers),
