@@ -17,7 +17,7 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{LogState, OptionalSend, RaftLogReader};
 use tokio::sync::watch;
 
-use crate::codec::{damaged, decode_entry, encode_entry, encode_record};
+use crate::codec::{damaged, decode_entry, encode_entry, encode_record, entry_len};
 use crate::durable::{make_durable, sync};
 use crate::log_cache::{Found, LogCache};
 use crate::log_page;
@@ -27,7 +27,7 @@ use crate::types::{Entry, LogId, Payload, Types, Vote};
 use crate::{ConsensusError, Promise, RaftOptions, Stores};
 
 /// The engine keeps about two thousand entries in memory while they wait to be applied, whatever
-/// their size. It gets a payload of more bytes than this as an empty one.
+/// their size. It gets an entry of more bytes than this with an empty payload.
 const PREFETCH_BYTES: usize = 16 * 1024;
 
 /// The log of one shard. Clones share the log.
@@ -210,13 +210,23 @@ impl ShardLog {
     }
 }
 
-fn without_large_payload(mut entry: Entry) -> Entry {
-    if let Payload::Normal(command) = &mut entry.payload
-        && command.data.len() > PREFETCH_BYTES
-    {
-        command.data = Bytes::new();
+/// Leaves out the large payloads of a page. The small ones beside them are copied, because they
+/// can share the memory of the message that brought both.
+fn without_large_payloads(mut page: Vec<Entry>) -> Vec<Entry> {
+    let is_large = |entry: &Entry| entry_len(entry) > PREFETCH_BYTES;
+    if !page.iter().any(is_large) {
+        return page;
     }
-    entry
+    for entry in &mut page {
+        let is_left_out = is_large(entry);
+        if let Payload::Normal(command) = &mut entry.payload {
+            command.data = match is_left_out {
+                true => Bytes::new(),
+                false => Bytes::copy_from_slice(&command.data),
+            };
+        }
+    }
+    page
 }
 
 fn bounds(range: &impl RangeBounds<u64>) -> (u64, u64) {
@@ -255,7 +265,7 @@ impl RaftLogReader<Types> for ShardLog {
         let state = (self.clone(), from, Vec::new().into_iter());
         stream::unfold(state, move |(log, mut next, mut page)| async move {
             if let Some(entry) = page.next() {
-                return Some((Ok(without_large_payload(entry)), (log, next, page)));
+                return Some((Ok(entry), (log, next, page)));
             }
             if next >= to {
                 return None;
@@ -263,9 +273,9 @@ impl RaftLogReader<Types> for ShardLog {
             match log.read(next, to, log.0.append_bytes) {
                 Ok(entries) => {
                     next += entries.len() as u64;
-                    page = entries.into_iter();
+                    page = without_large_payloads(entries).into_iter();
                     let entry = page.next()?;
-                    Some((Ok(without_large_payload(entry)), (log, next, page)))
+                    Some((Ok(entry), (log, next, page)))
                 }
                 Err(error) => Some((Err(error), (log, to, Vec::new().into_iter()))),
             }

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use super::ledger::{Counters, Ledger};
 use super::{Cluster, FSYNC, SHARD, hub, ledger, number, texts};
 use crate::codec::entry_len;
-use crate::types::Entry;
+use crate::types::{Entry, Payload};
 use crate::{RaftOptions, RaftShard, Sequencer, Stores};
 
 #[tokio::test(start_paused = true)]
@@ -40,6 +40,11 @@ async fn large_payloads_are_applied_whole_and_do_not_wait_in_memory() {
         let waiting: Vec<Entry> = stream.try_collect().await.unwrap();
         assert_eq!(waiting.len(), 4);
         assert!(waiting.iter().all(|entry| entry_len(entry) < 100));
+        let Payload::Normal(small) = &waiting[0].payload else {
+            panic!("the first entry is a command");
+        };
+        assert_eq!(small.data, "small");
+        assert!(small.data.is_unique(), "it keeps no other memory alive");
     }
 }
 
