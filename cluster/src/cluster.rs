@@ -120,6 +120,7 @@ impl Cluster {
         let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
         let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
         self.serve_left_groups();
+        crate::leader::sweep::wake::serve(&self.questions, Arc::clone(&self.shared.archive));
         face_changes::serve(&self.questions, Weak::clone(&edge_port));
         let publish = self
             .reconciler

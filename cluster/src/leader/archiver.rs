@@ -13,7 +13,7 @@ use folkmoot_wire::limits::retention::SCAN_EVERY_MS;
 use folkmoot_wire::proto::ArchiveSetting;
 use folkmoot_wire::{Fault, expiry};
 use futures_util::{StreamExt, stream};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::cuts::{Cuts, HEADS};
@@ -23,6 +23,8 @@ use parts::{Failure, GroupParts};
 
 /// Groups of a shard that wait for the bucket at the same time.
 const GROUPS: usize = 4;
+/// The longest pause after a failure, while an erasure waits.
+const PAUSE_FOR_ERASURE: Duration = Duration::from_mins(5);
 
 pub(crate) struct Archiver {
     cuts: Cuts,
@@ -53,6 +55,7 @@ impl Archiver {
             let ms = Some(setting.after_ms).filter(|ms| (1..SCAN_EVERY_MS).contains(ms));
             let every = Duration::from_millis(ms.unwrap_or(SCAN_EVERY_MS));
             let every = every.min(self.cuts.progress.purge_every);
+            let mut wakes = self.shared.archive.wakes.subscribe();
             let pause;
             // Each failed write may leave an object behind, so the pauses grow.
             (pause, retry) = match Box::pin(self.scan()).await {
@@ -63,7 +66,18 @@ impl Archiver {
                     (retry.min(every), (retry * 2).min(every))
                 }
             };
-            let _ = timeout(pause, self.wait_for_other_setting(Some(setting))).await;
+            let least = retry.min(PAUSE_FOR_ERASURE);
+            let woken = async {
+                // An erasure asks every few seconds, and a scan reads all heads.
+                sleep(least).await;
+                // This task keeps the sender alive.
+                let _ = wakes.changed().await;
+            };
+            tokio::select! {
+                biased;
+                _ = timeout(pause, self.wait_for_other_setting(Some(setting))) => {}
+                () = woken => {}
+            }
         }
     }
 

@@ -7,6 +7,7 @@ mod group;
 mod places;
 mod requests;
 mod run;
+pub(crate) mod wake;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock, Weak};

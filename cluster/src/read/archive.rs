@@ -60,6 +60,8 @@ pub(crate) struct Archive {
     readers: Semaphore,
     /// For each part that a leader has in memory.
     pub(crate) writers: Semaphore,
+    /// Ends the pauses of this node's archivers.
+    pub(crate) wakes: watch::Sender<()>,
     counts: Mutex<ArchiveCounts>,
     read_failure: LastFailure,
     write_failure: LastFailure,
@@ -109,6 +111,7 @@ impl Archive {
             loading: Semaphore::new(AT_ONCE),
             readers: Semaphore::new(WAITING),
             writers: Semaphore::new(AT_ONCE),
+            wakes: watch::Sender::new(()),
             counts: Mutex::default(),
             read_failure: Mutex::default(),
             write_failure: Mutex::default(),

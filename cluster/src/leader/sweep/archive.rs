@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{FetchRows, Row, node_reply, node_request, row};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
-use super::Sweeper;
+use super::{Sweeper, wake};
 
 /// The beginning of the keys of the rows that describe stale parts.
 const STALE: &[u8] = &[RowKind::StalePart as u8];
@@ -29,6 +29,7 @@ pub(super) async fn must_wait(node: &Sweeper, group: GroupId) -> Result<bool, Fa
     while after.starts_with(STALE) {
         let (rows, next) = rows_after(node, &home, group, after, head.version).await?;
         if rows.iter().any(has_forgotten) {
+            Box::pin(wake::archiver_of(&node.shared, &home)).await;
             return Ok(true);
         }
         after = next;

@@ -346,7 +346,7 @@ fn check_archives(places: &BTreeMap<GroupId, Place>) -> Result<(), Fault> {
         return Ok(());
     };
     let detail = format!(
-        "group {group}: its home has not yet removed the messages from the archive. If this lasts, check the bucket"
+        "group {group}: its home has not yet removed the messages from the archive. If this lasts for minutes, run `folkmoot archive check`"
     );
     Err(Fault::new(Code::Busy, detail))
 }
