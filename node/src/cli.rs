@@ -1,5 +1,6 @@
 //! The command line.
 
+mod archive;
 mod audit;
 mod backup;
 mod backup_check;
@@ -190,6 +191,7 @@ fn sections() -> Vec<Section> {
             backup::command(),
             restore::command(configured),
             retention::command(),
+            archive::command(),
             retention::hold_commands(listing("hold", "Legal holds, which keep expired and recalled messages")),
         ]),
         ("People and groups", vec![
@@ -340,6 +342,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("kind", args)) => team::run_kind(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,
         Some(("retention", args)) => retention::run(&api, args).await,
+        Some(("archive", args)) => archive::run(&api, args).await,
         Some(("hold", args)) => retention::run_hold(&api, args).await,
         Some(("token", args)) => views::token(&api, args).await,
         Some(("provider", args)) => providers::run(&api, args).await,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use folkmoot_crdt::hlc::Hlc;
+use prost::Message;
 
 use crate::ObjectId;
 use crate::entry::EntryError;
@@ -101,6 +102,24 @@ impl Part {
             at_all: self.value.at_all.saturating_sub(later_with(MENTIONS_ALL)),
             ..EntryHeader::default()
         })
+    }
+
+    /// What stands in for the entries once their object is lost: blank entries without a kind. They
+    /// keep the times and counts, and the chain from which the next entry continues.
+    #[must_use]
+    pub fn lost_entries(&self) -> Vec<SealedEntry> {
+        let mut entries = Vec::new();
+        for mut header in (self.after() + 1..=self.last).filter_map(|seq| self.position(seq)) {
+            let id = [&header.hlc.to_be_bytes()[..], &header.seq.to_be_bytes()[4..]].concat();
+            header.id = id.into();
+            let entry = SealedEntry {
+                header: header.encode_to_vec().into(),
+                chain: self.value.chain.clone(),
+                ..SealedEntry::default()
+            };
+            entries.push(entry.blanked());
+        }
+        entries
     }
 
     /// Forgets the positions and files up to this entry.
@@ -226,6 +245,12 @@ impl StalePartValue {
 }
 
 impl EntryHeader {
+    /// Whether this is one of [`Part::lost_entries`].
+    #[must_use]
+    pub fn is_lost(&self) -> bool {
+        self.blank && self.kind == Kind::Unspecified as i32
+    }
+
     /// Whether this is a message from an import, which the running count leaves out.
     #[must_use]
     pub fn is_imported_message(&self) -> bool {

@@ -9,7 +9,9 @@ const LEVEL: i32 = 3;
 /// More than any part has before it is compressed, in bytes.
 const PLAIN_MAX: u64 = 2 * CUT_BYTES as u64;
 
-pub(super) fn encode(slice: &LogSlice) -> Option<Bytes> {
+/// `None`: the compression has failed.
+#[must_use]
+pub fn encode(slice: &LogSlice) -> Option<Bytes> {
     let plain = slice.encode_to_vec();
     let mut object = vec![0; zstd_safe::compress_bound(plain.len())];
     let size = zstd_safe::compress(&mut object[..], &plain, LEVEL).ok()?;

@@ -2,6 +2,7 @@
 //! `/v1` on the admin port, which is plain HTTP and by default on loopback, and below `/admin/v1` on
 //! the clients' port. Each request passes the gate in `gate.rs`.
 
+mod archive;
 mod audit;
 mod backup;
 mod callers;

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::catalog::Catalog;
 use crate::contents::Point;
-use crate::names::{FILES, KITS, WEEKS, label_of};
+use crate::names::{ARCHIVED, FILES, KITS, WEEKS, label_of};
 use crate::repository::{AT_ONCE, Damaged, Repository};
 use crate::{files, kit};
 
@@ -53,11 +53,9 @@ impl Report {
 pub async fn check(repository: &Repository, now_ms: u64) -> anyhow::Result<Report> {
     let (storage, mut report) = (&repository.storage, Report::default());
     let (weeks, files) = (storage.list(WEEKS).await?, storage.list(FILES).await?);
+    let (kits, archived) = (storage.list(KITS).await?, storage.list(ARCHIVED).await?);
     let mut names = Vec::new();
-    for object in [&weeks, &files, &storage.list(KITS).await?]
-        .into_iter()
-        .flatten()
-    {
+    for object in [&weeks, &files, &kits, &archived].into_iter().flatten() {
         if label_of(&object.name).is_some() {
             report.bytes += object.size;
             names.push(object.name.clone());

@@ -4,6 +4,7 @@
 //! ([`shard_writer`]). A [`restore`] loads a state and applies the later batches again, up to the
 //! wanted time. Nodes have only the public half of the recovery key.
 
+pub mod archive;
 pub mod calendar;
 pub mod catalog;
 pub mod check;

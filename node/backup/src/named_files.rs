@@ -100,7 +100,7 @@ impl NamedFiles {
 }
 
 /// Visits a whole table. The keys begin with their group, also if it has moved to another region.
-fn each(
+pub(crate) fn each(
     store: &dyn Read,
     table: Table,
     mut visit: impl FnMut(&Bytes, Bytes) -> anyhow::Result<()>,

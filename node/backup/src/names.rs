@@ -10,6 +10,7 @@
 //! | `kits/TIME` | keys and configuration |
 //! | `erased/USER` | nothing: a restore erases this person again |
 //! | `files/…` | uploaded files |
+//! | `archived/…` | the objects of the archive |
 
 use folkmoot_wire::ShardId;
 use serde::{Deserialize, Serialize};
@@ -19,6 +20,8 @@ use crate::calendar::{WEEK_MS, day, monday_of, parse_day};
 pub(crate) const WEEKS: &str = "weeks";
 pub(crate) const KITS: &str = "kits";
 pub(crate) const FILES: &str = "files";
+/// Not `archive`: a backup can share its bucket with the originals.
+pub(crate) const ARCHIVED: &str = "archived";
 
 /// A run of backups in which each index names one log entry. A restored cluster begins a new one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -119,7 +122,7 @@ pub(crate) fn label_of(name: &str) -> Option<&str> {
     let has_form = match label.split_once('/')?.0 {
         WEEKS => parse_label(label).is_some(),
         KITS => ends_in_number('/'),
-        FILES => ends_in_number('_'),
+        FILES | ARCHIVED => ends_in_number('_'),
         _ => false,
     };
     (has_form && is_hash(hash) && !is_foreign(label)).then_some(label)

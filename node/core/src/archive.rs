@@ -4,6 +4,9 @@
 pub mod bucket;
 pub(crate) mod claims;
 mod collector;
+pub mod losses;
+pub(crate) mod parts;
+pub mod purge;
 pub mod same_bucket;
 pub(crate) mod schedule;
 pub mod usage;

@@ -1,7 +1,8 @@
 //! This node's part of the cluster's backup: the shards that it leads, the files that it has, and
-//! the kit if it is the first node with the key of the CA. Logs, states, files and the cleanup each
-//! have a task, so that a large state or file does not delay the logs.
+//! the kit if it is the first node with the key of the CA. Logs, states, files, the archive and the
+//! cleanup each have a task, so that a large state or file does not delay the logs.
 
+mod archive;
 mod cleanup;
 mod last_round;
 pub mod settings;
@@ -30,6 +31,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
+use crate::archive::bucket::Bucket;
 use crate::config::Config;
 use crate::node::Node;
 use crate::questions;
@@ -109,6 +111,7 @@ enum Task {
     Logs,
     States,
     Files,
+    Archive,
     Cleanup,
 }
 
@@ -126,6 +129,8 @@ struct Outcome {
 pub struct Backups {
     node: Arc<Node>,
     folder: Folder,
+    /// `None` without `s3_bucket`.
+    archive: Option<Arc<Bucket>>,
     /// The configuration for the kit.
     configuration: BTreeMap<String, String>,
     requests: watch::Sender<Requests>,
@@ -136,10 +141,11 @@ pub struct Backups {
 
 impl Backups {
     /// Answers the questions of other nodes from now on. The node must also [`run`](Self::run) it.
-    pub fn new(node: Arc<Node>, folder: Folder, config: &Config) -> Arc<Self> {
+    pub fn new(node: Arc<Node>, folder: Folder, archive: Option<Arc<Bucket>>, config: &Config) -> Arc<Self> {
         let backups = Arc::new(Self {
             node,
             folder,
+            archive,
             configuration: config.portable(),
             requests: watch::Sender::default(),
             writers: Mutex::default(),
@@ -219,6 +225,7 @@ impl Backups {
                     self.save_logs(settings, *series, rounds),
                     self.save_states(next_round.clone()),
                     self.save_files(next_round.clone()),
+                    self.save_archive(next_round.clone()),
                     self.clean_up(next_round),
                 );
             };
@@ -524,7 +531,7 @@ impl Backups {
                 .get(task)
                 .is_none_or(|outcome| outcome.requests < asked)
         };
-        let is_behind = [Task::Logs, Task::States, Task::Files]
+        let is_behind = [Task::Logs, Task::States, Task::Files, Task::Archive]
             .iter()
             .any(is_behind);
         let writers = self.writers();

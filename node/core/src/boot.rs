@@ -19,6 +19,7 @@ mod older_nodes;
 mod packs;
 mod push;
 mod repeated_erasures;
+pub mod restored_archive;
 pub mod restored_folder;
 mod running_file;
 mod search;
@@ -431,7 +432,7 @@ async fn open(
         sessions,
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
-    let backups = Backups::new(Arc::clone(&node), folder.clone(), config);
+    let backups = Backups::new(Arc::clone(&node), folder.clone(), archive.clone(), config);
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_backup::archive::{Missing, NamedPart, lacking};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::check::{Report, check};
 use folkmoot_backup::files::{self, losses};
@@ -19,6 +20,7 @@ use folkmoot_backup::repository::Reader;
 use folkmoot_backup::restore::{Plan, Wanted, restore_store};
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_admin::admin::size;
+use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::inspect::Inspected;
@@ -56,7 +58,7 @@ pub(super) fn command() -> Command {
                 .long("deep")
                 .action(ArgAction::SetTrue)
                 .requires("key")
-                .help("Also restore the backup into a folder in TMPDIR, verify every group, and look for every file that a message names"),
+                .help("Also restore the backup into a folder in TMPDIR, verify every group and its archive, and look for every file that a message names"),
         )
         .arg(
             Arg::new("accept_loss")
@@ -139,7 +141,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     let objects = &result["objects"];
     out!("The backup is complete: {objects} objects with {bytes}")?;
     if !args.get_flag("deep") {
-        out!("Only --deep shows whether it also has every file that a message names")?;
+        out!("Only --deep shows whether it also has every file that a message names, and the whole archive")?;
     }
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(
@@ -148,6 +150,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             result["groups"],
             result["entries"]
         )?;
+    }
+    if let Some(entries @ 1..) = result["archived_entries"].as_u64() {
+        out!("It also has all {entries} archived entries")?;
     }
     if let Some(shards @ 1..) = result["compared_shards"].as_u64() {
         out!("{shards} shards match what the running cluster had")?;
@@ -187,7 +192,13 @@ async fn restore_and_verify(
         compares_states: true,
         ..Wanted::default()
     };
-    let plan = Plan::make(reader, wanted).await?;
+    let mut plan = Plan::make(reader, wanted).await?;
+    let with_archive = deep.cluster.filter(|_| setting_of(&plan.meta).is_some());
+    if with_archive.is_some() {
+        // An earlier time may name objects that have been given up since.
+        let_nodes_save(with_archive, plan.at_ms).await;
+        plan = Plan::make(reader, wanted).await?;
+    }
     let mut show = |done: u64| {
         progress(&format!(
             "restored {} of {}",
@@ -213,6 +224,7 @@ async fn restore_and_verify(
             report.note(format!("shard {}: {problem}", found.shard));
         }
     }
+    let parts = NamedPart::all_in(&store)?;
     drop(store);
     // The files of a damaged entry look as if nothing named them.
     let mut report = report.passed()?;
@@ -230,7 +242,18 @@ async fn restore_and_verify(
             report.note(problem);
         }
     }
+    let archived_entries: u64 = parts.iter().map(|part| part.entries).sum();
+    let missing = lacking_parts(reader, parts, plan.at_ms, deep.cluster).await?;
+    if missing.objects > 0 {
+        report.note(format!("the backup lacks {missing}"));
+    }
+    if let Some(api) = with_archive
+        && let Err(error) = super::archive::check(api, false).await
+    {
+        report.note(format!("{error:#}"));
+    }
     let mut result = json!(report.passed()?);
+    result["archived_entries"] = archived_entries.into();
     result["restored_ms"] = plan.at_ms.into();
     result["groups"] = shards.iter().map(|found| found.groups).sum::<u64>().into();
     result["entries"] = shards.iter().map(|found| found.entries).sum::<u64>().into();
@@ -255,18 +278,7 @@ async fn lacking_files(
         return Ok(Vec::new());
     }
     note!("The backup lacks files ({count}). Waiting, in case the nodes are saving them");
-    match cluster {
-        Some(api) => {
-            if let Err(error) = save_now(api, false).await {
-                note!("{error:#}");
-            }
-        }
-        None => {
-            let age_ms = SystemClock.wall_ms().saturating_sub(at_ms);
-            let wait = Duration::from_millis(FILES_FOLLOW_MS.saturating_sub(age_ms));
-            tokio::time::sleep(wait).await;
-        }
-    }
+    let_nodes_save(cluster, at_ms).await;
     let problems = files::compare(&reader.repository, named, at_ms).await?;
     let later = Plan::make(reader, Wanted::default()).await?;
     if problems.is_empty() || later.at_ms <= at_ms {
@@ -279,4 +291,38 @@ async fn lacking_files(
     let restored = restore_store(reader, &later, folder, FOUNDER, now_ms, &mut |_| {}).await?;
     named.keep_those_in(&restored.named_files);
     files::compare(&reader.repository, named, at_ms).await
+}
+
+/// Counts the objects of the archive without a right copy. A running cluster may still be saving some.
+async fn lacking_parts(
+    reader: &Reader,
+    named: Vec<NamedPart>,
+    at_ms: u64,
+    cluster: Option<&AdminClient>,
+) -> anyhow::Result<Missing> {
+    let (parts, mut missing) = (lacking(reader, named).await?, Missing::default());
+    if !parts.is_empty() {
+        note!("The backup lacks archived messages. Waiting, in case the nodes are saving them");
+        let_nodes_save(cluster, at_ms).await;
+        for part in lacking(reader, parts).await? {
+            missing.add(&part);
+        }
+    }
+    Ok(missing)
+}
+
+/// Waits until the nodes have had a round after `at_ms`.
+async fn let_nodes_save(cluster: Option<&AdminClient>, at_ms: u64) {
+    match cluster {
+        Some(api) => {
+            if let Err(error) = save_now(api, false).await {
+                note!("{error:#}");
+            }
+        }
+        None => {
+            let age_ms = SystemClock.wall_ms().saturating_sub(at_ms);
+            let wait = Duration::from_millis(FILES_FOLLOW_MS.saturating_sub(age_ms));
+            tokio::time::sleep(wait).await;
+        }
+    }
 }

@@ -14,7 +14,7 @@ use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
-use folkmoot_node_core::boot::shared_config;
+use folkmoot_node_core::boot::{restored_archive, shared_config};
 use folkmoot_node_core::config::{Config, KEYS, Layers};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
@@ -83,6 +83,7 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
                 .conflicts_with_all(["beside", "accept_loss", "go_live"])
                 .help("Only bring back lost files that were uploaded to these nodes, such as 1,3. Give the configuration of the node that misses them; it may run"),
         )
+        .arg(flag("archive", "archive", "Only bring back lost objects of the archive; with --at, also those that were in use since then. Give the configuration of a node; it may run").conflicts_with_all(["beside", "accept_loss", "go_live", "files_of"]))
         .arg(flag("go_live", "go-live", "Let the running, restored cluster send pushes, call hooks and bots, pay, and write backups").conflicts_with_all(["backup", "key", "at", "beside"]));
     configured(command.next_help_heading("Configuration"))
 }
@@ -109,6 +110,7 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
     let work = async {
         match args.get_many::<u32>("files_of") {
             Some(nodes) => restore_files(args, &folder, nodes.copied().collect()).await,
+            None if args.get_flag("archive") => restore_archive(args, &folder).await,
             None => restore(args, &folder).await,
         }
     };
@@ -147,12 +149,8 @@ async fn open_backup(args: &ArgMatches) -> anyhow::Result<Reader> {
     Reader::open(&location(text(args, "backup"))?, key).await
 }
 
-/// Gives an existing node the files that it has lost. Returns its configuration.
-async fn restore_files(
-    args: &ArgMatches,
-    folder: &Folder,
-    owners: Vec<u32>,
-) -> anyhow::Result<Config> {
+/// The configuration of an existing node, and the backup of its cluster.
+async fn open_for_node(args: &ArgMatches, folder: &Folder) -> anyhow::Result<(Config, Reader)> {
     let (config, reader) = (start::config(args)?, open_backup(args).await?);
     ensure!(
         folder.exists()? && folder.identity()?.cluster == reader.repository.cluster,
@@ -160,7 +158,34 @@ async fn restore_files(
         folder.path().display()
     );
     folder.check_owner()?;
-    let config = shared_config::with_bucket(&config, folder)?;
+    Ok((shared_config::with_bucket(&config, folder)?, reader))
+}
+
+/// Gives the bucket of an existing node the objects that it has lost. Returns the node's configuration.
+async fn restore_archive(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
+    ensure!(
+        !restored_folder::is_copy(folder.path()),
+        "this is a copy from `restore --beside`, which never writes into the archive"
+    );
+    let (config, reader) = open_for_node(args, folder).await?;
+    let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
+    let count = restored_archive::bring_back(&reader, &config, folder, at_ms).await?;
+    match args.get_flag("json") {
+        true => json_lines(&json!({ "objects_of_archive": count }))?,
+        false => out!(
+            "Brought {count} objects back to the archive. `folkmoot archive check` says whether more are missing"
+        )?,
+    }
+    Ok(config)
+}
+
+/// Gives an existing node the files that it has lost. Returns its configuration.
+async fn restore_files(
+    args: &ArgMatches,
+    folder: &Folder,
+    owners: Vec<u32>,
+) -> anyhow::Result<Config> {
+    let (config, reader) = open_for_node(args, folder).await?;
     // No recall would ever reach the files of another node in this node's folder.
     let me = folder.identity()?.node;
     let serves_others =
@@ -245,11 +270,11 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     for problem in &files.problems {
         note!("Not restored: {problem}");
     }
-    let archive = restored_folder::check_archive(&config, folder, &plan).await;
+    let archive = restored_archive::fill(&restore, &config).await;
     let archive_problem = archive.err().map(|error| format!("{error:#}"));
     if let Some(problem) = &archive_problem {
         note!(
-            "The backup does not contain the archive, and {problem}. Nobody can read archived messages until the node gets that bucket or its replica, with the flags --s3-*"
+            "Archived messages are not restored: {problem}. Give the node a bucket with the flags --s3-*, and run `folkmoot restore URL --key FILE --config FILE --archive --at {at}`"
         );
     }
     let file = folder.path().join(CONFIGURATION);

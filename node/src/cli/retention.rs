@@ -162,7 +162,7 @@ fn print_archive(answer: &Value) -> anyhow::Result<()> {
         None => out!("Archive: off"),
         Some(0) => out!("Archive: off. The messages that have moved still need `s3_bucket`"),
         Some(seconds) => out!(
-            "Archive: after {}, messages move into `s3_bucket`. The backup does not copy them",
+            "Archive: after {}, messages move into `s3_bucket`",
             time_text(seconds)
         ),
     }

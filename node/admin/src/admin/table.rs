@@ -1,5 +1,6 @@
 //! All routes of the admin API, with the right that each demands and its action in the audit log.
 
+use super::archive;
 use super::console::words;
 use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
@@ -68,6 +69,9 @@ fn of_retention() -> Vec<Route> {
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/archive", Right::OperateCluster, "retention.archive", "Moves messages of this age into the bucket; 0: no further ones", retention::archive).body(&["archive_seconds"]),
+        Route::ask("/archive/check", Right::OperateCluster, "Reads every object of the archive. Answers 409 if some are missing or damaged", archive::check),
+        Route::change("/archive/accept-loss", Right::ManageAccess, "archive.accept_loss", "Gives up the missing and damaged objects of the archive", archive::accept_loss),
+        Route::change("/archive/purge", Right::ManageAccess, "archive.purge", "Deletes the former objects of the archive. Without `accept_loss`, it answers 409 with what restores would lose", archive::delete_former).body(&["accept_loss"]),
         Route::read("/holds", Right::OperateCluster, "Lists the holds", holds::list),
         Route::change("/holds", Right::OperateCluster, "hold.add", "Keeps what expires or is recalled in some groups, in those of some people, or in all", holds::add).body(&["name", "groups", "users"]).hiding(&["users"]),
         Route::change("/holds/{hold}/end", Right::OperateCluster, "hold.end", "Ends a hold: nodes delete what only it has kept", holds::end),

@@ -11,17 +11,22 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_backup::archive::NamedPart;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::archive::{ArchiveBucket, PartName};
 use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Code, Fault};
+use futures_util::TryStreamExt;
 
 pub(super) const PARTS: &str = "parts";
 pub(super) const UNUSED: &str = "unused";
+/// How often to read an object whose bytes are wrong. They may have changed on their way.
+const READS: usize = 3;
 
 type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
 
@@ -82,7 +87,7 @@ impl Bucket {
         format!("{}/markers/{marker}", self.root)
     }
 
-    pub(super) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
+    pub(crate) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
         let name = self.marker_name(marker);
         let written = self.objects.put(&name, marker.to_string()).await;
         written.map_err(|error| failed(&name, &error))
@@ -92,6 +97,47 @@ impl Bucket {
         let name = self.marker_name(marker);
         let deleted = self.objects.delete(&name).await;
         deleted.map_err(|error| failed(&name, &error))
+    }
+
+    pub(crate) async fn has_marker(&self, marker: u64) -> Result<bool, Fault> {
+        match self.check_marker(marker).await {
+            Err(fault) if fault.code == Code::Conflict => Ok(false),
+            checked => checked.map(|()| true),
+        }
+    }
+
+    /// The names of all objects.
+    pub(crate) async fn parts(&self) -> Result<BTreeSet<PartName>, ObjectError> {
+        let mut listed = self.objects.list(&format!("{}/{PARTS}", self.root));
+        let mut parts = BTreeSet::new();
+        while let Some(object) = listed.try_next().await? {
+            parts.extend(self.parse(PARTS, &object.name));
+        }
+        Ok(parts)
+    }
+
+    /// The bytes of an object; `None`: it is missing or damaged.
+    pub(crate) async fn verified(&self, part: &NamedPart) -> Result<Option<Bytes>, Fault> {
+        let name = self.name(PARTS, &part.name);
+        for _ in 0..READS {
+            match self.objects.get(&name).await {
+                Ok(bytes) if part.has_bytes(&bytes) => return Ok(Some(bytes)),
+                Ok(_) => {}
+                Err(ObjectError::NotFound) => break,
+                Err(error) => return Err(failed(&name, &error)),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Writes an object from the backup. Returns false if the bucket has it already.
+    pub(crate) async fn put_back(&self, part: &PartName, bytes: Bytes) -> Result<bool, Fault> {
+        let name = self.name(PARTS, part);
+        if self.objects.get(&name).await.is_ok_and(|has| has == bytes) {
+            return Ok(false);
+        }
+        let written = self.objects.put(&name, bytes).await;
+        written.map(|()| true).map_err(|error| failed(&name, &error))
     }
 
     /// Fails with `conflict` if the bucket lacks the marker, and `unavailable` without an answer.

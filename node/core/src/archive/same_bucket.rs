@@ -17,7 +17,7 @@ const TOPIC: &str = "archive marker";
 /// How long one request to the bucket may take.
 const WAIT: Duration = Duration::from_secs(10);
 
-fn no_bucket() -> Fault {
+pub(super) fn no_bucket() -> Fault {
     let detail =
         "the node runs without `s3_bucket`, which the archive needs: set it, and restart the node";
     Fault::new(Code::Conflict, detail)
@@ -63,6 +63,17 @@ pub async fn prove(cluster: &Cluster, bucket: Option<&Bucket>) -> Result<u64, Fa
         tracing::warn!(%fault, "cannot delete in the archive: allow it to the access key");
     }
     seen.map(|()| former.unwrap_or(new))
+}
+
+/// Makes another bucket that of the archive. A node whose `s3_bucket` is merely wrong cannot do this.
+pub(super) async fn adopt(cluster: &Cluster, bucket: &Bucket, marker: u64) -> Result<(), Fault> {
+    let mut random = [0; 8];
+    cluster.cluster_port.random(&mut random);
+    let trial = u64::from_be_bytes(random);
+    in_time(bucket.put_marker(trial)).await?;
+    let seen = ask_voters(cluster, trial).await;
+    seen.and(in_time(bucket.delete_marker(trial)).await)?;
+    in_time(bucket.put_marker(marker)).await
 }
 
 async fn ask_voters(cluster: &Cluster, marker: u64) -> Result<(), Fault> {

@@ -95,7 +95,7 @@ fn why_absent(head: Option<&Head>, is_dissolved: bool, seq: u64) -> Option<LastE
     (seq > head.seq).then_some(LastEntry::Lost)
 }
 
-fn part_of(row: Row) -> Option<Part> {
+pub(super) fn part_of(row: Row) -> Option<Part> {
     match (RowKey::from_slice(&row.key).ok()?, row.value?) {
         (RowKey::Part(last), row::Value::Part(value)) => Some(Part { last, value }),
         _ => None,

@@ -10,7 +10,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::media;
 use crate::archive::bucket::{Bucket, setting_of};
-use crate::archive::{same_bucket, schedule};
+use crate::archive::{parts, same_bucket, schedule};
 use crate::config::{Config, Layers};
 
 /// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
@@ -46,6 +46,7 @@ pub(super) fn start(
     folder: &Folder,
 ) -> Option<AbortOnDropHandle<()>> {
     same_bucket::serve(cluster, bucket.clone());
+    parts::serve(cluster);
     let bucket = bucket?;
     if !folder.path().join(OF_A_COPY).exists() {
         let view = Arc::downgrade(&cluster.view);

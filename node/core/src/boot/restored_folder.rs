@@ -111,17 +111,6 @@ pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow:
     folder.write(archive::OF_A_COPY, toml::to_string(keys)?.as_bytes())
 }
 
-/// Checks that the restored node reaches the archive, if the cluster had one at that time.
-pub async fn check_archive(config: &Config, folder: &Folder, plan: &Plan) -> anyhow::Result<()> {
-    let Some(setting) = setting_of(&plan.meta) else {
-        return Ok(());
-    };
-    let bucket = archive::open(config, folder, &folder.identity()?.cluster)?;
-    let bucket = bucket.context("the restored node has no `s3_bucket`")?;
-    let checked = bucket.check_marker(setting.marker).await;
-    checked.map_err(|fault| anyhow::Error::msg(fault.detail))
-}
-
 /// Where a restore puts uploaded files.
 pub struct PlaceForFiles {
     /// For the operator.

@@ -211,6 +211,7 @@ fn write_messages<E: Entries>(
         if log.first_ms == 0 {
             log.first_ms = header.time_ms();
         }
+        exporter.note_loss(id, header);
         let is_edit = header.kind() == Kind::Edit;
         if is_edit && !log.messages.contains_key(&header.target) {
             return Ok(());

@@ -147,7 +147,7 @@ impl Entries for Held<'_> {
                         Some((*record, &copy.evidence)),
                     )?;
                 }
-                if self.covers(group, &header) {
+                if self.covers(group, &header) || header.is_lost() {
                     visit(&header, entry, None)?;
                 }
                 next = header.seq + 1;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use chrono::DateTime;
 use folkmoot_ports::evidence::copy_of;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, EntryHeader, Evidence, Kind, ReactionValue, SealedEntry,
@@ -20,6 +21,11 @@ use crate::zip_output::ZipOutput;
 pub(super) fn user_text(user: &[u8]) -> String {
     let user = UserId::from_slice(user);
     user.map(|user| user.to_string()).unwrap_or_default()
+}
+
+fn day(ms: u64) -> String {
+    let time = DateTime::from_timestamp_millis(ms.cast_signed()).unwrap_or_default();
+    time.format("%Y-%m-%d").to_string()
 }
 
 /// The reactions and the vote in a row; `None`: the member has withdrawn all.
@@ -51,6 +57,14 @@ impl<'a, 'z> Exporter<'a, 'z> {
             zip,
             skipped: Skipped::default(),
             copied: BTreeMap::new(),
+        }
+    }
+
+    /// Counts an entry that an operator has given up. Nobody knows any longer whose it was.
+    pub(super) fn note_loss(&mut self, group: GroupId, header: &EntryHeader) {
+        if header.is_lost() {
+            let (reason, time) = ("entry that the archive has lost", day(header.hlc_ms()));
+            self.skipped.add(reason, &format!("{group} on {time}"));
         }
     }
 

@@ -233,7 +233,9 @@ impl Writer<'_, '_> {
             self.begin_group(&mut about)?;
         }
         let others_from = authority.filter(|_| self.options.conversations);
-        let joined_ms = self.messages(id, others_from.map(|own| own.visible_from), &mut about)?;
+        let others_from = others_from.map(|own| own.visible_from);
+        let is_known = known.is_some() || id == self.user.self_group();
+        let joined_ms = self.messages(id, others_from, is_known, &mut about)?;
         let mut separator = "";
         let mut has_responses = false;
         for row in services.rows(id, RowKind::Reaction) {
@@ -312,6 +314,7 @@ impl Writer<'_, '_> {
         &mut self,
         id: GroupId,
         others_from: Option<u64>,
+        is_known: bool,
         about: &mut Option<Value>,
     ) -> anyhow::Result<Option<u64>> {
         let (services, own) = (self.exporter.services, self.user.to_bytes());
@@ -324,6 +327,10 @@ impl Writer<'_, '_> {
             }
         };
         services.each_entry(id, 0, |header, entry| {
+            // The search through all groups must not name those of strangers.
+            if is_known {
+                self.exporter.note_loss(id, header);
+            }
             let subject = if header.subject.is_empty() {
                 &header.sender
             } else {

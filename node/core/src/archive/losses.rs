@@ -1,0 +1,156 @@
+//! Finds the objects that the bucket has lost, and gives them up: the part then gets a new object
+//! with blank entries, so that readers, exports and erasures get past it.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use folkmoot_backup::archive::{Missing, NamedPart};
+use folkmoot_cluster::Cluster;
+use folkmoot_cluster::read::part_object;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::archive::{ArchiveBucket, PartName};
+use folkmoot_ports::restored::check_live;
+use folkmoot_wire::archive::Part;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{LogSlice, ReplacePart};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, entry};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+
+use super::bucket::{Bucket, setting_of};
+use super::parts::{groups_of, parts_of};
+use super::same_bucket::{self, no_bucket};
+use super::usage::part_of;
+
+/// Objects that a check loads at the same time.
+const AT_ONCE: usize = 8;
+/// What an operator can do about objects that the bucket lacks.
+pub(crate) const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
+
+/// The result of a check that has left no loss open.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Checked {
+    pub objects: u64,
+    pub given_up_objects: u64,
+    pub given_up_entries: u64,
+}
+
+/// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones.
+///
+/// # Errors
+/// `conflict` names the loss. Others when the bucket or a shard does not answer, which is no loss.
+/// A repetition continues.
+pub async fn check(
+    cluster: &Cluster,
+    bucket: Option<&Bucket>,
+    accepts_loss: bool,
+) -> Result<Checked, Fault> {
+    let placement = cluster.view.placement();
+    let Some(setting) = setting_of(placement.state()) else {
+        return Ok(Checked::default());
+    };
+    let bucket = bucket.ok_or_else(no_bucket)?;
+    let lacks_marker = !bucket.has_marker(setting.marker).await?;
+    if accepts_loss {
+        check_live(placement.state())?;
+        if lacks_marker {
+            same_bucket::adopt(cluster, bucket, setting.marker).await?;
+        }
+    }
+    let (shards, mut groups) = (Vec::from_iter(placement.shards()), BTreeSet::new());
+    for shard in shards {
+        groups.extend(groups_of(cluster, shard).await?);
+    }
+    let (mut objects, mut missing) = (0, Missing::default());
+    for group in groups {
+        for parts in parts_of(cluster, group).await?.chunks(AT_ONCE) {
+            let mut reads = Vec::new();
+            for part in parts {
+                reads.push(bucket.verified(part));
+            }
+            for (part, read) in parts.iter().zip(join_all(reads).await) {
+                objects += 1;
+                if read?.is_none() && (!accepts_loss || give_up(cluster, bucket, part).await?) {
+                    missing.add(part);
+                }
+            }
+        }
+    }
+    if !accepts_loss && (missing.objects > 0 || lacks_marker) {
+        let what = match missing.objects {
+            0 => "the marker of the archive, and so takes no new objects".to_owned(),
+            _ => missing.to_string(),
+        };
+        let detail = format!("the bucket lacks {what}. {WAYS_BACK}");
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    Ok(Checked {
+        objects,
+        given_up_objects: missing.objects,
+        given_up_entries: missing.entries,
+    })
+}
+
+async fn part_at(cluster: &Cluster, group: GroupId, last: u64) -> Result<Option<Part>, Fault> {
+    let row = cluster.cluster_port.row_at_home(group, RowKey::Part(last));
+    Ok(row.await?.and_then(part_of))
+}
+
+/// Returns false if the part no longer has this object.
+async fn give_up(cluster: &Cluster, bucket: &Bucket, lost: &NamedPart) -> Result<bool, Fault> {
+    let (port, group, last) = (&*cluster.cluster_port, lost.name.group, lost.name.last);
+    let part = part_at(cluster, group, last).await?;
+    let Some(part) = part.filter(|part| part.value.object == lost.name.object) else {
+        return Ok(false);
+    };
+    let slice = LogSlice {
+        group: group.to_bytes(),
+        chain_before: chain_at(cluster, group, part.after()).await?,
+        entries: part.lost_entries(),
+        ..LogSlice::default()
+    };
+    let bytes = part_object::encode(&slice).ok_or(Code::Internal)?;
+    let mut id = [0; 16];
+    port.random(&mut id);
+    let name = PartName {
+        group,
+        last,
+        object: Bytes::copy_from_slice(&id),
+    };
+    let size = bytes.len() as u32;
+    bucket.put(&name, bytes.clone()).await?;
+    if bucket.get(&name, size).await? != bytes {
+        let detail = "the bucket alters its objects: nothing more was given up";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    let replace = ReplacePart {
+        last,
+        old_object: part.value.object,
+        object: name.object,
+        hash: Bytes::copy_from_slice(blake3::hash(&bytes).as_bytes()),
+        size,
+        ..ReplacePart::default()
+    };
+    port.propose(group, Op::ReplacePart(replace)).await?;
+    tracing::warn!(%group, last, "an operator has accepted the loss of archived messages");
+    Ok(true)
+}
+
+/// The chain after `seq`, with which a part begins. Clients compare it with the entry before.
+async fn chain_at(cluster: &Cluster, group: GroupId, seq: u64) -> Result<Bytes, Fault> {
+    if seq == 0 {
+        let placement = cluster.view.placement();
+        let id = <[u8; 16]>::try_from(&placement.state().cluster[..]);
+        let genesis = entry::genesis(&id.map_err(|_| Code::Internal)?, &group);
+        return Ok(Bytes::copy_from_slice(&genesis));
+    }
+    if let Some(before) = part_at(cluster, group, seq).await? {
+        return Ok(before.value.chain);
+    }
+    let head = cluster.cluster_port.confirmed_head(group).await?;
+    let floor = head.and_then(|head| head.floor);
+    let floor = floor.filter(|floor| floor.seq == seq);
+    let changed = || Fault::new(Code::Busy, "the group is being cut: repeat the command");
+    Ok(floor.ok_or_else(changed)?.chain)
+}

@@ -1,0 +1,96 @@
+//! Deletes the former objects of the archive at once, when an operator cannot wait for the collector.
+
+use folkmoot_backup::archive::{Copies, PartCopy};
+use folkmoot_backup::calendar::second;
+use folkmoot_cluster::Cluster;
+use folkmoot_object_store::ObjectError;
+use folkmoot_ports::archive::PartName;
+use folkmoot_ports::restored::check_live;
+use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::{Code, Fault};
+use serde::{Deserialize, Serialize};
+
+use super::bucket::Bucket;
+use super::collector::{Collected, Collector, Times};
+use super::same_bucket::no_bucket;
+use crate::backups::settings::{Settings, live_since_ms};
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct PurgeRequest {
+    #[serde(default)]
+    pub accept_loss: bool,
+}
+
+/// Numbers of objects. All but the deleted ones stay.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Purged {
+    pub deleted: u64,
+    /// Written within the last day, so their rows may still come.
+    pub young: u64,
+    /// Another cluster may need them.
+    pub claimed: u64,
+    /// Their groups have lost these messages.
+    pub lost: u64,
+    /// The homes of their groups do not answer.
+    pub unanswered: u64,
+}
+
+fn failed(error: ObjectError) -> Fault {
+    Fault::new(Code::Unavailable, format!("`s3_bucket`: {error}"))
+}
+
+/// Deletes what the collector would delete after its 35 days, with the same proofs.
+///
+/// # Errors
+/// `conflict` without `accept_loss`, if there is something to delete. Others when the bucket fails.
+/// A repetition continues.
+pub async fn purge(
+    cluster: &Cluster,
+    bucket: Option<&Bucket>,
+    request: PurgeRequest,
+) -> Result<Purged, Fault> {
+    let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
+    check_live(placement.state())?;
+    let collector = Collector {
+        bucket: bucket.ok_or_else(no_bucket)?,
+        usage: cluster,
+        times: Times {
+            now_ms,
+            restorable_ms: u64::MAX,
+            live_since_ms: live_since_ms(placement.state()),
+        },
+    };
+    let mut collected = Collected::default();
+    let (former, young) = collector.former(&mut collected).await.map_err(failed)?;
+    if !request.accept_loss && !former.is_empty() {
+        let (count, unsaved) = (former.len(), unsaved(placement.state(), &former).await);
+        let detail = format!(
+            "nothing has changed: this deletes up to {count} former objects, which restores to times before {} may need. The backup lacks {unsaved} of them, whose messages such a restore would lose. To delete them, repeat the command with --accept-loss",
+            second(now_ms)
+        );
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    for part in &former {
+        let deleted = collector.delete_unless_needed(part, now_ms, &mut collected);
+        deleted.await.map_err(failed)?;
+    }
+    Ok(Purged {
+        deleted: collected.deleted,
+        young,
+        claimed: collected.claimed,
+        lost: collected.lost,
+        unanswered: collected.unanswered,
+    })
+}
+
+/// A backup that cannot be listed counts as empty.
+async fn unsaved(state: &MetaState, parts: &[PartName]) -> usize {
+    let mut copies = Copies::default();
+    if let Some(settings) = Settings::of(state)
+        && let Ok(repository) = settings.open().await
+    {
+        copies = Copies::list(&repository).await.unwrap_or_default();
+    }
+    let is_saved = |part: &PartName| copies.parts.get(part).is_some_and(PartCopy::is_saved);
+    parts.iter().filter(|part| !is_saved(part)).count()
+}

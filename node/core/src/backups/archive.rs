@@ -1,0 +1,146 @@
+//! Copies the archive of the shards that this node leads, and erases the copies that no week needs.
+
+use std::collections::BTreeSet;
+
+use anyhow::Context;
+use folkmoot_backup::archive::{self, Copies, Missing, PartCopy};
+use folkmoot_backup::repository::Repository;
+use folkmoot_cluster::Cluster;
+use folkmoot_ports::archive::PartName;
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::ShardId;
+use tokio::sync::watch;
+
+use super::{Backups, Round, Task};
+use crate::archive::bucket::setting_of;
+use crate::archive::losses::WAYS_BACK;
+use crate::archive::parts::{groups_of, parts_of};
+use crate::archive::usage::Usage;
+
+/// Time between two comparisons with the rows, and after one that has failed, in milliseconds.
+const COMPARE_EVERY_MS: u64 = 3_600_000;
+const RETRY_MS: u64 = 5 * 60_000;
+
+impl Backups {
+    /// Also compares when an operator asks, and after this node has written objects or taken over a
+    /// shard.
+    pub(super) async fn save_archive(&self, mut rounds: watch::Receiver<Round>) {
+        let cluster: &Cluster = &self.node.cluster;
+        let (mut due_ms, mut compared) = (0, None);
+        let mut failure: Option<String> = None;
+        while rounds.changed().await.is_ok() {
+            let round = rounds.borrow_and_update().clone();
+            let led: BTreeSet<ShardId> = self.writers.lock().keys().copied().collect();
+            let written = cluster.archive_counts().written;
+            let now = Some((round.requests.comparing, written, led.clone()));
+            let is_changed = now != compared;
+            if let Some(repository) = &round.repository
+                && (is_changed || due_ms <= self.now_ms())
+            {
+                let result = self.compare_archive(repository, &led).await;
+                failure = result.err().map(|error| format!("the archive: {error:#}"));
+                // The row of an object comes after its upload, so one more round follows a change.
+                due_ms = match (&failure, is_changed) {
+                    (Some(_), _) => self.now_ms() + RETRY_MS,
+                    (None, true) => 0,
+                    (None, false) => self.now_ms() + COMPARE_EVERY_MS,
+                };
+                compared = now;
+            }
+            let error = failure.clone().map(anyhow::Error::msg);
+            self.finish(Task::Archive, round.requests, error.map_or(Ok(()), Err));
+        }
+    }
+
+    async fn compare_archive(
+        &self,
+        repository: &Repository,
+        led: &BTreeSet<ShardId>,
+    ) -> anyhow::Result<()> {
+        if led.is_empty() {
+            return Ok(());
+        }
+        let placement = self.node.cluster.view.placement();
+        // Also without a setting: the cluster may have been restored to a time before its archive.
+        let mut copies = Copies::list(repository).await?;
+        let (mut result, mut missing) = (Ok(()), Missing::default());
+        if let Some(setting) = setting_of(placement.state()) {
+            if !copies.markers.contains(&setting.marker) {
+                archive::save_marker(repository, setting.marker).await?;
+            }
+            let mut shards = Vec::from_iter(placement.shards());
+            shards.retain(|shard| led.contains(&shard.id));
+            for shard in shards {
+                let saved = self.save_parts(repository, shard, &mut copies, &mut missing);
+                result = result.and(saved.await);
+            }
+        }
+        // Erased texts must leave the backup even while the bucket fails.
+        for (name, copy) in &copies.parts {
+            self.retire(repository, led, name, copy).await?;
+        }
+        result?;
+        anyhow::ensure!(
+            missing.objects == 0,
+            "the bucket lacks {missing}, of which the backup has no copy. {WAYS_BACK}"
+        );
+        Ok(())
+    }
+
+    /// Takes the objects that are in use out of `copies`.
+    async fn save_parts(
+        &self,
+        repository: &Repository,
+        shard: &Shard,
+        copies: &mut Copies,
+        missing: &mut Missing,
+    ) -> anyhow::Result<()> {
+        let cluster: &Cluster = &self.node.cluster;
+        for group in groups_of(cluster, shard).await? {
+            for part in parts_of(cluster, group).await? {
+                let copy = copies.parts.remove(&part.name).unwrap_or_default();
+                copy.keep(repository).await?;
+                if copy.is_saved() {
+                    continue;
+                }
+                let bucket = self.archive.as_deref();
+                let bucket = bucket.context("this node has no `s3_bucket`")?;
+                match bucket.verified(&part).await? {
+                    Some(bytes) => {
+                        archive::save(repository, &part.name, bytes, self.now_ms()).await?;
+                    }
+                    None => missing.add(&part),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Marks a copy that its group no longer uses, and erases it when it is due.
+    async fn retire(
+        &self,
+        repository: &Repository,
+        led: &BTreeSet<ShardId>,
+        name: &PartName,
+        copy: &PartCopy,
+    ) -> anyhow::Result<()> {
+        let cluster: &Cluster = &self.node.cluster;
+        let home = cluster.view.home_of(&name.group).map(|home| home.id);
+        let is_due = copy.is_due(self.now_ms());
+        let is_waiting = copy.unused_since_ms().is_some() && !is_due;
+        if is_waiting || !led.contains(&home.unwrap_or(ShardId::META)) {
+            return Ok(());
+        }
+        // A group whose region is gone has no home that could answer.
+        let is_used = match home {
+            Some(_) => cluster.is_used(name).await,
+            None => Some(false),
+        };
+        match is_used {
+            Some(false) if is_due => copy.erase(repository).await,
+            Some(false) => archive::mark_unused(repository, name, self.now_ms()).await,
+            Some(true) => copy.keep(repository).await,
+            None => Ok(()),
+        }
+    }
+}

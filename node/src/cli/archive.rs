@@ -1,0 +1,85 @@
+//! `archive check` and `archive purge`.
+
+use anyhow::bail;
+use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_node_core::archive::losses::Checked;
+use folkmoot_node_core::archive::purge::{PurgeRequest, Purged};
+use folkmoot_ops::AdminClient;
+use serde_json::{Map, Value};
+
+use super::output::{json_lines, out};
+
+pub(super) fn command() -> Command {
+    let accept_loss = |help: &'static str| {
+        Arg::new("accept_loss")
+            .long("accept-loss")
+            .action(ArgAction::SetTrue)
+            .help(help)
+    };
+    let check = Command::new("check")
+        .about("Read every object of the archive, and name the missing and damaged ones")
+        .arg(accept_loss(
+            "Give their messages up for ever, even if the backup has them, so that exports and erasures go on",
+        ));
+    let purge = Command::new("purge")
+        .about("Delete the former objects, which still have deleted messages, without waiting for 35 days")
+        .arg(accept_loss(
+            "Delete them, although restores to earlier times may need them",
+        ));
+    Command::new("archive")
+        .about("The old messages in the bucket")
+        .subcommand_required(true)
+        .subcommands([check, purge])
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    match args.subcommand() {
+        Some(("check", args)) => {
+            let checked = check(api, args.get_flag("accept_loss")).await?;
+            print_checked(api, &checked)
+        }
+        Some(("purge", args)) => purge(api, args.get_flag("accept_loss")).await,
+        _ => bail!("unknown command"),
+    }
+}
+
+pub(super) async fn check(api: &AdminClient, accepts_loss: bool) -> anyhow::Result<Checked> {
+    let path = match accepts_loss {
+        true => "/v1/archive/accept-loss",
+        false => "/v1/archive/check",
+    };
+    let answer = api.post(path, &Value::Object(Map::new())).await?;
+    Ok(serde_json::from_value(answer)?)
+}
+
+fn print_checked(api: &AdminClient, checked: &Checked) -> anyhow::Result<()> {
+    match checked.given_up_objects {
+        _ if api.json => json_lines(checked),
+        0 => out!("The archive is complete: {} objects", checked.objects),
+        count => out!(
+            "Gave up {count} of {} objects, with {} messages and other entries. Exports and erasures go on",
+            checked.objects,
+            checked.given_up_entries
+        ),
+    }
+}
+
+async fn purge(api: &AdminClient, accept_loss: bool) -> anyhow::Result<()> {
+    let request = serde_json::to_value(PurgeRequest { accept_loss })?;
+    let purged: Purged = serde_json::from_value(api.post("/v1/archive/purge", &request).await?)?;
+    if api.json {
+        return json_lines(&purged);
+    }
+    out!("Deleted {} former objects", purged.deleted)?;
+    for (count, why) in [
+        (purged.young, "they are less than a day old"),
+        (purged.claimed, "another cluster claims them, which the node's log names"),
+        (purged.lost, "their groups have lost these messages: see the node's log"),
+        (purged.unanswered, "the homes of their groups do not answer"),
+    ] {
+        if count > 0 {
+            out!("{count} stay, because {why}")?;
+        }
+    }
+    Ok(())
+}
