@@ -167,3 +167,26 @@ tests:
             exp_annotations:
               summary: "a cannot write the archive"
               runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#the-archive-fails
+  - name: lost objects and files alert at once
+    interval: 1m
+    input_series:
+      - series: folkmoot_archive_lost_objects{instance="a"}
+        values: 0x5 2x5
+      - series: folkmoot_lost_files{instance="a"}
+        values: 0x5 3x5
+    alert_rule_test:
+      - { alertname: FolkmootArchiveLost, eval_time: 4m, exp_alerts: [] }
+      - alertname: FolkmootArchiveLost
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { instance: a, severity: critical }
+            exp_annotations:
+              summary: "a misses 2 objects of the archive"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#the-archive-has-lost-messages
+      - alertname: FolkmootFilesLost
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { instance: a, severity: critical }
+            exp_annotations:
+              summary: "a misses 3 uploaded files"
+              runbook_url: file:///usr/share/doc/folkmoot/operating/runbooks.md#uploaded-files-are-lost

@@ -146,6 +146,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot {{ $labels.what }} the archive"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-archive-fails'
+      - alert: FolkmootArchiveLost
+        expr: folkmoot_archive_lost_objects > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} misses {{ $value }} objects of the archive"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-archive-has-lost-messages'
+      - alert: FolkmootFilesLost
+        expr: folkmoot_lost_files > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} misses {{ $value }} uploaded files"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#uploaded-files-are-lost'
       - alert: FolkmootFewFilesLeft
         # The node keeps five eighths of its files from clients, at most 2,500.
         expr: process_open_fds > 0.8 * (process_max_fds - clamp_max(process_max_fds * 0.625, 2500)) and on (job, instance) folkmoot_build_info
@@ -212,7 +224,7 @@ groups:
           summary: "Reports of word lists and the check wait for room in the queue"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#reports-that-wait'
       - alert: FolkmootFinding
-        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|archive_failing|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
+        expr: max by (job, kind) (folkmoot_findings{severity!="advice",kind!~"certificate_.*|backup_.*|archive_.*|files_lost|provider_failing|.*_unreachable|no_.*majority|node_not_ready|node_drain.*"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

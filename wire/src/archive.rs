@@ -110,7 +110,11 @@ impl Part {
     pub fn lost_entries(&self) -> Vec<SealedEntry> {
         let mut entries = Vec::new();
         for mut header in (self.after() + 1..=self.last).filter_map(|seq| self.position(seq)) {
-            let id = [&header.hlc.to_be_bytes()[..], &header.seq.to_be_bytes()[4..]].concat();
+            let id = [
+                &header.hlc.to_be_bytes()[..],
+                &header.seq.to_be_bytes()[4..],
+            ]
+            .concat();
             header.id = id.into();
             let entry = SealedEntry {
                 header: header.encode_to_vec().into(),

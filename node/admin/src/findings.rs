@@ -7,6 +7,7 @@ mod certificates;
 mod connections;
 mod finding;
 mod keys;
+mod losses;
 mod nodes;
 mod setup;
 #[cfg(test)]
@@ -36,6 +37,8 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(nodes::of_ca_key(survey));
     findings.extend(backup::of(survey));
     findings.extend(archive::of(survey));
+    findings.extend(losses::of_archive(survey));
+    findings.extend(losses::of_files(survey));
     findings.extend(connections::of(survey));
     findings.extend(keys::of(survey));
     findings.extend(setup::of(survey));

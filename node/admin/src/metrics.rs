@@ -46,7 +46,7 @@ pub async fn render(running: &Running) -> String {
             counter!(SIGN_IN_FAILURES, "reason" => reason).absolute(count);
         }
         counter!(ACCOUNTS_CREATED).absolute(running.sign_in.tally.accounts());
-        archive::observe(&running.node);
+        archive::observe(running);
         calls::observe(running);
         push::observe(&running.node);
         cases::observe(open_cases);

@@ -246,6 +246,11 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             is_replaced: running.backups.is_replaced(),
         },
         archive_failures: cluster.archive_failures(),
+        archive_loss: (running.archive.as_ref())
+            .map(|bucket| bucket.lost())
+            .filter(|lost| lost.objects > 0)
+            .map(|lost| lost.to_string()),
+        lost_files: backup.lost_files,
         certificate: Some(Certificate {
             source: certificate.source.to_owned(),
             left_ms: certificate.ends.saturating_sub(now).as_millis() as u64,

@@ -75,7 +75,7 @@ impl NamedPart {
 }
 
 /// Counts objects that are missing somewhere.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Missing {
     pub objects: u64,
     pub entries: u64,

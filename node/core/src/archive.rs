@@ -1,5 +1,5 @@
 //! What a node does for the archive outside the cluster: it has the bucket, checks it before an
-//! operator turns the archive on, and deletes the objects that nothing needs any longer.
+//! operator turns the archive on, watches it, and deletes the objects that nothing needs any longer.
 
 pub mod bucket;
 pub(crate) mod claims;
@@ -10,3 +10,4 @@ pub mod purge;
 pub mod same_bucket;
 pub(crate) mod schedule;
 pub mod usage;
+pub(crate) mod watch;

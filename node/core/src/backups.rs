@@ -5,11 +5,11 @@
 mod archive;
 mod cleanup;
 mod last_round;
-pub mod settings;
 mod states;
 mod waiting_folders;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -32,6 +32,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::archive::bucket::Bucket;
+pub use crate::backup_settings as settings;
 use crate::config::Config;
 use crate::node::Node;
 use crate::questions;
@@ -86,6 +87,8 @@ pub struct Figures {
     pub is_on: bool,
     pub age_ms: u64,
     pub checked_age_ms: u64,
+    /// Uploaded files that this node has lost, and that the backup has.
+    pub lost_files: u64,
 }
 
 /// Counts the requests.
@@ -137,11 +140,17 @@ pub struct Backups {
     /// The shards that this node leads, each with its term.
     writers: Mutex<BTreeMap<ShardId, (u64, Arc<ShardWriter>)>>,
     outcomes: Mutex<BTreeMap<Task, Outcome>>,
+    lost_files: AtomicU64,
 }
 
 impl Backups {
     /// Answers the questions of other nodes from now on. The node must also [`run`](Self::run) it.
-    pub fn new(node: Arc<Node>, folder: Folder, archive: Option<Arc<Bucket>>, config: &Config) -> Arc<Self> {
+    pub fn new(
+        node: Arc<Node>,
+        folder: Folder,
+        archive: Option<Arc<Bucket>>,
+        config: &Config,
+    ) -> Arc<Self> {
         let backups = Arc::new(Self {
             node,
             folder,
@@ -150,6 +159,7 @@ impl Backups {
             requests: watch::Sender::default(),
             writers: Mutex::default(),
             outcomes: Mutex::default(),
+            lost_files: AtomicU64::new(0),
         });
         let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
         questions::serve(cluster, PROGRESS, move |request: Option<Request>| {
@@ -376,6 +386,7 @@ impl Backups {
         let (mut waiting, mut compared_ms, mut answered) = (BTreeSet::new(), 0, 0);
         let mut accepted = self.requests.borrow().accepting_loss;
         let mut compared = BTreeSet::new();
+        self.lost_files.store(0, Ordering::Relaxed);
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             // Only in this round: the operator has not seen later losses.
@@ -437,6 +448,7 @@ impl Backups {
             waiting.insert(folder.clone());
         }
         result?;
+        self.lost_files.store(lost as u64, Ordering::Relaxed);
         anyhow::ensure!(
             lost == 0,
             "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`. To give them up, run `folkmoot backup now --accept-loss`",
@@ -567,6 +579,7 @@ impl Backups {
                 .min()
                 .map_or(0, |ms| self.now_ms().saturating_sub(ms)),
             checked_age_ms: self.now_ms().saturating_sub(checked_ms),
+            lost_files: self.lost_files.load(Ordering::Relaxed),
         }
     }
 }

@@ -469,7 +469,7 @@ async fn open(
     finding.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),
-        packs: packs::open(config, &at, &node, &sign_in, &issuer)?,
+        packs: packs::open(config, &at, &node, &sign_in, &issuer, archive.clone())?,
         sign_in,
         oidc,
         providers,

@@ -6,6 +6,7 @@
 pub mod address_secrets;
 pub mod archive;
 pub mod audit;
+pub mod backup_settings;
 pub mod backups;
 mod ballast;
 pub mod boot;

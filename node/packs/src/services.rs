@@ -12,11 +12,12 @@ use folkmoot_outgoing::Caller;
 use folkmoot_ports::access::{self, By, Change};
 use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, MediaService};
 use folkmoot_sign_in::SignIn;
+use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits::packs::PATIENCE;
-use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{EntryHeader, GroupValue, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use futures_util::future::BoxFuture;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep};
 
@@ -24,10 +25,14 @@ use crate::format::key_of;
 
 const PAUSE: Duration = Duration::from_millis(200);
 
+type LostPart = Box<dyn Fn(GroupId, u64) -> BoxFuture<'static, Option<Part>> + Send + Sync>;
+
 /// The parts of a node that imports and exports use.
 pub struct Services {
     pub cluster_port: Arc<dyn ClusterPort>,
     pub media: Option<Arc<dyn MediaService>>,
+    /// The first archived part behind a seq, if the bucket has lost its object.
+    pub lost_part: LostPart,
     pub sign_in: Arc<SignIn>,
     /// Downloads the files that an archive names.
     pub caller: Caller,
@@ -44,6 +49,15 @@ pub struct Services {
 pub(crate) enum Expired {
     Hidden,
     Shown,
+}
+
+/// What a reader does at a lost object of the archive that no operator has given up.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Lost {
+    /// It gets [`Part::lost_entries`].
+    Replaced,
+    /// The object may come back, and an import must not have added its messages again.
+    Fails,
 }
 
 /// Repeats a call while it fails for a passing reason. A new cluster, too, refuses new commands for
@@ -166,10 +180,11 @@ impl Services {
         &self,
         group: GroupId,
         after: u64,
+        lost: Lost,
         mut each: impl FnMut(&EntryHeader, &SealedEntry) -> anyhow::Result<()>,
     ) -> anyhow::Result<u64> {
-        self.each_page(group, after, Expired::Hidden, |page| {
-            page.entries()
+        self.each_page(group, after, Expired::Hidden, lost, |page| {
+            page.iter()
                 .try_for_each(|entry| each(&entry.decode_header()?, entry))
         })
     }
@@ -180,7 +195,8 @@ impl Services {
         group: GroupId,
         mut after: u64,
         expired: Expired,
-        mut each: impl FnMut(&LogPage) -> anyhow::Result<()>,
+        lost: Lost,
+        mut each: impl FnMut(&[SealedEntry]) -> anyhow::Result<()>,
     ) -> anyhow::Result<u64> {
         let head = wait(patiently(|| self.cluster_port.confirmed_head(group)))?;
         let last = head.map_or(0, |head| head.seq);
@@ -193,7 +209,7 @@ impl Services {
                 backward: false,
                 reader: None,
             };
-            let (page, end) = wait(patiently(|| async move {
+            let read = || async move {
                 let page = match expired {
                     Expired::Hidden => self.cluster_port.log(group, range).await?,
                     Expired::Shown => self.cluster_port.stored_log(group, range).await?,
@@ -205,8 +221,22 @@ impl Services {
                         "this copy of the log is behind the home",
                     )),
                 }
-            }))?;
-            each(&page)?;
+            };
+            let first = wait(read());
+            if first.is_err()
+                && lost == Lost::Replaced
+                && let Some(part) = wait((self.lost_part)(group, after))
+            {
+                let passed = after.saturating_sub(part.after()) as usize;
+                each(part.lost_entries().get(passed..).unwrap_or_default())?;
+                after = part.last;
+                continue;
+            }
+            let (page, end) = match first {
+                Ok(first) => first,
+                Err(_) => wait(patiently(read))?,
+            };
+            each(&Vec::from_iter(page.entries().cloned()))?;
             after = end;
         }
         Ok(last)

@@ -73,8 +73,14 @@ async fn purge(api: &AdminClient, accept_loss: bool) -> anyhow::Result<()> {
     out!("Deleted {} former objects", purged.deleted)?;
     for (count, why) in [
         (purged.young, "they are less than a day old"),
-        (purged.claimed, "another cluster claims them, which the node's log names"),
-        (purged.lost, "their groups have lost these messages: see the node's log"),
+        (
+            purged.claimed,
+            "another cluster claims them, which the node's log names",
+        ),
+        (
+            purged.lost,
+            "their groups have lost these messages: see the node's log",
+        ),
         (purged.unanswered, "the homes of their groups do not answer"),
     ] {
         if count > 0 {

@@ -141,7 +141,9 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     let objects = &result["objects"];
     out!("The backup is complete: {objects} objects with {bytes}")?;
     if !args.get_flag("deep") {
-        out!("Only --deep shows whether it also has every file that a message names, and the whole archive")?;
+        out!(
+            "Only --deep shows whether it also has every file that a message names, and the whole archive"
+        )?;
     }
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(

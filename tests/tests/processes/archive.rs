@@ -1,6 +1,8 @@
 //! Old messages move into a bucket, and people still have them. With `FULL_SIZE` there are 100,000,
 //! and the store must shrink to half.
 
+mod losses;
+
 use std::fs;
 use std::ops::RangeInclusive;
 use std::time::Duration;

@@ -37,6 +37,26 @@ fn about(seq: u64, kind: Kind, to: u64, sender: u8) -> SealedEntry {
 }
 
 #[test]
+fn lost_entries_keep_the_positions_and_the_last_chain() {
+    let entries = Vec::from_iter((11..=20).map(|seq| sealed(&position(seq))));
+    let add = AddPart::of(&entries).unwrap();
+    let part = Part {
+        last: add.last,
+        value: add.part.unwrap(),
+    };
+    let lost = part.lost_entries();
+    assert_eq!((lost.len(), &lost[9].chain), (10, &entries[9].chain));
+    for (seq, entry) in (11..).zip(&lost) {
+        let (header, former) = (entry.decode_header().unwrap(), position(seq));
+        assert!(entry.is_blank() && header.is_lost());
+        assert_eq!((header.seq, header.hlc), (seq, former.hlc));
+        assert_eq!(header.count, former.count);
+    }
+    let erased = about(21, Kind::Message, 0, 1).blanked();
+    assert!(!erased.decode_header().unwrap().is_lost());
+}
+
+#[test]
 fn a_part_knows_its_positions_wherever_it_begins() {
     let entries = Vec::from_iter((11..=20).map(|seq| sealed(&position(seq))));
     let add = AddPart::of(&entries).unwrap();

@@ -10,12 +10,18 @@ use folkmoot_node_core::archive::purge::{self, PurgeRequest, Purged};
 use super::state::{Admin, Refusal};
 
 pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
-    let (cluster, bucket) = (&admin.running.node.cluster, admin.running.archive.as_deref());
+    let (cluster, bucket) = (
+        &admin.running.node.cluster,
+        admin.running.archive.as_deref(),
+    );
     Ok(Json(losses::check(cluster, bucket, false).await?))
 }
 
 pub(super) async fn accept_loss(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
-    let (cluster, bucket) = (&admin.running.node.cluster, admin.running.archive.as_deref());
+    let (cluster, bucket) = (
+        &admin.running.node.cluster,
+        admin.running.archive.as_deref(),
+    );
     Ok(Json(losses::check(cluster, bucket, true).await?))
 }
 
@@ -23,6 +29,9 @@ pub(super) async fn delete_former(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<PurgeRequest>,
 ) -> Result<Json<Purged>, Refusal> {
-    let (cluster, bucket) = (&admin.running.node.cluster, admin.running.archive.as_deref());
+    let (cluster, bucket) = (
+        &admin.running.node.cluster,
+        admin.running.archive.as_deref(),
+    );
     Ok(Json(purge::purge(cluster, bucket, request).await?))
 }

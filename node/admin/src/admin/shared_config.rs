@@ -24,7 +24,7 @@ use crate::access;
 /// How often a change is checked again because the cluster has changed, and the longest pause.
 const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
 
-const ARCHIVE_STAYS: &str = "This cluster has an archive, and the former bucket has its only copy. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
+const ARCHIVE_STAYS: &str = "This cluster has an archive, which stays in the former bucket. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
 
 fn shown(name: &str, value: &str) -> String {
     match shared::is_public(name) {

@@ -256,3 +256,21 @@ fn a_failing_archive_is_a_warning_but_not_in_readyz() {
         "node eu-2 cannot read: s3://acme refuses"
     );
 }
+
+#[test]
+fn lost_objects_are_critical_and_take_no_node_out_of_service() {
+    let archive = NodeReport {
+        archive_loss: Some("3".to_owned()),
+        ..NodeReport::default()
+    };
+    let files = NodeReport {
+        lost_files: 3,
+        ..NodeReport::default()
+    };
+    for (report, kind) in [(archive, "archive_lost"), (files, "files_lost")] {
+        let found = only_finding(report).unwrap();
+        assert_eq!((found.kind, found.severity), (kind, Severity::Critical));
+        assert_eq!(found.readyz, None);
+        assert_eq!(found.detail.unwrap(), "node eu-2 misses 3");
+    }
+}

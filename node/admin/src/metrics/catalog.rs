@@ -54,6 +54,8 @@ catalog! {
         RETENTION_OVERDUE = Gauge "folkmoot_retention_overdue_seconds", "how long the shards that this node leads have kept something that expired and has no hold, such as for a hook that has not taken it";
         ARCHIVE_OBJECTS = Counter "folkmoot_archive_objects_total", "objects of the archive that this node has transferred, by `what`: `write` or `read`";
         ARCHIVE_FAILURES = Counter "folkmoot_archive_failures_total", "failed transfers of the archive, by `what`: `write` or `read`. A reader for whom the bucket is too slow, or before whom too many wait, counts too";
+        ARCHIVE_LOST = Gauge "folkmoot_archive_lost_objects", "objects of the archive that the bucket lacks, of the shards that this node leads. It compares every hour";
+        FILES_LOST = Gauge "folkmoot_lost_files", "uploaded files that this node has lost, and that the backup has. It compares every day; 0 without a backup";
     }
     "Shards" {
         SHARD_LEADS = Gauge "folkmoot_shard_leads", "1 if this node leads a shard on which it votes, by `shard`";

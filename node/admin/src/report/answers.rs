@@ -60,6 +60,10 @@ pub(crate) struct NodeReport {
     pub provider_groups: BTreeMap<String, ArrivedGroups>,
     pub backup: BackupPart,
     pub archive_failures: Vec<String>,
+    /// Names the objects of the archive that the bucket lacks.
+    pub archive_loss: Option<String>,
+    /// Uploaded files that only the backup still has.
+    pub lost_files: u64,
     pub certificate: Option<Certificate>,
 }
 

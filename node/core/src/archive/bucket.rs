@@ -16,12 +16,14 @@ use std::sync::OnceLock;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backup::archive::NamedPart;
+use folkmoot_backup::archive::{Missing, NamedPart};
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::archive::{ArchiveBucket, PartName};
 use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Code, Fault};
 use futures_util::TryStreamExt;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
 
 pub(super) const PARTS: &str = "parts";
 pub(super) const UNUSED: &str = "unused";
@@ -41,6 +43,8 @@ pub struct Bucket {
     pub(super) objects: Objects,
     root: String,
     marker: OnceLock<CurrentMarker>,
+    pub(super) lost: Mutex<Missing>,
+    pub(super) comparison_wanted: Notify,
 }
 
 impl Bucket {
@@ -50,12 +54,25 @@ impl Bucket {
             objects,
             root: format!("archive/{cluster}"),
             marker: OnceLock::new(),
+            lost: Mutex::default(),
+            comparison_wanted: Notify::new(),
         }
+    }
+
+    /// What the bucket lacked at the last comparison, of the shards that this node leads.
+    #[must_use]
+    pub fn lost(&self) -> Missing {
+        self.lost.lock().clone()
     }
 
     /// Takes parts from now on, whenever it has the marker that this function returns.
     pub(crate) fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
+    }
+
+    /// The folder with all slices.
+    pub(super) fn all_parts(&self) -> String {
+        format!("{}/{PARTS}", self.root)
     }
 
     pub(super) fn folder(&self, kind: &str, slice: u8) -> String {
@@ -108,7 +125,7 @@ impl Bucket {
 
     /// The names of all objects.
     pub(crate) async fn parts(&self) -> Result<BTreeSet<PartName>, ObjectError> {
-        let mut listed = self.objects.list(&format!("{}/{PARTS}", self.root));
+        let mut listed = self.objects.list(&self.all_parts());
         let mut parts = BTreeSet::new();
         while let Some(object) = listed.try_next().await? {
             parts.extend(self.parse(PARTS, &object.name));
@@ -137,7 +154,9 @@ impl Bucket {
             return Ok(false);
         }
         let written = self.objects.put(&name, bytes).await;
-        written.map(|()| true).map_err(|error| failed(&name, &error))
+        written
+            .map(|()| true)
+            .map_err(|error| failed(&name, &error))
     }
 
     /// Fails with `conflict` if the bucket lacks the marker, and `unavailable` without an answer.

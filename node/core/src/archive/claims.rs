@@ -8,7 +8,7 @@ use folkmoot_wire::proto::MetaState;
 use futures_util::TryStreamExt;
 
 use super::bucket::Bucket;
-use crate::backups::settings::live_since_ms;
+use crate::backup_settings::live_since_ms;
 
 /// Names the claim of one cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -87,20 +87,18 @@ impl Collector<'_> {
         collected: &mut Collected,
     ) -> Result<(Vec<PartName>, u64), ObjectError> {
         let (bucket, mut former, mut young) = (self.bucket, Vec::new(), 0);
-        for slice in 0..=u8::MAX {
-            let mut listed = bucket.objects.list(&bucket.folder(PARTS, slice));
-            while let Some(object) = listed.try_next().await? {
-                let Some(part) = bucket.parse(PARTS, &object.name) else {
-                    continue;
-                };
-                sleep(PAUSE).await;
-                let is_old = self.times.now_ms.saturating_sub(object.changed_ms) >= DAY_MS;
-                match self.usage.is_used(&part).await {
-                    Some(true) => {}
-                    Some(false) if is_old => former.push(part),
-                    Some(false) => young += 1,
-                    None => collected.unanswered += 1,
-                }
+        let mut listed = bucket.objects.list(&bucket.all_parts());
+        while let Some(object) = listed.try_next().await? {
+            let Some(part) = bucket.parse(PARTS, &object.name) else {
+                continue;
+            };
+            sleep(PAUSE).await;
+            let is_old = self.times.now_ms.saturating_sub(object.changed_ms) >= DAY_MS;
+            match self.usage.is_used(&part).await {
+                Some(true) => {}
+                Some(false) if is_old => former.push(part),
+                Some(false) => young += 1,
+                None => collected.unanswered += 1,
             }
         }
         Ok((former, young))

@@ -2,6 +2,7 @@
 //! with blank entries, so that readers, exports and erasures get past it.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_backup::archive::{Missing, NamedPart};
@@ -13,18 +14,22 @@ use folkmoot_ports::restored::check_live;
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{LogSlice, ReplacePart};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, entry};
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
 
 use super::bucket::{Bucket, setting_of};
 use super::parts::{groups_of, parts_of};
 use super::same_bucket::{self, no_bucket};
 use super::usage::part_of;
+use super::watch;
 
 /// Objects that a check loads at the same time.
 const AT_ONCE: usize = 8;
+/// How long an export waits to learn whether an object is lost.
+const WAIT: Duration = Duration::from_secs(30);
 /// What an operator can do about objects that the bucket lacks.
 pub(crate) const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoot restore URL --key FILE --config FILE --archive`. To give them up for ever, run `folkmoot archive check --accept-loss`";
 
@@ -77,6 +82,7 @@ pub async fn check(
             }
         }
     }
+    watch::compare_everywhere(cluster).await;
     if !accepts_loss && (missing.objects > 0 || lacks_marker) {
         let what = match missing.objects {
             0 => "the marker of the archive, and so takes no new objects".to_owned(),
@@ -90,6 +96,26 @@ pub async fn check(
         given_up_objects: missing.objects,
         given_up_entries: missing.entries,
     })
+}
+
+/// The first part that ends behind the seq `after`, if the bucket answers that it has lost its object.
+pub(crate) async fn lost_part(
+    port: &dyn ClusterPort,
+    bucket: &Bucket,
+    group: GroupId,
+    after: u64,
+) -> Option<Part> {
+    let rows = port.rows(
+        group,
+        Some(RowKind::Part),
+        RowKey::Part(after).to_bytes(),
+        1,
+    );
+    let row = rows.await.ok()?.0.into_iter().next()?;
+    let part = part_of(row.clone())?;
+    let named = NamedPart::of(group, &RowKey::Part(part.last), row)?;
+    let read = timeout(WAIT, bucket.verified(&named)).await;
+    matches!(read, Ok(Ok(None))).then_some(part)
 }
 
 async fn part_at(cluster: &Cluster, group: GroupId, last: u64) -> Result<Option<Part>, Fault> {

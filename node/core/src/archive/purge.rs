@@ -1,5 +1,7 @@
 //! Deletes the former objects of the archive at once, when an operator cannot wait for the collector.
 
+use std::collections::BTreeSet;
+
 use folkmoot_backup::archive::{Copies, PartCopy};
 use folkmoot_backup::calendar::second;
 use folkmoot_cluster::Cluster;
@@ -13,7 +15,10 @@ use serde::{Deserialize, Serialize};
 use super::bucket::Bucket;
 use super::collector::{Collected, Collector, Times};
 use super::same_bucket::no_bucket;
-use crate::backups::settings::{Settings, live_since_ms};
+use crate::backup_settings::{Settings, live_since_ms};
+
+/// Most groups that a refusal names.
+const NAMED_GROUPS: usize = 10;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct PurgeRequest {
@@ -64,8 +69,10 @@ pub async fn purge(
     let (former, young) = collector.former(&mut collected).await.map_err(failed)?;
     if !request.accept_loss && !former.is_empty() {
         let (count, unsaved) = (former.len(), unsaved(placement.state(), &former).await);
+        let groups = BTreeSet::from_iter(former.iter().map(|part| part.group.to_string()));
+        let examples = Vec::from_iter(groups.into_iter().take(NAMED_GROUPS)).join(", ");
         let detail = format!(
-            "nothing has changed: this deletes up to {count} former objects, which restores to times before {} may need. The backup lacks {unsaved} of them, whose messages such a restore would lose. To delete them, repeat the command with --accept-loss",
+            "nothing has changed: this deletes up to {count} former objects, of groups such as {examples}, which restores to times before {} may need. The backup lacks {unsaved} of them, whose messages such a restore would lose. To delete them, repeat the command with --accept-loss",
             second(now_ms)
         );
         return Err(Fault::new(Code::Conflict, detail));

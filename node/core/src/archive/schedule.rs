@@ -18,7 +18,7 @@ use tokio::time::sleep;
 use super::bucket::{Bucket, setting_of};
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
-use crate::backups::settings::{Settings, live_since_ms};
+use crate::backup_settings::{Settings, live_since_ms};
 
 /// Has [`Progress`]. It is not in the bucket, where the nodes from before a restore could claim the
 /// slices, so that nobody would remove their wrong marks.

@@ -1,4 +1,4 @@
-//! Opens the bucket of the archive, and starts its collector.
+//! Opens the bucket of the archive, and starts its collector and its watch.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::media;
 use crate::archive::bucket::{Bucket, setting_of};
-use crate::archive::{parts, same_bucket, schedule};
+use crate::archive::{parts, same_bucket, schedule, watch};
 use crate::config::{Config, Layers};
 
 /// In the folder of a copy from a backup: the keys of the real cluster's bucket. The copy only reads
@@ -38,8 +38,8 @@ pub(super) fn open(
     Ok(Some(Arc::new(Bucket::new(objects, cluster))))
 }
 
-/// Lets the node write parts, unless it is a copy. Returns the task of the collector. A copy is always
-/// paused, so its task only renews its claim.
+/// Lets the node write parts, unless it is a copy. Returns the task of the collector and the watch. A
+/// copy is always paused, so it deletes nothing.
 pub(super) fn start(
     cluster: &Arc<Cluster>,
     bucket: Option<Arc<Bucket>>,
@@ -55,6 +55,10 @@ pub(super) fn start(
             setting_of(placement.state()).map(|setting| setting.marker)
         });
     }
-    let collector = schedule::run(Arc::clone(cluster), bucket, folder.clone());
-    Some(AbortOnDropHandle::new(tokio::spawn(collector)))
+    watch::serve(cluster, Arc::clone(&bucket));
+    let collector = schedule::run(Arc::clone(cluster), Arc::clone(&bucket), folder.clone());
+    let cluster = Arc::clone(cluster);
+    Some(AbortOnDropHandle::new(tokio::spawn(async move {
+        tokio::join!(collector, watch::run(&cluster, &bucket));
+    })))
 }

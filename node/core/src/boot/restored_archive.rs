@@ -25,7 +25,10 @@ pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> 
     let bucket = bucket.context("the restored node has no `s3_bucket`")?;
     let named = NamedPart::all_in(&RocksStore::open_read_only(&folder.store())?)?;
     let writes = !restore.is_copy && !bucket.has_marker(setting.marker).await?;
-    let (copies, present) = (Copies::list(&reader.repository).await?, bucket.parts().await?);
+    let (copies, present) = (
+        Copies::list(&reader.repository).await?,
+        bucket.parts().await?,
+    );
     let mut missing = Missing::default();
     for part in named.iter().filter(|part| !present.contains(&part.name)) {
         let bytes = match writes {

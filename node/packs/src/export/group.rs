@@ -16,7 +16,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use super::messages::{Exporter, response};
 use crate::format::{self, Group, Manifest, Member, Message, Person, Response, Role, Rules};
 use crate::json;
-use crate::services::{Rows, Services, key_of_entry, wait};
+use crate::services::{Lost, Rows, Services, key_of_entry, wait};
 use crate::zip_output::ZipOutput;
 
 /// People whose rows the node reads at the same time.
@@ -50,7 +50,9 @@ impl Entries for Visible<'_> {
 
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
         self.0
-            .each_entry(group, 0, |header, entry| visit(header, entry, None))?;
+            .each_entry(group, 0, Lost::Replaced, |header, entry| {
+                visit(header, entry, None)
+            })?;
         Ok(())
     }
 }

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{EntryHeader, RetentionHold, SealedEntry};
 use folkmoot_wire::{GroupId, expiry};
 
 use super::group::{Entries, Pack, Visit};
-use crate::services::{Expired, Services, patiently, wait};
+use crate::services::{Expired, Lost, Services, patiently, wait};
 use crate::zip_output::ZipOutput;
 
 pub(crate) fn write(
@@ -130,12 +130,12 @@ impl Entries for Held<'_> {
 
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
         let (services, mut next) = (self.services, 0);
-        services.each_page(group, 0, Expired::Shown, |page| {
+        services.each_page(group, 0, Expired::Shown, Lost::Replaced, |page| {
             // The message may have been recalled since the export began.
-            if page.entries().any(|entry| self.lacks_copy(group, entry)) {
+            if page.iter().any(|entry| self.lacks_copy(group, entry)) {
                 self.read_new_copies()?;
             }
-            for entry in page.entries() {
+            for entry in page {
                 let header = entry.decode_header()?;
                 // Before the first entry, these are the copies of deleted ones.
                 let end = header.seq + u64::from(entry.is_erased());

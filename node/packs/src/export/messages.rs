@@ -60,7 +60,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
         }
     }
 
-    /// Counts an entry that an operator has given up. Nobody knows any longer whose it was.
+    /// Counts an entry whose object the archive has lost. Nobody knows any longer whose it was.
     pub(super) fn note_loss(&mut self, group: GroupId, header: &EntryHeader) {
         if header.is_lost() {
             let (reason, time) = ("entry that the archive has lost", day(header.hlc_ms()));

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use super::messages::{Exporter, response};
 use super::page;
 use crate::format::Message;
-use crate::services::Services;
+use crate::services::{Lost, Services};
 use crate::zip_output::ZipOutput;
 
 /// What an operator can add to the export of a person.
@@ -326,7 +326,7 @@ impl Writer<'_, '_> {
                 seq.to_string()
             }
         };
-        services.each_entry(id, 0, |header, entry| {
+        services.each_entry(id, 0, Lost::Replaced, |header, entry| {
             // The search through all groups must not name those of strangers.
             if is_known {
                 self.exporter.note_loss(id, header);

@@ -18,7 +18,7 @@ use prost::Message as _;
 
 use super::content::Print;
 use crate::format::key_of;
-use crate::services::{Services, key_of_entry, patiently, wait};
+use crate::services::{Lost, Services, key_of_entry, patiently, wait};
 
 /// How often members may write between reading the log and adding to it.
 const ATTEMPTS: usize = 100;
@@ -119,7 +119,7 @@ impl<'a> Log<'a> {
 
     fn catch_up(&mut self) -> anyhow::Result<()> {
         let services = self.services;
-        self.last = services.each_entry(self.group, self.last, |header, entry| {
+        self.last = services.each_entry(self.group, self.last, Lost::Fails, |header, entry| {
             self.note(header, entry)
         })?;
         Ok(())

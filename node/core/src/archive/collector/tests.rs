@@ -138,6 +138,36 @@ async fn an_unused_object_goes_35_days_after_its_mark() {
 }
 
 #[tokio::test]
+async fn a_purge_takes_only_old_objects_that_are_surely_unused() {
+    let stored = Stored::new().await;
+    for (day, home, expected) in [
+        (0, Home::Lacks, (0, 1, 0)),
+        (2, Home::Uses, (0, 0, 0)),
+        (2, Home::Silent, (0, 0, 1)),
+        (2, Home::Lacks, (1, 0, 0)),
+    ] {
+        let times = Times {
+            now_ms: stored.day(day),
+            restorable_ms: u64::MAX,
+            live_since_ms: 0,
+        };
+        let collector = Collector {
+            bucket: &stored.bucket,
+            usage: &home,
+            times,
+        };
+        let mut collected = Collected::default();
+        let (former, young) = collector.former(&mut collected).await.unwrap();
+        assert_eq!((former.len(), young, collected.unanswered), expected);
+        for part in &former {
+            let deleted = collector.delete_unless_needed(part, times.now_ms, &mut collected);
+            deleted.await.unwrap();
+        }
+        assert_eq!(stored.has(PARTS).await, former.is_empty());
+    }
+}
+
+#[tokio::test]
 async fn no_answer_changes_nothing_and_a_use_removes_the_mark() {
     let stored = Stored::new().await;
     assert_eq!(stored.after(5, Home::Silent).await, PLAIN);

@@ -1,0 +1,108 @@
+//! Notices that the bucket has lost objects, before a reader does. Each node compares the rows of the
+//! shards that it leads with a list of the bucket.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_backup::archive::Missing;
+use folkmoot_cluster::Cluster;
+use folkmoot_consensus::Sequencer;
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::{Fault, ShardId};
+use futures_util::TryStreamExt;
+use tokio::time::{Instant, sleep_until};
+
+use super::bucket::{Bucket, PARTS, setting_of};
+use super::parts::{groups_of, parts_of};
+use super::usage::Usage;
+use crate::questions;
+
+/// Asks a node to compare now.
+const TOPIC: &str = "archive compare";
+/// Time between two looks for shards that this node has taken over.
+const LOOK_EVERY: Duration = Duration::from_secs(60);
+/// Time between two comparisons, and after one that has failed or found a loss.
+const COMPARE_EVERY: Duration = Duration::from_mins(60);
+const RETRY: Duration = Duration::from_mins(5);
+
+/// Answers the other nodes from now on.
+pub(crate) fn serve(cluster: &Cluster, bucket: Arc<Bucket>) {
+    questions::serve(cluster, TOPIC, move |(): ()| {
+        bucket.comparison_wanted.notify_one();
+        std::future::ready(Ok::<(), Fault>(()))
+    });
+}
+
+/// Lets the findings of all nodes follow a check. A node that misses this compares later.
+pub(super) async fn compare_everywhere(cluster: &Cluster) {
+    questions::ask_all::<()>(cluster, TOPIC, &()).await;
+}
+
+/// Runs until it is dropped.
+pub(crate) async fn run(cluster: &Cluster, bucket: &Bucket) {
+    let (mut compared, mut due) = (Vec::new(), Instant::now());
+    loop {
+        let is_asked = tokio::select! {
+            () = sleep_until(cluster.view.next_beat(LOOK_EVERY)) => false,
+            () = bucket.comparison_wanted.notified() => true,
+        };
+        let shards = led_shards(cluster);
+        let ids: Vec<ShardId> = shards.iter().map(|shard| shard.id).collect();
+        if !is_asked && ids == compared && Instant::now() < due {
+            continue;
+        }
+        let mut pause = RETRY;
+        match compare(cluster, bucket, &shards).await {
+            Ok(missing) => {
+                match missing.objects {
+                    0 => pause = COMPARE_EVERY,
+                    _ => tracing::error!("`s3_bucket` lacks {missing}"),
+                }
+                *bucket.lost.lock() = missing;
+            }
+            Err(error) => tracing::warn!("cannot look for lost objects of the archive: {error:#}"),
+        }
+        (compared, due) = (ids, Instant::now() + pause);
+    }
+}
+
+/// None, if the archive was never on.
+fn led_shards(cluster: &Cluster) -> Vec<Shard> {
+    let placement = cluster.view.placement();
+    if setting_of(placement.state()).is_none() {
+        return Vec::new();
+    }
+    let leads = |shard: &&Shard| {
+        let raft = cluster.raft_of(shard.id);
+        raft.is_some_and(|raft| raft.status().is_leader)
+    };
+    placement.shards().filter(leads).cloned().collect()
+}
+
+async fn compare(cluster: &Cluster, bucket: &Bucket, shards: &[Shard]) -> anyhow::Result<Missing> {
+    // The rows come first, because each is younger than its object.
+    let (mut named, mut missing) = (BTreeMap::new(), Missing::default());
+    for shard in shards {
+        for group in groups_of(cluster, shard).await? {
+            for part in parts_of(cluster, group).await? {
+                named.insert(part.name.clone(), part);
+            }
+        }
+    }
+    if named.is_empty() {
+        return Ok(missing);
+    }
+    let mut listed = bucket.objects.list(&bucket.all_parts());
+    while let Some(object) = listed.try_next().await? {
+        if let Some(name) = bucket.parse(PARTS, &object.name) {
+            named.remove(&name);
+        }
+    }
+    for part in named.into_values() {
+        if cluster.is_used(&part.name).await != Some(false) {
+            missing.add(&part);
+        }
+    }
+    Ok(missing)
+}
