@@ -9,9 +9,11 @@ mod mattermost;
 mod slack;
 mod topic;
 
+use std::io::{BufReader, Read};
 use std::path::Path;
 
 use anyhow::Context;
+use serde::Deserialize;
 
 use crate::archive::Archive;
 use crate::format::{self, Group, Manifest, Message, Person};
@@ -92,11 +94,21 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
 /// When the file is no ZIP archive.
 pub fn skipped_in_export(path: &Path) -> anyhow::Result<Skipped> {
     let mut archive = Archive::open(path)?;
-    match archive.size(format::MANIFEST) {
-        Some(_) => Ok(Manifest::read(&mut archive)?.skipped),
-        // The export of a person lists this on its page.
-        None => Ok(Skipped::default()),
+    if archive.size(format::MANIFEST).is_some() {
+        return Ok(Manifest::read(&mut archive)?.skipped);
     }
+    archive.read("data.json", skipped_of_person)
+}
+
+/// Keeps none of the messages in memory.
+fn skipped_of_person(file: &mut dyn Read) -> anyhow::Result<Skipped> {
+    #[derive(Deserialize)]
+    struct Data {
+        #[serde(default)]
+        skipped: Skipped,
+    }
+    let data: Data = serde_json::from_reader(BufReader::new(file))?;
+    Ok(data.skipped)
 }
 
 fn read_pack(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {

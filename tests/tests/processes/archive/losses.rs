@@ -77,6 +77,7 @@ fn lost_objects_come_back_from_the_backup_or_are_given_up() {
         })
         .await;
         ann.close().await;
+        node.json(&["backup", "now"]);
         let key = format!("--key={}", backup.key.display());
         let deep = ["backup", "check", "--deep", &key];
         assert!(node.json(&deep)["archived_entries"].as_u64() >= Some(200));
