@@ -59,9 +59,8 @@ pub async fn check(
     let lacks_marker = !bucket.has_marker(setting.marker).await?;
     if accepts_loss {
         check_live(placement.state())?;
-        if lacks_marker {
-            same_bucket::adopt(cluster, bucket, setting.marker).await?;
-        }
+        // Also with the marker, which an outdated copy of the bucket has too.
+        same_bucket::adopt(cluster, bucket, setting.marker).await?;
     }
     let (shards, mut groups) = (Vec::from_iter(placement.shards()), BTreeSet::new());
     for shard in shards {
@@ -86,6 +85,9 @@ pub async fn check(
     if !accepts_loss && (missing.objects > 0 || lacks_marker) {
         let what = match missing.objects {
             0 => "the marker of the archive, and so takes no new objects".to_owned(),
+            _ if lacks_marker => format!(
+                "the marker of the archive, so it may be the wrong bucket. It also lacks {missing}"
+            ),
             _ => missing.to_string(),
         };
         let detail = format!("the bucket lacks {what}. {WAYS_BACK}");

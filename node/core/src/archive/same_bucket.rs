@@ -65,7 +65,7 @@ pub async fn prove(cluster: &Cluster, bucket: Option<&Bucket>) -> Result<u64, Fa
     seen.map(|()| former.unwrap_or(new))
 }
 
-/// Makes another bucket that of the archive. A node whose `s3_bucket` is merely wrong cannot do this.
+/// Makes this node's bucket that of the archive, unless another node with votes has a different one.
 pub(super) async fn adopt(cluster: &Cluster, bucket: &Bucket, marker: u64) -> Result<(), Fault> {
     let mut random = [0; 8];
     cluster.cluster_port.random(&mut random);
