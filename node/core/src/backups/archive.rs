@@ -128,7 +128,12 @@ impl Backups {
         let home = cluster.view.home_of(&name.group).map(|home| home.id);
         let is_due = copy.is_due(self.now_ms());
         let is_waiting = copy.unused_since_ms().is_some() && !is_due;
-        if is_waiting || !led.contains(&home.unwrap_or(ShardId::META)) {
+        // Nodes can disagree about the home of a group that has moved, but not about its first one.
+        let placement = cluster.view.placement();
+        let first = placement.birth_shard(&name.group).map(|shard| shard.id);
+        let is_mine = led.contains(&first.unwrap_or(ShardId::META))
+            || home.is_some_and(|home| led.contains(&home));
+        if is_waiting || !is_mine {
             return Ok(());
         }
         // A group whose region is gone has no home that could answer.
