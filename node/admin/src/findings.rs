@@ -8,6 +8,7 @@ mod certificates;
 mod connections;
 mod finding;
 mod keys;
+mod losses;
 mod nodes;
 mod setup;
 #[cfg(test)]
@@ -38,6 +39,8 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(bucket::of(survey));
     findings.extend(backup::of(survey));
     findings.extend(archive::of(survey));
+    findings.extend(losses::of_archive(survey));
+    findings.extend(losses::of_files(survey));
     findings.extend(connections::of(survey));
     findings.extend(keys::of(survey));
     findings.extend(setup::of(survey));

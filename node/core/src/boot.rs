@@ -20,6 +20,7 @@ mod packs;
 mod peer_search;
 mod push;
 mod repeated_erasures;
+pub mod restored_archive;
 pub mod restored_folder;
 mod running_file;
 mod search;
@@ -444,7 +445,7 @@ async fn open(
         sessions,
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
-    let backups = Backups::new(Arc::clone(&node), folder.clone(), config);
+    let backups = Backups::new(Arc::clone(&node), folder.clone(), archive.clone(), config);
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
@@ -488,7 +489,7 @@ async fn open(
     finding.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),
-        packs: packs::open(config, &at, &node, &sign_in, &issuer)?,
+        packs: packs::open(config, &at, &node, &sign_in, &issuer, archive.clone())?,
         sign_in,
         oidc,
         providers,

@@ -11,17 +11,24 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_backup::archive::{Missing, NamedPart};
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::archive::{ArchiveBucket, PartName};
 use folkmoot_wire::proto::{ArchiveSetting, MetaState};
 use folkmoot_wire::{Code, Fault};
+use futures_util::TryStreamExt;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
 
 pub(super) const PARTS: &str = "parts";
 pub(super) const UNUSED: &str = "unused";
+/// How often to read an object whose bytes are wrong. They may have changed on their way.
+const READS: usize = 3;
 
 type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
 
@@ -36,6 +43,8 @@ pub struct Bucket {
     pub(super) objects: Objects,
     root: String,
     marker: OnceLock<CurrentMarker>,
+    pub(super) lost: Mutex<Missing>,
+    pub(super) comparison_wanted: Notify,
 }
 
 impl Bucket {
@@ -45,12 +54,25 @@ impl Bucket {
             objects,
             root: format!("archive/{cluster}"),
             marker: OnceLock::new(),
+            lost: Mutex::default(),
+            comparison_wanted: Notify::new(),
         }
+    }
+
+    /// What the bucket lacked at the last comparison, of the shards that this node leads.
+    #[must_use]
+    pub fn lost(&self) -> Missing {
+        self.lost.lock().clone()
     }
 
     /// Takes parts from now on, whenever it has the marker that this function returns.
     pub(crate) fn allow_writes(&self, marker: impl Fn() -> Option<u64> + Send + Sync + 'static) {
         self.marker.get_or_init(|| Box::new(marker));
+    }
+
+    /// The folder with all slices.
+    pub(super) fn all_parts(&self) -> String {
+        format!("{}/{PARTS}", self.root)
     }
 
     pub(super) fn folder(&self, kind: &str, slice: u8) -> String {
@@ -82,7 +104,7 @@ impl Bucket {
         format!("{}/markers/{marker}", self.root)
     }
 
-    pub(super) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
+    pub(crate) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
         let name = self.marker_name(marker);
         let written = self.objects.put(&name, marker.to_string()).await;
         written.map_err(|error| failed(&name, &error))
@@ -92,6 +114,49 @@ impl Bucket {
         let name = self.marker_name(marker);
         let deleted = self.objects.delete(&name).await;
         deleted.map_err(|error| failed(&name, &error))
+    }
+
+    pub(crate) async fn has_marker(&self, marker: u64) -> Result<bool, Fault> {
+        match self.check_marker(marker).await {
+            Err(fault) if fault.code == Code::Conflict => Ok(false),
+            checked => checked.map(|()| true),
+        }
+    }
+
+    /// The names of all objects.
+    pub(crate) async fn parts(&self) -> Result<BTreeSet<PartName>, ObjectError> {
+        let mut listed = self.objects.list(&self.all_parts());
+        let mut parts = BTreeSet::new();
+        while let Some(object) = listed.try_next().await? {
+            parts.extend(self.parse(PARTS, &object.name));
+        }
+        Ok(parts)
+    }
+
+    /// The bytes of an object; `None`: it is missing or damaged.
+    pub(crate) async fn verified(&self, part: &NamedPart) -> Result<Option<Bytes>, Fault> {
+        let name = self.name(PARTS, &part.name);
+        for _ in 0..READS {
+            match self.objects.get(&name).await {
+                Ok(bytes) if part.has_bytes(&bytes) => return Ok(Some(bytes)),
+                Ok(_) => {}
+                Err(ObjectError::NotFound) => break,
+                Err(error) => return Err(failed(&name, &error)),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Writes an object from the backup. Returns false if the bucket has it already.
+    pub(crate) async fn put_back(&self, part: &PartName, bytes: Bytes) -> Result<bool, Fault> {
+        let name = self.name(PARTS, part);
+        if self.objects.get(&name).await.is_ok_and(|has| has == bytes) {
+            return Ok(false);
+        }
+        let written = self.objects.put(&name, bytes).await;
+        written
+            .map(|()| true)
+            .map_err(|error| failed(&name, &error))
     }
 
     /// Fails with `conflict` if the bucket lacks the marker, and `unavailable` without an answer.
