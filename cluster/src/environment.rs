@@ -27,6 +27,17 @@ pub trait Clock: Send + Sync + 'static {
         self.wall_ms()
     }
 
+    /// The latest time that may be the real one. It is later than [`Clock::civil_ms`] while other
+    /// nodes have yet to confirm or contradict a step of the system clock.
+    fn latest_ms(&self) -> u64 {
+        self.civil_ms()
+    }
+
+    /// What the system clock shows, whether the node follows it or not.
+    fn system_ms(&self) -> u64 {
+        self.wall_ms()
+    }
+
     /// The time since a fixed moment. It never goes back, and it counts the time for which the
     /// machine sleeps. Tokio's timers and `Instant` do not: a laptop may wake up days later.
     fn uptime(&self) -> Duration;
@@ -306,6 +317,18 @@ impl Stamps {
     #[must_use]
     pub fn civil_ms(&self) -> u64 {
         self.clock.civil_ms()
+    }
+
+    /// See [`Clock::latest_ms`].
+    #[must_use]
+    pub fn latest_ms(&self) -> u64 {
+        self.clock.latest_ms()
+    }
+
+    /// See [`Clock::system_ms`].
+    #[must_use]
+    pub fn system_ms(&self) -> u64 {
+        self.clock.system_ms()
     }
 
     /// The wall clock below the stamps, in milliseconds since 1970.

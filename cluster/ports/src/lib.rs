@@ -241,6 +241,12 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// The best known real time in milliseconds since 1970, for the expiry of tokens.
     fn wall_ms(&self) -> u64;
 
+    /// The time by which tokens expire: the later one, while it is open whether a step of the
+    /// system clock was right.
+    fn latest_ms(&self) -> u64 {
+        self.wall_ms()
+    }
+
     /// Fills `out` with random bytes, for salts and ids.
     fn random(&self, out: &mut [u8]);
 

@@ -27,12 +27,15 @@ use crate::shared::Shared;
 
 /// People notice when the times of their messages are this far ahead, in milliseconds.
 const NOTICEABLE_MS: u64 = 5_000;
+/// After most system clocks were set back, the nodes set their time back by this many milliseconds
+/// in each round. After a larger step, they would refuse their own stamps, which never go back.
+const BACK_MS: u64 = 100;
 
 /// This node's time, and the last samples of other nodes' clocks.
 ///
 /// When the system clock is set, the node keeps its own time until the samples show that
-/// the new time is better. If both are wrong, the node takes the median of its peers. A node
-/// without at least two peers follows the system clock.
+/// the new time is better, or that most system clocks have it. If both are wrong, the node takes
+/// the median of its peers. A node without at least two peers follows the system clock.
 pub struct ClockSync {
     system: Arc<dyn Clock>,
     /// [`Clock::uptime`] at the start.
@@ -49,11 +52,17 @@ struct State {
     samples: BTreeMap<NodeId, Sample>,
     /// The node's time differs from the system clock, which was set.
     held: bool,
+    /// How far the system clock was ahead of the monotonic clock at the last reading.
+    system_began_ms: i64,
+    /// When this node noticed the last step of the system clock, by the monotonic clock.
+    stepped_at_ms: u64,
 }
 
 struct Sample {
     /// The peer's time at the start of this node's monotonic clock, in milliseconds.
     began_ms: i64,
+    /// The same for the peer's system clock.
+    system_began_ms: i64,
     /// When it was taken, by that clock.
     at_ms: u64,
 }
@@ -73,6 +82,8 @@ impl ClockSync {
                 steady: SteadyClock::new(begin, 0),
                 samples: BTreeMap::new(),
                 held: false,
+                system_began_ms: now as i64,
+                stepped_at_ms: 0,
             }),
             others: AtomicUsize::new(0),
             set: Notify::new(),
@@ -88,12 +99,13 @@ impl ClockSync {
         self.others.store(others, Ordering::Relaxed);
     }
 
-    /// Takes a sample: a peer's clock showed `wall_ms`, `age` ago.
-    pub fn sampled(&self, peer: NodeId, wall_ms: u64, age: Duration) {
+    /// Takes a sample: a peer's time was `wall_ms` and its system clock showed `system_ms`, `age` ago.
+    pub fn sampled(&self, peer: NodeId, wall_ms: u64, system_ms: u64, age: Duration) {
         let at_ms = self.mono_ms();
         let then = at_ms.saturating_sub(age.as_millis() as u64);
         let sample = Sample {
             began_ms: wall_ms.wrapping_sub(then) as i64,
+            system_began_ms: system_ms.wrapping_sub(then) as i64,
             at_ms,
         };
         self.state.lock().samples.insert(peer, sample);
@@ -112,6 +124,36 @@ impl ClockSync {
     pub fn system_off(&self) -> Option<i64> {
         let system = self.system.wall_ms();
         self.state.lock().off(system, self.mono_ms())
+    }
+
+    /// How many peers' system clocks agree with this node's, and how many do not, by the samples
+    /// from `since_ms` on.
+    fn votes(&self, since_ms: u64) -> (usize, usize) {
+        let mono_ms = self.mono_ms();
+        let ours = self.system.wall_ms().wrapping_sub(mono_ms) as i64;
+        let mut state = self.state.lock();
+        state.forget_old_samples(mono_ms);
+        let (mut agree, mut differ) = (0, 0);
+        for sample in state.samples.values().filter(|it| it.at_ms >= since_ms) {
+            match is_far(ours.wrapping_sub(sample.system_began_ms)) {
+                true => differ += 1,
+                false => agree += 1,
+            }
+        }
+        (agree, differ)
+    }
+
+    /// Half of the peers, which are a majority together with this node. In a large cluster, as
+    /// many as one round asks.
+    fn enough_peers(&self) -> usize {
+        let half = self.others.load(Ordering::Relaxed).div_ceil(2);
+        half.clamp(1, limits::CLOCK_PEERS)
+    }
+
+    /// Whether most system clocks of the cluster agree with this node's.
+    fn is_confirmed(&self) -> bool {
+        let (agree, differ) = self.votes(0);
+        agree >= self.enough_peers() && agree >= differ
     }
 
     /// Whether any peer's clock differs much from this one. Either may be wrong.
@@ -133,39 +175,56 @@ impl ClockSync {
             return Some(Trouble::Stamps(ahead));
         }
         let system_off = self.system_off().filter(|off| is_far(*off));
-        system_off.map(Trouble::System)
+        system_off
+            .filter(|_| !self.is_confirmed())
+            .map(Trouble::System)
     }
 
     /// Says for how long this node's time stays ahead, if the system clock was set back and no
-    /// peers can correct it. The node works meanwhile.
+    /// peers contradict it. The node works meanwhile.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
         let ahead_ms = self.wall_ms().saturating_sub(self.system.wall_ms());
         let is_alone = self.others.load(Ordering::Relaxed) < 2;
-        (is_alone && ahead_ms > NOTICEABLE_MS).then(|| {
+        (ahead_ms > NOTICEABLE_MS && (is_alone || self.is_confirmed())).then(|| {
             let ahead = Duration::from_millis(ahead_ms);
-            // The node's time runs at half speed.
+            let left = match is_alone {
+                // The node's time runs at half speed.
+                true => ahead * 2,
+                false => limits::CLOCK_SAMPLE_EVERY.mul_f64((ahead_ms / BACK_MS) as f64),
+            };
             format!(
                 "the system clock was set back: new messages get times that are {} ahead, because timestamps never go back. This ends in {}",
                 rounded(ahead),
-                rounded(ahead * 2)
+                rounded(left)
             )
         })
     }
 
     /// Corrects the node's time by the samples. Time that is far off is set to the system
     /// clock if that is right, else to the median. After a change of the system clock, the
-    /// node follows it if it is nearer to the median. Returns the change in milliseconds.
+    /// node follows it if it is nearer to the median, or if most system clocks agree with it.
+    /// Returns the change in milliseconds, except for the small steps of [`BACK_MS`].
     fn settle(&self) -> Option<i64> {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
-        let mono_ms = self.mono_ms();
+        let (mono_ms, is_confirmed) = (self.mono_ms(), self.is_confirmed());
         let mut state = self.state.lock();
-        let off = state.off(ours, mono_ms)?;
-        let system_off = state.off(system, mono_ms)?;
+        let is_ahead = system > ours + limits::CLOCK_OFF_MS;
+        // One peer can be the majority of three nodes, but has no median.
+        let no_median = (is_confirmed && is_ahead).then_some(0);
+        let off = state.off(ours, mono_ms).or(no_median)?;
+        let system_off = state.off(system, mono_ms).or(no_median)?;
+        let is_set_back = is_far(system_off) && system_off < 0;
+        let is_near = ours.abs_diff(system) <= 2 * limits::CLOCK_OFF_MS;
         let to = match (is_far(off), is_far(system_off)) {
+            (false, _) if is_confirmed && is_set_back => {
+                state.step_back(ours, mono_ms);
+                return None;
+            }
+            (_, far) if is_confirmed && !is_set_back && (far || is_ahead) => system,
             (true, true) => ours.saturating_add_signed(-off),
             (true, false) => system,
-            (false, _) if system_off.abs() < off.abs() => system,
+            (false, _) if is_near && system_off.abs() < off.abs() => system,
             (false, _) => return None,
         };
         if to.abs_diff(ours) <= SLEW_MS {
@@ -229,6 +288,10 @@ impl Clock for ClockSync {
             _ => Belief::Steady,
         };
         let now = state.steady.read(system, mono_ms, belief);
+        let began_ms = system.wrapping_sub(mono_ms) as i64;
+        if is_far(began_ms.wrapping_sub(std::mem::replace(&mut state.system_began_ms, began_ms))) {
+            state.stepped_at_ms = mono_ms;
+        }
         let held = belief == Belief::Steady && now != system;
         if std::mem::replace(&mut state.held, held) != held && held {
             self.set.notify_one();
@@ -239,10 +302,31 @@ impl Clock for ClockSync {
     /// The system clock, unless the samples show that it is wrong. May go back.
     fn civil_ms(&self) -> u64 {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
+        if ours == system || self.is_confirmed() {
+            return system;
+        }
         match (self.off(), self.system_off()) {
             (Some(off), Some(system_off)) if off.unsigned_abs() < system_off.unsigned_abs() => ours,
             _ => system,
         }
+    }
+
+    fn latest_ms(&self) -> u64 {
+        let (civil, system) = (self.civil_ms(), self.system.wall_ms());
+        if system <= civil {
+            return civil;
+        }
+        // Samples from before the step say nothing about it.
+        let stepped_at_ms = self.state.lock().stepped_at_ms;
+        let (agree, differ) = self.votes(stepped_at_ms);
+        match differ >= self.enough_peers() && differ > agree {
+            true => civil,
+            false => system,
+        }
+    }
+
+    fn system_ms(&self) -> u64 {
+        self.system.wall_ms()
     }
 
     fn uptime(&self) -> Duration {
@@ -251,10 +335,22 @@ impl Clock for ClockSync {
 }
 
 impl State {
-    fn off(&mut self, clock_ms: u64, mono_ms: u64) -> Option<i64> {
+    fn forget_old_samples(&mut self, mono_ms: u64) {
         let life_ms = limits::CLOCK_SAMPLE_LIFE.as_millis() as u64;
         self.samples
             .retain(|_, sample| mono_ms.saturating_sub(sample.at_ms) < life_ms);
+    }
+
+    /// The peers take the same step, so their samples move too.
+    fn step_back(&mut self, ours: u64, mono_ms: u64) {
+        self.steady.follow(ours.saturating_sub(BACK_MS), mono_ms);
+        for sample in self.samples.values_mut() {
+            sample.began_ms = sample.began_ms.wrapping_sub(BACK_MS as i64);
+        }
+    }
+
+    fn off(&mut self, clock_ms: u64, mono_ms: u64) -> Option<i64> {
+        self.forget_old_samples(mono_ms);
         let ours = clock_ms.wrapping_sub(mono_ms) as i64;
         let samples = self.samples.values();
         let ahead = samples.map(|sample| sample.began_ms.wrapping_sub(ours));
@@ -380,8 +476,12 @@ impl ClockWatcher {
             .peers
             .call(peer, Class::Live, request, limits::CLOCK_ROUND_TRIP);
         if let Ok(node_reply::Reply::Clock(clock)) = answer.await {
+            let system_ms = match clock.system_ms {
+                0 => clock.wall_ms,
+                system_ms => system_ms,
+            };
             self.clocks
-                .sampled(peer, clock.wall_ms, asked.elapsed() / 2);
+                .sampled(peer, clock.wall_ms, system_ms, asked.elapsed() / 2);
         }
     }
 

@@ -373,6 +373,7 @@ impl RpcServer {
             )),
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {
                 wall_ms: self.shared.stamps.wall_ms(),
+                system_ms: self.shared.stamps.system_ms(),
             })),
             node_request::Request::Status(asked) if asked.only_votes => {
                 Ok(node_reply::Reply::Status(self.status.votes()))

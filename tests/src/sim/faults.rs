@@ -51,6 +51,8 @@ pub enum Fault {
     SlowLink { from: usize, to: usize, by_ms: u64 },
     /// The clock of a machine is wrong, and is then corrected.
     Step { machine: usize, by_ms: i64 },
+    /// The clocks of all machines step ahead, and stay there.
+    StepAll { by_ms: i64 },
     /// A new machine joins the cluster, and stays.
     Join { machine: usize },
     /// A machine's node is drained, unless the cluster refuses because data would be
@@ -90,6 +92,7 @@ impl Fault {
                 (true, true) => "clock step far ahead",
                 (true, false) => "clock step far back",
             },
+            Self::StepAll { .. } => "all clocks step",
             Self::Join { .. } => "a node joins",
             Self::Drain { .. } => "a node is drained",
             Self::Rehome { .. } => "a group is moved",
@@ -130,6 +133,7 @@ impl fmt::Display for Fault {
                 write!(f, "regions {from} and {to} are {by_ms} ms further apart")
             }
             Self::Step { machine, by_ms } => write!(f, "machine {machine} steps {by_ms} ms"),
+            Self::StepAll { by_ms } => write!(f, "all machines step {by_ms} ms"),
             Self::Join { machine } => write!(f, "machine {machine} joins"),
             Self::Drain { machine } => write!(f, "machine {machine} is drained"),
             Self::Rehome { group, to } => write!(f, "group {group} is moved to region {to}"),

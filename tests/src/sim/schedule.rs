@@ -98,6 +98,7 @@ pub fn draw(seed: u64, shape: &Shape) -> Vec<Planned> {
     planned.extend(alone(&mut Draw::of(seed, "alone"), shape));
     planned.extend(moves(&mut Draw::of(seed, "moves")));
     planned.extend(splits(&mut Draw::of(seed, "splits")));
+    planned.extend(all_step(&mut Draw::of(seed, "all clocks step")));
     planned.sort_by_key(|planned| planned.at);
     planned
 }
@@ -147,6 +148,14 @@ fn alone(draw: &mut Draw, shape: &Shape) -> Vec<Planned> {
     .into_iter()
     .map(|(at, length, fault)| Planned { at, length, fault })
     .collect()
+}
+
+/// In every fourth seed, all clocks step ahead together.
+fn all_step(draw: &mut Draw) -> Option<Planned> {
+    let (at, length) = (at(draw), Duration::from_millis(1));
+    let by_ms = 6_000 + draw.below(4_000) as i64;
+    let fault = Fault::StepAll { by_ms };
+    draw.one_in(4).then_some(Planned { at, length, fault })
 }
 
 /// In every other seed a group moves, and in some the same one twice.

@@ -202,6 +202,7 @@ pub const FAULTS: &[&str] = &[
     "clock step within the bound",
     "clock step far ahead",
     "clock step far back",
+    "all clocks step",
     "a node joins",
     "a node is drained",
     "a group is moved",

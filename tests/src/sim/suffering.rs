@@ -239,6 +239,13 @@ impl<'a> Suffering<'a> {
                 self.world.machines[machine].slower(Duration::from_millis(by_ms));
             }
             Fault::Step { machine, by_ms } => self.world.machines[machine].clock.step(by_ms),
+            Fault::StepAll { by_ms } => {
+                for machine in &self.world.machines {
+                    machine.clock.step(by_ms);
+                }
+                // The nodes follow one after the other, and refuse each other's stamps meanwhile.
+                self.world.weather.ahead(by_ms);
+            }
             Fault::Join { machine } => self.operator.join(self.world, machine)?,
             Fault::Drain { machine } => self.operator.drain(machine, true),
             Fault::Rehome { group, to } => self.operator.rehome(group, to),

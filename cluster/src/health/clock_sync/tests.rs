@@ -64,12 +64,18 @@ fn node(off: i64, bound: Hlc) -> Node {
 impl Node {
     /// Takes samples of peers whose clocks are wrong by these numbers of milliseconds.
     fn hear(&self, off: &[i64]) {
+        let both: Vec<_> = off.iter().map(|off| (*off, *off)).collect();
+        self.hear_both(&both);
+    }
+
+    /// The same with the error of each peer's time, and that of its system clock.
+    fn hear_both(&self, off: &[(i64, i64)]) {
         self.clocks.know(off.len());
-        let now = self.system.right_ms();
-        for (n, off) in off.iter().enumerate() {
-            let theirs = now.saturating_add_signed(*off);
+        let at = |off: i64| self.system.right_ms().saturating_add_signed(off);
+        for (n, (time, system)) in off.iter().enumerate() {
             let peer = NodeId(n as u32 + 2);
-            self.clocks.sampled(peer, theirs, Duration::ZERO);
+            self.clocks
+                .sampled(peer, at(*time), at(*system), Duration::ZERO);
         }
     }
 
@@ -244,4 +250,81 @@ async fn a_lone_node_says_how_long_its_time_stays_ahead() {
 
     advance(Duration::from_secs(16 * 3_600)).await;
     assert_eq!(node.clocks.warning(), None);
+}
+
+const STEP: i64 = 7_200_000;
+
+/// A node among `peers` others, a second after its system clock has stepped.
+async fn stepped(peers: usize, by: i64) -> Node {
+    let node = node(0, Hlc::ZERO);
+    node.hear(&vec![0; peers]);
+    advance(Duration::from_secs(1)).await;
+    node.set(by);
+    node
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_step_of_most_system_clocks_is_followed() {
+    // The peers have not followed yet; one has; one has not stepped.
+    for peers in [
+        [(0, STEP), (0, STEP)],
+        [(STEP, STEP), (0, STEP)],
+        [(0, STEP), (0, 0)],
+    ] {
+        let node = stepped(2, STEP).await;
+        node.hear_both(&peers);
+        assert_eq!(node.clocks.settle(), Some(STEP));
+        assert_eq!(node.clocks.settle(), None, "it does not go back");
+        node.hear(&[STEP, STEP]);
+        assert_eq!(node.ahead(), STEP);
+        assert_eq!(node.clocks.trouble(&node.stamps), None);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_step_of_half_of_the_clocks_or_fewer_is_not_followed() {
+    for by in [STEP, -STEP] {
+        for peers in [3, 4] {
+            let node = stepped(peers, by).await;
+            let mut heard = vec![(0, 0); peers];
+            heard[0] = (0, by);
+            node.hear_both(&heard);
+            assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+            assert_eq!(node.clocks.trouble(&node.stamps), Some(Trouble::System(by)));
+
+            // Nor when the two are cut off from the others.
+            advance(limits::CLOCK_SAMPLE_LIFE).await;
+            node.hear_both(&heard[..1]);
+            node.clocks.know(peers);
+            assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn tokens_expire_by_a_stepped_clock_until_the_peers_contradict_it() {
+    let node = stepped(2, STEP).await;
+    let (old, new) = (node.system.right_ms(), node.system.wall_ms());
+    assert_eq!(node.clocks.latest_ms(), new);
+    assert_eq!(node.clocks.civil_ms(), old);
+    node.hear(&[0, 0]);
+    assert_eq!(node.clocks.latest_ms(), old);
+    node.hear_both(&[(0, STEP), (0, STEP)]);
+    assert_eq!(node.clocks.latest_ms(), new);
+    assert_eq!(node.clocks.civil_ms(), new);
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_all_clocks_step_back_the_nodes_follow_slowly_and_keep_working() {
+    let node = stepped(2, -10_000).await;
+    for round in 0..100 {
+        node.stamps.tick().expect("a stamp");
+        node.hear_both(&[(node.ahead(), -10_000); 2]);
+        assert_eq!(node.clocks.settle(), None);
+        assert_eq!(node.clocks.trouble(&node.stamps), None);
+        assert_eq!(node.clocks.civil_ms(), node.system.wall_ms());
+        assert_eq!(node.clocks.warning().is_some(), round < 49);
+        advance(limits::CLOCK_SAMPLE_EVERY).await;
+    }
+    assert_eq!(node.ahead(), -9_800);
 }

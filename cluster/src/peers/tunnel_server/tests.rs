@@ -185,6 +185,7 @@ async fn answer((from, me): (NodeId, NodeId), stream: FramedStream, open: Stream
         let reply = match request.request {
             Some(node_request::Request::ReadClock(_)) => node_reply::Reply::Clock(Clock {
                 wall_ms: (u64::from(from.0) << 32) | u64::from(me.0),
+                system_ms: 0,
             }),
             Some(node_request::Request::Status(_)) => {
                 sleep(SLOW).await;

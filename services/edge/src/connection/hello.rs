@@ -104,7 +104,7 @@ pub(crate) async fn authenticate(
 
 /// Checks a token, and finds the user whom it names.
 async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault> {
-    let now = core.cluster_port.wall_ms();
+    let now = core.cluster_port.latest_ms();
     if let Some(node) = accounts::signer(token) {
         let key = accounts::token_key(&core.cluster_port.placement(), node);
         let checked = accounts::check(token, key, &core.cluster_port.cluster(), now);

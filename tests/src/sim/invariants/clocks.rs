@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use folkmoot_cluster::environment::Stamps;
+use folkmoot_cluster::environment::{Clock, Stamps};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Batch, Op, Read, Table};
 use folkmoot_wire::{MessageId, limits};
@@ -57,7 +57,19 @@ pub fn never_go_back(machine: usize, batch: &Batch, disk: &dyn Read, findings: &
     }
 }
 
+/// Once all system clocks agree again, no node has stayed behind them.
+fn check_followed(end: &End<'_>) {
+    for machine in &end.world.machines {
+        let Some(node) = &machine.node else { continue };
+        let behind = (machine.clock.wall_ms()).saturating_sub(node.cluster.wall_ms());
+        end.findings.check(behind <= 2 * limits::HLC_DRIFT_MS, || {
+            format!("machine {} is {behind} ms behind its clock", machine.index)
+        });
+    }
+}
+
 pub(super) fn check(end: &End<'_>) {
+    check_followed(end);
     let mut ids = BTreeMap::new();
     for (group, log) in &end.logs {
         let pairs = log.headers.iter().zip(log.headers.iter().skip(1));

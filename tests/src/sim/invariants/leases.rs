@@ -142,6 +142,7 @@ impl Leases {
 fn restarts_with_other_clock(faults: &[Planned], index: usize, region: usize) -> bool {
     let steps = |planned: &Planned| match planned.fault {
         Fault::Step { machine, by_ms } => machine == index && by_ms.unsigned_abs() > 1_000,
+        Fault::StepAll { .. } => true,
         _ => false,
     };
     let restarts = |planned: &Planned| match planned.fault {
