@@ -4,6 +4,7 @@ mod audit;
 mod backup;
 mod backup_check;
 mod backup_round;
+mod ca;
 mod chat;
 mod check;
 mod disk;
@@ -182,6 +183,7 @@ fn sections() -> Vec<Section> {
         ("The cluster", vec![
             offline::commands(leave::commands(listing("node", "The nodes of the cluster"))),
             token_command(),
+            ca::command(),
             regions::commands(listing("region", "The regions of the cluster")),
             shards::commands(listing("shard", "The shards of the cluster")),
             shared_config::commands(listing("config", "The configuration that all nodes share")),
@@ -322,6 +324,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
             Some(done) => done,
             None => leave::run(&api, args).await,
         },
+        Some(("ca", args)) => ca::run(&api, args).await,
         Some(("config", args)) => shared_config::run(&api, args).await,
         Some(("region", args)) => regions::run(&api, args).await,
         Some(("shard", args)) => shards::run(&api, args).await,

@@ -715,6 +715,8 @@ pub const FOLLOW_PEOPLE_LOOK: Duration = Duration::from_secs(24 * 3600);
 pub const FOLLOW_PEOPLE_ENTRIES: usize = 2_048;
 /// Number of slots of the user directory.
 pub const DIRECTORY_SLOTS: u32 = 256;
+/// Size of the certificate of a new CA, in bytes. The meta shard refuses a larger one.
+pub const CA_CERTIFICATE_MAX: usize = 4 * 1024;
 /// Validity of a join token.
 pub const JOIN_TOKEN_TTL: Duration = Duration::from_secs(3600);
 /// Attachments of a message.

@@ -7,6 +7,7 @@
 
 mod api_keys;
 mod bots;
+pub mod ca_change;
 mod challenges;
 mod checks;
 mod console_passkeys;
@@ -70,6 +71,8 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::AddRegion(add)) => add_region(state, add.region),
         Some(meta_command::Op::UpdateNode(update)) => update_node(state, update.node),
         Some(meta_command::Op::SetGoal(set)) => set_goal(state, &set),
+        Some(meta_command::Op::BeginCaChange(last)) => ca_change::begin(state, last),
+        Some(meta_command::Op::TakeCaStep(taken)) => ca_change::take_step(state, taken),
         Some(meta_command::Op::AddApiKey(add)) => api_keys::add(state, add.key),
         Some(meta_command::Op::AddLimitedKey(key)) => api_keys::add_limited(state, now, key),
         Some(meta_command::Op::SetRole(set)) => roles::set(state, now, set),
@@ -107,6 +110,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
     };
     match result {
         Ok(node) => {
+            ca_change::advance(state);
             state.version = index;
             MetaOutcome {
                 version: index,

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{
     Command, Maker, MetaOutcome, NodeStatus, Outcome, Question, meta_command, node_reply,
     node_request,
 };
-use folkmoot_wire::{Code, Fault, NodeId};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 
 use super::Cluster;
 use crate::join::JoinToken;
@@ -52,6 +52,23 @@ impl Cluster {
         let call = self.peers.call_living(node, Class::Bulk, request, wait);
         match call.await? {
             node_reply::Reply::Answer(answer) => Ok(answer),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+
+    /// Fetches the private key of the CA with this certificate (DER) from another node.
+    ///
+    /// # Errors
+    /// When that node lacks it or does not answer, or this node should not have it.
+    pub async fn fetch_key_of_ca(
+        &self,
+        holder: NodeId,
+        certificate: Bytes,
+    ) -> Result<Bytes, Fault> {
+        let request = node_request::Request::FetchKeyOfCa(certificate);
+        let call = (self.peers).call_living(holder, Class::Bulk, request, limits::RPC_DEADLINE);
+        match call.await? {
+            node_reply::Reply::CaKey(key) => Ok(key),
             _ => Err(Code::Internal.into()),
         }
     }

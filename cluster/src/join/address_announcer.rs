@@ -34,9 +34,11 @@ impl AddressAnnouncer {
     pub async fn run(self, ca: Option<Arc<dyn Authority>>, stop: CancellationToken) {
         let (ca, obtained) = (ca.as_deref(), Notify::new());
         let obtain = async {
-            if let Some(ca) = ca {
+            let Some(ca) = ca else { return };
+            loop {
                 ca_key::obtain(&self.shared, ca).await;
                 obtained.notify_one();
+                ca_key::lost(&self.shared, ca).await;
             }
         };
         let work = async { tokio::join!(obtain, self.announce(ca, &obtained)) };

@@ -43,6 +43,13 @@ pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
     }
 }
 
+/// Waits until this node has no key, as after a change of the CA in which it got none.
+pub(super) async fn lost(shared: &Shared, ca: &dyn Authority) {
+    let mut changed = shared.view.watch();
+    // `changed` cannot fail: `shared` holds the sender.
+    while ca.has_key() && changed.changed().await.is_ok() {}
+}
+
 fn holders_to_ask(shared: &Shared) -> Vec<NodeId> {
     let placement = shared.view.placement();
     let is_due = supports(placement.state(), version::APPLY_CA_HOLDERS)

@@ -70,7 +70,7 @@ impl Joins for NoJoins {
         Err(Code::JoinRefused.into())
     }
 
-    fn ca_key_for(&self, _: NodeId) -> Result<Bytes, Fault> {
+    fn ca_key_for(&self, _: NodeId, _: Option<&[u8]>) -> Result<Bytes, Fault> {
         Err(Code::Forbidden.into())
     }
 }
@@ -90,6 +90,11 @@ pub trait Authority: Send + Sync {
 
     /// The private key; `None`: this node lacks it.
     fn key(&self) -> Option<Bytes>;
+
+    /// The private key of the CA with this certificate (DER), which may not be in use yet.
+    fn key_of(&self, _certificate: &[u8]) -> Option<Bytes> {
+        None
+    }
 
     /// Stores the private key that another node has sent.
     ///
@@ -310,12 +315,16 @@ impl Joins for CaJoins {
         }
     }
 
-    fn ca_key_for(&self, node: NodeId) -> Result<Bytes, Fault> {
+    fn ca_key_for(&self, node: NodeId, certificate: Option<&[u8]>) -> Result<Bytes, Fault> {
         if !self.view.placement().should_have_ca(node) {
             let detail = "only voters of the meta shard get the key of the CA";
             return Err(Fault::new(Code::Forbidden, detail));
         }
-        let key = self.ca.key().ok_or_else(lacks_key)?;
+        let key = match certificate {
+            Some(certificate) => self.ca.key_of(certificate),
+            None => self.ca.key(),
+        };
+        let key = key.ok_or_else(lacks_key)?;
         tracing::info!(node = node.0, "giving the key of the CA to a node");
         Ok(key)
     }
@@ -363,12 +372,16 @@ impl Joins for CaJoins {
             return Err(Code::JoinTokenUsed.into());
         }
         let region = &record.region;
+        let ca_certificate = self.ca.certificate();
         let certificate = self.ca.issue(&request.csr, id, region, self.now())?;
+        if ca_certificate != self.ca.certificate() {
+            return Err(Fault::new(Code::Unavailable, "the CA has just changed"));
+        }
         tracing::info!(node = id.0, region, "a node joined");
         Ok(JoinReply {
             node: id.0,
             certificate,
-            ca_certificate: self.ca.certificate(),
+            ca_certificate,
             cluster: Bytes::copy_from_slice(&self.cluster),
             gossip_key: self.gossip_key.clone(),
             meta: Some((**placement.state()).clone()),

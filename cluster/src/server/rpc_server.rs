@@ -356,8 +356,13 @@ impl RpcServer {
             node_request::Request::Question(question) => Ok(node_reply::Reply::Answer(
                 self.questions.answer(question).await?,
             )),
-            node_request::Request::FetchCaKey(_) => {
-                self.joins.ca_key_for(from).map(node_reply::Reply::CaKey)
+            node_request::Request::FetchCaKey(_) => self
+                .joins
+                .ca_key_for(from, None)
+                .map(node_reply::Reply::CaKey),
+            node_request::Request::FetchKeyOfCa(certificate) => {
+                let key = self.joins.ca_key_for(from, Some(&certificate[..]));
+                key.map(node_reply::Reply::CaKey)
             }
             node_request::Request::FetchMeta(fetch) => Ok(self.shared.meta.answer(fetch).await),
             node_request::Request::MetaCommand(command) => Ok(node_reply::Reply::MetaOutcome(

@@ -4,6 +4,7 @@
 
 mod audit;
 mod backup;
+mod ca;
 mod callers;
 mod console;
 mod console_host;

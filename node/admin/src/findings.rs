@@ -34,6 +34,7 @@ pub(crate) fn of_cluster(survey: &Survey) -> Vec<Finding> {
     findings.extend(nodes::of_shards(survey));
     findings.extend(nodes::of_versions(survey));
     findings.extend(nodes::of_ca_key(survey));
+    findings.extend(nodes::of_ca_change(survey));
     findings.extend(backup::of(survey));
     findings.extend(archive::of(survey));
     findings.extend(connections::of(survey));

@@ -241,6 +241,7 @@ async fn open(
 ) -> anyhow::Result<(Running, HttpSockets)> {
     let ballast = Ballast::of(folder);
     ballast.drop_if_disk_is_full();
+    authority::finish_switch(folder)?;
     older_nodes::check(folder, NodeId(identity.node), sockets.at.listen.ip()).await?;
     let store = RocksStore::open(folder.store(), &FileBudget::current().store_options())
         .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
@@ -291,6 +292,7 @@ async fn open(
         }
     }
     let node_identity = Arc::new(folder.node_identity()?);
+    let rotation = authority::Rotation::open(folder, &node_identity)?;
     let accounts = sign_in::options(config, &node_identity)?;
     let announced = NodeRecord {
         key_fingerprint: Bytes::copy_from_slice(&node_identity.key_fingerprint().0),
@@ -381,7 +383,7 @@ async fn open(
             random: Arc::new(SystemRandom),
             blocking: Arc::new(Threads),
         },
-        joining: authority::joining(folder, &identity)?,
+        joining: authority::joining(&rotation, &identity)?,
         media: Some(media),
         search: Some(search),
         push: Some(push::options(config, &at)?),
@@ -436,6 +438,7 @@ async fn open(
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
         AbortOnDropHandle::new(tokio::spawn(ballast)),
+        AbortOnDropHandle::new(tokio::spawn(rotation.run(Arc::clone(&node)))),
         AbortOnDropHandle::new(tokio::spawn(keeper.run())),
         AbortOnDropHandle::new(tokio::spawn(sharing)),
         AbortOnDropHandle::new(tokio::spawn(
@@ -546,8 +549,7 @@ impl Running {
     /// # Errors
     /// When the certificate of the CA cannot be read.
     pub fn ca_fingerprint(&self) -> anyhow::Result<folkmoot_transport::Fingerprint> {
-        let identity = self.folder.node_identity()?;
-        Ok(folkmoot_transport::Fingerprint::of(identity.ca()))
+        self.folder.ca_fingerprint()
     }
 
     /// Keeps the certificate for clients up to date. Runs until it is dropped.

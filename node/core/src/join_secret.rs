@@ -16,6 +16,7 @@ use axum::routing::post;
 use axum::{Json, Router};
 use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_cluster::join::JoinToken;
+use folkmoot_ops::Folder;
 use folkmoot_transport::Fingerprint;
 use serde::{Deserialize, Serialize};
 
@@ -152,16 +153,16 @@ impl JoinSecret {
     }
 
     /// The route at which new nodes ask.
-    pub fn routes(self, node: Arc<Node>, ca: Fingerprint) -> Router {
+    pub fn routes(self, node: Arc<Node>, folder: Folder) -> Router {
         Router::new()
             .route(PATH, post(admit))
             .layer(DefaultBodyLimit::max(BODY_MAX))
-            .with_state((self, node, ca))
+            .with_state((self, node, folder))
     }
 }
 
 async fn admit(
-    State((secret, node, ca)): State<(JoinSecret, Arc<Node>, Fingerprint)>,
+    State((secret, node, folder)): State<(JoinSecret, Arc<Node>, Folder)>,
     Json(request): Json<Request>,
 ) -> Result<Json<Answer>, StatusCode> {
     if !secret.verify("request", &request, &[], &request.proof) {
@@ -172,6 +173,10 @@ async fn admit(
     if Duration::from_millis(now_ms.abs_diff(request.time_ms)) > LIFE {
         return Err(StatusCode::CONFLICT);
     }
+    // The CA can change while the node runs.
+    let ca = folder
+        .ca_fingerprint()
+        .map_err(|_| StatusCode::SERVICE_UNAVAILABLE)?;
     let token = secret.token(&request, ca);
     let registered = cluster.admit(&token, "", LIFE, None);
     registered

@@ -6,7 +6,7 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use folkmoot_transport::{ClusterCa, NodeIdentity, NodeKey};
+use folkmoot_transport::{ClusterCa, Fingerprint, NodeIdentity, NodeKey};
 use folkmoot_wire::proto::MetaState;
 use prost::Message;
 use rustls::pki_types::pem::PemObject;
@@ -312,6 +312,14 @@ impl Folder {
         }
         let key = Zeroizing::new(self.read("ca.key")?);
         Ok(Some(ClusterCa::from_pem(&self.read("ca.crt")?, &key)?))
+    }
+
+    /// The fingerprint of the CA's certificate.
+    ///
+    /// # Errors
+    /// When `ca.crt` is missing or damaged.
+    pub fn ca_fingerprint(&self) -> anyhow::Result<Fingerprint> {
+        Ok(Fingerprint::of(&certificate_of_ca(&self.read("ca.crt")?)?))
     }
 
     /// The node's key and certificate.

@@ -4,6 +4,7 @@
 mod admin_client;
 pub mod admin_key;
 pub mod audit_export;
+pub mod ca;
 pub mod data_folder;
 pub mod entry_line;
 mod groups;

@@ -71,7 +71,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(("decommission", args)) => {
             let drained = drain(api, node(args), false).await?;
-            if let Some(warning) = drained["removal_warning"].as_str() {
+            let warnings = [&drained["removal_warning"], &drained["ca_warning"]];
+            for warning in warnings.into_iter().filter_map(Value::as_str) {
                 note!("{warning}");
             }
             wait(api, &drained).await?;

@@ -3,6 +3,7 @@
 mod bad_input;
 mod lost_files;
 mod lost_founder;
+mod new_ca;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -3,6 +3,7 @@
 
 mod ca;
 pub(crate) mod chain;
+mod credentials;
 mod identity;
 mod name;
 #[cfg(test)]
@@ -10,6 +11,7 @@ mod tests;
 
 pub use ca::{ClusterCa, NODE_CERTIFICATE_LIFE, edge_subject};
 pub(crate) use ca::{ends, self_signed};
+pub(crate) use credentials::Credentials;
 pub use identity::{NodeIdentity, NodeKey};
 pub use name::{ClusterId, Fingerprint, NodeName};
 

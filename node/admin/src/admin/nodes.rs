@@ -125,7 +125,17 @@ pub(super) async fn drain(
         "draining": draining,
         "replicas": replicas(&admin, NodeId(node)),
         "removal_warning": removal_warning(&admin),
+        "ca_warning": ca_warning(&admin, NodeId(node)),
     })))
+}
+
+/// A node deletes the key when it learns of its removal, which a silent one does not.
+fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
+    let cluster = &admin.running.node.cluster;
+    let has_key = cluster.view.placement().ca_holders().contains(&node);
+    (has_key && !cluster.reaches(node)).then_some(
+        "The node does not answer, so it keeps the key of the cluster's CA. Unless you wipe its disk, run `folkmoot ca rotate` after the removal.",
+    )
 }
 
 /// What a removal loses although the node is drained: a drain moves only shards.

@@ -1,5 +1,6 @@
 //! All routes of the admin API, with the right that each demands and its action in the audit log.
 
+use super::ca;
 use super::console::words;
 use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
@@ -41,6 +42,8 @@ fn cluster() -> Vec<Route> {
         Route::read("/nodes", Right::SeeCluster, "Lists the nodes", nodes::list).open_on_machine(),
         Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node. With `undo`, the node gets its share again", previews::drain).query(&["previewed"]).body(&["undo"]),
         Route::change("/nodes/{node}/remove", Right::OperateCluster, "node.remove", "Removes a drained node for ever", previews::remove).query(&["previewed"]),
+        Route::read("/ca", Right::SeeCluster, "Shows the `fingerprint` of the CA and the number of its latest `change`. During one, `waits_for` lists the nodes that have not taken its `step`", ca::show),
+        Route::change("/ca/rotate", Right::OperateCluster, "ca.rotate", "Begins the change to a new CA, if `after` is the number of the latest change", ca::rotate).body(&["after"]),
         Route::read("/regions", Right::SeeCluster, "Lists the regions", regions::list).open_on_machine(),
         Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region. `survival_goal` is `node`, `region` or `topology`; `voters` is optional. `will_survive` in the answer says what the shards will survive. `keep_survival` refuses a goal with which that is less than at present", previews::set_goal).query(&["previewed"]).body(&["survival_goal", "voters", "keep_survival"]),
         Route::read("/shards", Right::SeeCluster, "Lists the shards", shards::list).open_on_machine(),

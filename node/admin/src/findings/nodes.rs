@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_replication::meta::ca_change;
 use folkmoot_replication::placement::outage::shard_list;
 use folkmoot_wire::proto::NodeRecord;
 use folkmoot_wire::{NodeId, ShardId};
@@ -128,13 +129,20 @@ pub(super) fn of_versions(survey: &Survey) -> Option<Finding> {
     Some(Finding::new(Area::Nodes, "mixed_versions", text, meaning).at_node(survey, *node))
 }
 
+pub(super) fn of_ca_change(survey: &Survey) -> Option<Finding> {
+    ca_change::unfinished(survey.placement.state())?;
+    let text = "The change of the CA is unfinished";
+    let meaning = "Nodes may still trust the old CA. The change waits for every node: start or remove those that do not answer.";
+    Some(Finding::new(Area::Nodes, "ca_changing", text, meaning).next("folkmoot ca show"))
+}
+
 pub(super) fn of_ca_key(survey: &Survey) -> Option<Finding> {
     let holders = survey.placement.ca_holders();
     // A node that does not know its cluster yet has a finding of its own.
     let knows_cluster = survey.placement.nodes().next().is_some();
     let is_lost = knows_cluster && !holders.iter().any(|id| survey.has_answered(*id));
     let text = "No node that answers has the key of the CA";
-    let meaning = "No node can join. Start a node that has it, or put ca.key from the backup into the data folder of a node and restart that.";
+    let meaning = "No node can join. Start a node that has it, or put ca.key from the backup into the data folder of a node and restart that. If all nodes answer, `folkmoot ca rotate` makes a new one.";
     let finding = Finding::new(Area::Nodes, "no_ca_key", text, meaning);
     is_lost.then(|| finding.on_page("map", "", "the map"))
 }

@@ -37,9 +37,10 @@ pub fn routes(running: &Running, pages: Pages) -> Router {
 
 /// Nothing without a `join_secret`.
 fn joining(running: &Running) -> Router {
-    match (running.join_secret.clone(), running.ca_fingerprint()) {
-        (Some(secret), Ok(ca)) => secret.routes(Arc::clone(&running.node), ca),
-        _ => Router::new(),
+    let folder = folkmoot_ops::Folder::new(running.data_folder());
+    match running.join_secret.clone() {
+        Some(secret) => secret.routes(Arc::clone(&running.node), folder),
+        None => Router::new(),
     }
 }
 

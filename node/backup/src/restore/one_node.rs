@@ -65,6 +65,8 @@ pub(super) fn hand_to_founder(
     // A token may have been used after the time of the restore.
     meta.tokens.clear();
     meta.challenges.clear();
+    // The restored node has the CA of the newest kit, whichever the cluster had at that time.
+    meta.ca_change = None;
     // The restore may put the files into another place. The node's own configuration names it.
     shared_config::remove(&mut meta, |key| key.starts_with("s3_"));
     let first_new_node = meta.next_node.to_string();

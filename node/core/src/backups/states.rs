@@ -18,6 +18,7 @@ impl Backups {
     pub(super) async fn save_states(&self, mut rounds: watch::Receiver<Round>) {
         let mut answered = self.requests.borrow().with_state;
         let (mut kit_week, mut compared, mut verified_ms) = (None, 0, 0);
+        let mut known_ca = None;
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             let is_asked = round.requests.with_state > answered;
@@ -33,6 +34,11 @@ impl Backups {
                     if !matches!(Kit::exists(repository).await, Ok(true)) {
                         kit_week = None;
                     }
+                }
+                // A restore must not bring back a CA that was replaced.
+                let ca = self.folder.read("ca.crt").ok();
+                if ca != known_ca {
+                    (known_ca, kit_week) = (ca, None);
                 }
                 if is_asked || kit_week != Some(monday_of(now_ms)) {
                     let saved = self.save_kit(repository).await.context("the kit");
@@ -72,13 +78,13 @@ impl Backups {
         let holders = placement.ca_holders();
         let mut others = holders.clone();
         others.retain(|node| *node != me && cluster.view.alive(*node));
-        if self.folder.ca()?.is_none() {
+        let Some(ca) = self.folder.ca()? else {
             anyhow::ensure!(
                 !others.is_empty() || Kit::exists(repository).await?,
                 "no restore is possible without the key of the CA, and no live node has it: start one that has ca.key"
             );
             return Ok(false);
-        }
+        };
         let is_before = |node: &NodeId| *node < me;
         // An outage must not change the region and the configuration that a restore gives.
         if others.iter().any(is_before)
@@ -93,8 +99,8 @@ impl Backups {
         }
         let kit = Kit {
             identity: serde_json::to_string(&identity)?,
-            ca_certificate: self.folder.read("ca.crt")?,
-            ca_key: self.folder.read("ca.key")?,
+            ca_certificate: ca.certificate_pem().to_owned(),
+            ca_key: ca.key_pem().as_str().to_owned(),
             node_key: self.folder.read("node.key")?,
             configuration: self.configuration.clone(),
         };

@@ -1,6 +1,9 @@
 //! The cluster's CA in the data folder: `ca.crt`, and on some nodes `ca.key`.
 
-use std::sync::{Arc, OnceLock};
+mod progress;
+mod rotation;
+
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -9,22 +12,22 @@ use folkmoot_cluster::join::{Authority, CERTIFICATE_LIFE, Joining};
 use folkmoot_ops::{Folder, Identity, Kind};
 use folkmoot_transport::ClusterCa;
 use folkmoot_wire::{Code, Fault, NodeId};
+use parking_lot::RwLock;
+
+use progress::Progress;
+pub(super) use progress::{PROGRESS_FILE, finish_switch};
+pub(super) use rotation::Rotation;
 
 /// How this node answers requests to join.
-pub(super) fn joining(folder: &Folder, identity: &Identity) -> anyhow::Result<Joining> {
+pub(super) fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Result<Joining> {
     if identity.kind == Kind::Development {
         return Ok(Joining::Refused);
     }
     let (id, key) = identity.gossip_key()?;
     let mut gossip_key = vec![id];
     gossip_key.extend_from_slice(&key[..]);
-    let ca = FolderCa {
-        folder: folder.clone(),
-        certificate: Bytes::copy_from_slice(folder.node_identity()?.ca()),
-        signer: folder.ca()?.map_or_else(OnceLock::new, OnceLock::from),
-    };
     Ok(Joining::Allowed {
-        ca: Arc::new(ca),
+        ca: rotation.authority(),
         cluster: identity.cluster_bytes()?,
         gossip_key: gossip_key.into(),
         clock: Arc::new(SystemClock),
@@ -48,28 +51,69 @@ pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::R
 
 struct FolderCa {
     folder: Folder,
+    /// Whoever writes the files of the CA holds the lock.
+    held: RwLock<Held>,
+}
+
+/// What the folder has.
+#[derive(Default)]
+struct Held {
     certificate: Bytes,
-    /// Set once the folder has the key.
-    signer: OnceLock<ClusterCa>,
+    signer: Option<Arc<ClusterCa>>,
+    /// The CA that the cluster changes to.
+    next_signer: Option<Arc<ClusterCa>>,
+}
+
+impl Held {
+    fn read(folder: &Folder, progress: &Progress) -> anyhow::Result<Self> {
+        Ok(Self {
+            certificate: Bytes::copy_from_slice(folder.node_identity()?.ca()),
+            signer: folder.ca()?.map(Arc::new),
+            next_signer: progress.signer()?.map(Arc::new),
+        })
+    }
 }
 
 impl FolderCa {
     /// Checks the key first: with a wrong `ca.key`, the node would not start again.
     fn store(&self, key: &[u8]) -> anyhow::Result<()> {
+        let mut held = self.held.write();
         let ca = ClusterCa::from_pem(&self.folder.read("ca.crt")?, std::str::from_utf8(key)?)?;
         self.folder.write("ca.key", key)?;
-        self.signer.get_or_init(|| ca);
+        held.signer = Some(Arc::new(ca));
         Ok(())
+    }
+
+    /// Stores a step of a change, and reads the folder again.
+    fn keep(&self, progress: &mut Progress) -> anyhow::Result<()> {
+        let mut held = self.held.write();
+        progress.write(&self.folder)?;
+        progress.switch_files(&self.folder)?;
+        *held = Held::read(&self.folder, progress)?;
+        Ok(())
+    }
+
+    /// The CA with this certificate, if this node has its key.
+    fn signer_of(&self, certificate: &[u8]) -> Option<Arc<ClusterCa>> {
+        let held = self.held.read();
+        let signers = [held.signer.clone(), held.next_signer.clone()];
+        let mut signers = signers.into_iter().flatten();
+        signers.find(|signer| signer.certificate()[..] == *certificate)
     }
 }
 
 impl Authority for FolderCa {
     fn has_key(&self) -> bool {
-        self.signer.get().is_some()
+        self.held.read().signer.is_some()
     }
 
     fn key(&self) -> Option<Bytes> {
-        let key = self.signer.get()?.key_pem();
+        let key = self.held.read().signer.as_ref()?.key_pem();
+        Some(Bytes::copy_from_slice(key.as_bytes()))
+    }
+
+    fn key_of(&self, certificate: &[u8]) -> Option<Bytes> {
+        let key = self.signer_of(certificate)?.key_pem();
         Some(Bytes::copy_from_slice(key.as_bytes()))
     }
 
@@ -85,14 +129,14 @@ impl Authority for FolderCa {
         region: &str,
         now: Duration,
     ) -> Result<Bytes, Fault> {
-        let signer = self.signer.get().ok_or(Code::Unavailable)?;
+        let signer = self.held.read().signer.clone().ok_or(Code::Unavailable)?;
         let issued = signer.issue(request, node, region, now, CERTIFICATE_LIFE);
         let certificate = issued.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         Ok(Bytes::copy_from_slice(&certificate))
     }
 
     fn certificate(&self) -> Bytes {
-        self.certificate.clone()
+        self.held.read().certificate.clone()
     }
 }
 
@@ -122,8 +166,7 @@ mod tests {
         folder.write("ca.crt", certificate).unwrap();
         let ca = FolderCa {
             folder: folder.clone(),
-            certificate: Bytes::new(),
-            signer: OnceLock::new(),
+            held: RwLock::default(),
         };
         assert!(ca.keep_key(other.key_pem().as_bytes()).is_err());
         assert!(ca.key().is_none() && folder.ca().unwrap().is_none());

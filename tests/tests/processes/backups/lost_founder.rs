@@ -9,14 +9,14 @@ use super::{Backup, log_at, texts};
 use crate::node::{Cluster, Node, Running, json, until};
 use crate::people::{connect, make_group, runtime};
 
-fn holders_of_ca(node: &Node) -> Option<Vec<u64>> {
+pub(super) fn holders_of_ca(node: &Node) -> Option<Vec<u64>> {
     let nodes = node.at.get("/v1/nodes")?;
     let nodes = nodes["nodes"].as_array()?.iter();
     let holders = nodes.filter(|node| node["has_ca"] == true);
     holders.map(|node| node["node"].as_u64()).collect()
 }
 
-fn has_three_voters(shard: &Value) -> bool {
+pub(super) fn has_three_voters(shard: &Value) -> bool {
     let count = |key: &str| shard[key].as_array().map(Vec::len);
     (count("voters"), count("next")) == (Some(3), Some(0))
 }

@@ -25,6 +25,7 @@ const CHINESE: Readonly<Record<string, (subject: string) => [string, string]>> =
   check_failing: () => ["送达前审核调用失败", "消息会按设置不经审核直接送达，或留在发送端等待。请修复审核服务器，然后发送测试。"],
   key_outlasts_maker: () => ["前任所有者创建的带角色密钥仍然有效", "此人可能知道这些密钥，从而保留其角色的权限。请为脚本换用新密钥，并吊销这些密钥。"],
   mixed_versions: (node) => [`节点 ${node} 的版本较旧`, "所有节点升级完成后，新功能才会启用。"],
+  ca_changing: () => ["CA 更换尚未完成", "节点可能仍信任旧的 CA。请启动或移除没有响应的节点。"],
   no_ca_key: () => ["有响应的节点都没有 CA 的密钥", "新节点无法加入。请启动持有密钥的节点，或把备份中的 ca.key 放入某个节点的数据目录并重启该节点。"],
   provider_failing: (provider) => [`通过提供方 ${provider} 登录失败`, "它的用户无法登录。请检查该提供方和客户端密钥。下一次登录成功后，此问题即消失。"],
   provider_turns_away: (provider) => [`提供方 ${provider} 的用户被拒绝登录`, "请比较允许的群组和收到的群组。下一次登录成功后，此问题即消失。"],

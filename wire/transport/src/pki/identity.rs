@@ -9,6 +9,7 @@ use zeroize::Zeroizing;
 
 use super::ca::make;
 use super::chain;
+use super::credentials::Credentials;
 use super::{ClusterId, Fingerprint, NodeName, PkiError};
 
 /// The private key of a node. It is created on the node and never sent.
@@ -70,7 +71,7 @@ pub struct NodeIdentity {
     name: NodeName,
     key_fingerprint: Fingerprint,
     ca: CertificateDer<'static>,
-    certified: Arc<CertifiedKey>,
+    credentials: Arc<Credentials>,
     reset_secret: Zeroizing<[u8; 32]>,
     token_seed: Zeroizing<[u8; 32]>,
 }
@@ -101,14 +102,33 @@ impl NodeIdentity {
         let reset_secret = derive(der.secret_der(), b"folkmoot v1 quic stateless reset");
         let token_seed = derive(der.secret_der(), b"folkmoot v1 tokens of accounts");
         let certified = chain::certified(vec![certificate, ca.clone()], der)?;
+        let credentials = Credentials::new(certified, chain::roots([ca.clone()])?);
         Ok(Self {
             name,
             key_fingerprint,
             ca,
-            certified: Arc::new(certified),
+            credentials: Arc::new(credentials),
             reset_secret,
             token_seed,
         })
+    }
+
+    /// From now on, endpoints with this identity show the certificate of `renewed`, and trust only
+    /// its CA and `other_cas`. Existing connections continue.
+    ///
+    /// # Errors
+    /// If `renewed` has another key or name, or a certificate cannot be read.
+    pub fn renew(
+        &self,
+        renewed: &Self,
+        other_cas: Vec<CertificateDer<'static>>,
+    ) -> Result<(), PkiError> {
+        if renewed.key_fingerprint != self.key_fingerprint || renewed.name != self.name {
+            return Err(PkiError::KeyMismatch);
+        }
+        let roots = chain::roots(other_cas.into_iter().chain([renewed.ca.clone()]))?;
+        self.credentials.replace(renewed.certified(), roots);
+        Ok(())
     }
 
     /// The name in the certificate.
@@ -129,7 +149,7 @@ impl NodeIdentity {
         self.name.cluster
     }
 
-    /// The CA's certificate.
+    /// The certificate of the CA with which this identity was created.
     #[must_use]
     pub fn ca(&self) -> &CertificateDer<'static> {
         &self.ca
@@ -149,7 +169,11 @@ impl NodeIdentity {
     }
 
     pub(crate) fn certified(&self) -> Arc<CertifiedKey> {
-        self.certified.clone()
+        self.credentials.certified()
+    }
+
+    pub(crate) fn credentials(&self) -> Arc<Credentials> {
+        Arc::clone(&self.credentials)
     }
 }
 

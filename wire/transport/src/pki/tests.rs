@@ -38,6 +38,33 @@ fn a_certificate_names_cluster_node_and_region() {
 }
 
 #[test]
+fn a_renewed_identity_shows_and_trusts_what_it_was_given() {
+    let (old, new, key) = (ca(), ca(), NodeKey::generate().unwrap());
+    let identity_of = |ca: &ClusterCa, key: &NodeKey| {
+        NodeIdentity::new(key, issue(ca, key), ca.certificate().clone(), at(NOW)).unwrap()
+    };
+    let identity = identity_of(&old, &key);
+    let credentials = identity.credentials();
+    let trusts = |ca: &ClusterCa| {
+        super::chain::signed_by(&credentials.roots(), &issue(ca, &key), at(NOW)).is_ok()
+    };
+    assert!(trusts(&old) && !trusts(&new));
+    let renewed = identity_of(&new, &key);
+    identity
+        .renew(&renewed, vec![old.certificate().clone()])
+        .unwrap();
+    assert!(trusts(&old) && trusts(&new));
+    assert_eq!(&credentials.certified().cert[1], new.certificate());
+    identity.renew(&renewed, Vec::new()).unwrap();
+    assert!(!trusts(&old) && trusts(&new));
+    let stranger = identity_of(&new, &NodeKey::generate().unwrap());
+    assert_eq!(
+        identity.renew(&stranger, Vec::new()),
+        Err(PkiError::KeyMismatch)
+    );
+}
+
+#[test]
 fn self_signed_certificates_have_different_subjects() {
     let subject = || {
         let (certificate, _) = super::self_signed(&["localhost".into()], NOW, DAY).unwrap();

@@ -3,7 +3,7 @@
 //!
 //! Such a stream begins on QUIC, so no frame ever waits for TCP. In the background, the node that
 //! opened it connects to the peer's HTTPS port, and names the stream by a ticket that only the
-//! two ends of the QUIC connection can compute. Both must present the same certificates as in
+//! two ends of the QUIC connection can compute. Both must present the same keys as in
 //! that connection. The stream still belongs to the QUIC connection and ends with it, so
 //! everything that admits, refuses or closes a connection holds for TCP too.
 
@@ -22,7 +22,7 @@ use std::time::Duration;
 use folkmoot_wire::NodeId;
 use parking_lot::Mutex;
 use rustls::CommonState;
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::pki_types::ServerName;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::{Mutex as AsyncMutex, oneshot, watch};
@@ -36,7 +36,7 @@ use super::shared::{ACCEPTED, NODE_SERVER_NAME, canonical, certificate};
 use super::stream::{QuicRecv, QuicSend};
 use crate::counters::Meter;
 use crate::error::{Result, TransportError};
-use crate::pki::NodeIdentity;
+use crate::pki::{Fingerprint, NodeIdentity};
 use crate::port::{ConnectionStats, FramedStream, PeerKind};
 use crate::tls;
 use backoff::Backoff;
@@ -65,7 +65,7 @@ pub struct NodeTcp {
 
 /// A stream that waits for its TCP connection.
 struct Expected {
-    certificate: CertificateDer<'static>,
+    key: Fingerprint,
     connected: oneshot::Sender<Tls>,
 }
 
@@ -105,7 +105,7 @@ impl NodeTcp {
             PeerKind::Node { node, region } if *region == self.region => Some(Arc::new(TcpPeer {
                 tcp: Arc::clone(self),
                 node: *node,
-                certificate: certificate(quic)?,
+                key: Fingerprint::of_key(&certificate(quic)?).ok()?,
                 quic: quic.clone(),
                 turn: AsyncMutex::default(),
                 backoff: Mutex::default(),
@@ -122,7 +122,7 @@ impl NodeTcp {
     /// Gives an incoming connection to the stream that it names. The caller limits the time.
     async fn accept(&self, socket: TcpStream) -> io::Result<()> {
         let mut tls = Tls::from(self.acceptor.accept(self.prepare(socket)?).await?);
-        let shown = shown_certificate(tls.get_ref().1)?.clone();
+        let shown = shown_key(tls.get_ref().1)?;
         let mut ticket = Ticket::default();
         tls.read_exact(&mut ticket).await?;
         // TCP may be faster than the first frame of the stream.
@@ -130,7 +130,7 @@ impl NodeTcp {
         let is_owner = expected
             .wait_for(|all| all.contains_key(&ticket))
             .await
-            .is_ok_and(|all| all.get(&ticket).map(|stream| &stream.certificate) == Some(&shown));
+            .is_ok_and(|all| all.get(&ticket).map(|stream| stream.key) == Some(shown));
         if !is_owner {
             return Err(io::Error::other("the stream belongs to another node"));
         }
@@ -166,16 +166,18 @@ pub fn prepare_socket(socket: &TcpStream, stall: Duration) -> io::Result<()> {
     socket.set_nodelay(true)
 }
 
-fn shown_certificate(session: &CommonState) -> io::Result<&CertificateDer<'static>> {
+/// Not the certificate: a node gets a new one when the CA changes, and its QUIC connections last.
+fn shown_key(session: &CommonState) -> io::Result<Fingerprint> {
     let first = session.peer_certificates().and_then(<[_]>::first);
-    first.ok_or_else(|| io::Error::other("the peer presented no certificate"))
+    let first = first.ok_or_else(|| io::Error::other("the peer presented no certificate"))?;
+    Fingerprint::of_key(first).map_err(io::Error::other)
 }
 
 /// The TCP connections that belong to one QUIC connection.
 pub(super) struct TcpPeer {
     tcp: Arc<NodeTcp>,
     node: NodeId,
-    certificate: CertificateDer<'static>,
+    key: Fingerprint,
     quic: quinn::Connection,
     /// One stream dials at a time, so that the others learn from its failure.
     turn: AsyncMutex<()>,
@@ -195,7 +197,7 @@ impl TcpPeer {
         let ticket = self.ticket(&tx)?;
         let (connected, connection) = oneshot::channel();
         let stream = Expected {
-            certificate: self.certificate.clone(),
+            key: self.key,
             connected,
         };
         self.tcp.expected.send_modify(|all| {
@@ -248,7 +250,7 @@ impl TcpPeer {
         let name = ServerName::try_from(NODE_SERVER_NAME).map_err(io::Error::other)?;
         let handshake = self.tcp.connector.connect(name, self.tcp.prepare(socket)?);
         let mut tls = Tls::from(handshake.await?);
-        if *shown_certificate(tls.get_ref().1)? != self.certificate {
+        if shown_key(tls.get_ref().1)? != self.key {
             return Err(io::Error::other("another node answered"));
         }
         tls.write_all(&ticket).await?;

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use folkmoot_wire::version::{ALPN_CLIENT, ALPN_JOIN, ALPN_NODE, ALPN_WEB};
 use rustls::client::{Resumption, danger::ServerCertVerifier};
 use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
-use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::sign::CertifiedKey;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 use super::tickets::issue_tickets;
 use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
 use crate::pki::chain::{provider, roots};
-use crate::pki::{Fingerprint, NodeIdentity, PkiError};
+use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError};
 
 fn make(error: rustls::Error) -> PkiError {
     PkiError::Make(error.to_string())
@@ -28,7 +28,7 @@ impl ResolvesServerCert for EdgeCertificate {
 #[derive(Debug)]
 struct ByAlpn {
     edge: Option<EdgeCertificate>,
-    node: Option<Arc<CertifiedKey>>,
+    node: Option<Arc<Credentials>>,
 }
 
 impl ResolvesServerCert for ByAlpn {
@@ -39,7 +39,7 @@ impl ResolvesServerCert for ByAlpn {
             .any(|protocol| protocol == ALPN_CLIENT || protocol == ALPN_WEB);
         match &self.edge {
             Some(edge) if client => Some(edge.certified()),
-            _ => self.node.clone(),
+            _ => self.node.as_deref().map(Credentials::certified),
         }
     }
 }
@@ -55,14 +55,14 @@ pub(crate) fn quic_server(
         .map_err(make)?;
     let builder = match identity {
         Some(identity) => builder.with_client_cert_verifier(Arc::new(NodeClientVerifier::new(
-            identity.ca(),
+            identity.credentials(),
             identity.cluster(),
         )?)),
         None => builder.with_no_client_auth(),
     };
     let mut config = builder.with_cert_resolver(Arc::new(ByAlpn {
         edge: edge.cloned(),
-        node: identity.map(NodeIdentity::certified),
+        node: identity.map(NodeIdentity::credentials),
     }));
     if edge.is_some() {
         config.alpn_protocols.push(ALPN_CLIENT.to_vec());
@@ -153,12 +153,11 @@ pub fn web_client(trust: &Trust) -> Result<ClientConfig, PkiError> {
 /// For a node that connects to other nodes.
 pub(crate) fn node_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiError> {
     let verifier = ServerVerifier::new(Accepts::Node {
-        roots: roots([identity.ca().clone()])?,
+        credentials: identity.credentials(),
         cluster: identity.cluster(),
     });
-    let resolver = Arc::new(SingleCertAndKey::from(identity.certified()));
     Ok(finish(
-        accepting(verifier)?.with_client_cert_resolver(resolver),
+        accepting(verifier)?.with_client_cert_resolver(identity.credentials()),
         ALPN_NODE,
     ))
 }

@@ -8,13 +8,10 @@ use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signat
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::{
-    CertificateError, DigitallySignedStruct, DistinguishedName, Error, RootCertStore,
-    SignatureScheme,
-};
+use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 
 use crate::pki::chain::{provider, roots, signed_by};
-use crate::pki::{ClusterId, Fingerprint, NodeName, PkiError};
+use crate::pki::{ClusterId, Credentials, Fingerprint, NodeName, PkiError};
 
 fn not_of_cluster(error: PkiError) -> Error {
     Error::General(error.to_string())
@@ -34,9 +31,9 @@ fn check_cluster(certificate: &CertificateDer<'_>, expected: ClusterId) -> Resul
 /// The servers that a client accepts.
 #[derive(Debug)]
 pub(super) enum Accepts {
-    /// Any node that this CA has signed. The number of the node is checked later.
+    /// Any node that a trusted CA has signed. The number of the node is checked later.
     Node {
-        roots: RootCertStore,
+        credentials: Arc<Credentials>,
         cluster: ClusterId,
     },
     /// Any node whose chain contains the CA with this fingerprint.
@@ -70,8 +67,11 @@ impl ServerCertVerifier for ServerVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         match &self.accepts {
-            Accepts::Node { roots, cluster } => {
-                signed_by(roots, end_entity, now)?;
+            Accepts::Node {
+                credentials,
+                cluster,
+            } => {
+                signed_by(&credentials.roots(), end_entity, now)?;
                 check_cluster(end_entity, *cluster)?;
             }
             Accepts::NodeOfCa(fingerprint) => {
@@ -122,19 +122,28 @@ impl ServerCertVerifier for ServerVerifier {
 /// one. These are not nodes; this is checked once the protocol is known.
 #[derive(Debug)]
 pub(super) struct NodeClientVerifier {
+    /// For what does not depend on the CA's key. All CAs of a cluster have the same subject.
     inner: Arc<dyn ClientCertVerifier>,
+    credentials: Arc<Credentials>,
     cluster: ClusterId,
 }
 
 impl NodeClientVerifier {
-    pub(super) fn new(ca: &CertificateDer<'static>, cluster: ClusterId) -> Result<Self, PkiError> {
-        let roots = Arc::new(roots([ca.clone()])?);
-        let inner = WebPkiClientVerifier::builder_with_provider(roots, provider())
-            .allow_unauthenticated()
-            .build()
-            .map_err(|error| PkiError::Certificate(error.to_string()))?;
-        Ok(Self { inner, cluster })
+    pub(super) fn new(credentials: Arc<Credentials>, cluster: ClusterId) -> Result<Self, PkiError> {
+        let inner = client_verifier(&credentials)?;
+        Ok(Self {
+            inner,
+            credentials,
+            cluster,
+        })
     }
+}
+
+fn client_verifier(credentials: &Credentials) -> Result<Arc<dyn ClientCertVerifier>, PkiError> {
+    WebPkiClientVerifier::builder_with_provider(credentials.roots(), provider())
+        .allow_unauthenticated()
+        .build()
+        .map_err(|error| PkiError::Certificate(error.to_string()))
 }
 
 impl ClientCertVerifier for NodeClientVerifier {
@@ -156,9 +165,8 @@ impl ClientCertVerifier for NodeClientVerifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        let verified = self
-            .inner
-            .verify_client_cert(end_entity, intermediates, now)?;
+        let verifier = client_verifier(&self.credentials).map_err(not_of_cluster)?;
+        let verified = verifier.verify_client_cert(end_entity, intermediates, now)?;
         check_cluster(end_entity, self.cluster)?;
         Ok(verified)
     }

@@ -1,0 +1,100 @@
+//! The change to a new CA. A step begins only when all nodes have taken the one before, so any two
+//! nodes accept each other's certificates at all times.
+
+use folkmoot_wire::proto::{CaChange, CaStep, MetaState, TakeCaStep};
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use super::checks::{invalid, supports};
+
+/// The change that is under way.
+#[must_use]
+pub fn unfinished(state: &MetaState) -> Option<&CaChange> {
+    let change = state.ca_change.as_ref();
+    change.filter(|change| change.step() != CaStep::Done)
+}
+
+/// The nodes that have not taken the present step.
+#[must_use]
+pub fn awaited(state: &MetaState) -> Vec<u32> {
+    let Some(change) = unfinished(state) else {
+        return Vec::new();
+    };
+    let members = state.nodes.iter().filter(|node| !node.left);
+    let ids = members.map(|node| node.id);
+    ids.filter(|id| !change.ready.contains(id)).collect()
+}
+
+fn is_member(state: &MetaState, id: u32) -> bool {
+    state.nodes.iter().any(|node| node.id == id && !node.left)
+}
+
+fn first_step_after(last: u32) -> CaChange {
+    CaChange {
+        number: last.saturating_add(1),
+        ..CaChange::default()
+    }
+}
+
+pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
+    if !supports(state, version::APPLY_RECOVERY) {
+        let detail = "the CA can change only after all nodes are upgraded";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    let number = state.ca_change.as_ref().map_or(0, |change| change.number);
+    if number == last && unfinished(state).is_none() {
+        state.ca_change = Some(first_step_after(last));
+    }
+    Ok(0)
+}
+
+/// Ignores a step that is repeated or late.
+pub(super) fn take_step(state: &mut MetaState, taken: TakeCaStep) -> Result<u32, Fault> {
+    if !supports(state, version::APPLY_RECOVERY) {
+        return Err(Code::UnknownRequest.into());
+    }
+    let is_awaited = awaited(state).contains(&taken.node);
+    let Some(change) = &mut state.ca_change else {
+        return Ok(0);
+    };
+    if !is_awaited || (change.number, change.step) != (taken.number, taken.step) {
+        return Ok(0);
+    }
+    if change.step() != CaStep::Make {
+        change.ready.push(taken.node);
+        return Ok(0);
+    }
+    let sizes = 1..=limits::CA_CERTIFICATE_MAX;
+    if !sizes.contains(&taken.former.len()) || !sizes.contains(&taken.next.len()) {
+        return Err(invalid("the certificate of a CA is missing or too large"));
+    }
+    change.set_step(CaStep::Trust);
+    (change.maker, change.former, change.next) = (taken.node, taken.former, taken.next);
+    Ok(0)
+}
+
+/// Begins the next step if no node is awaited. The removal of a node can end the wait too.
+pub(super) fn advance(state: &mut MetaState) {
+    let Some(change) = unfinished(state) else {
+        return;
+    };
+    let next_step = match change.step() {
+        CaStep::Make | CaStep::Done => return,
+        // It may have had the only copy of the new key, and no node shows a new certificate yet.
+        CaStep::Trust if !is_member(state, change.maker) => {
+            state.ca_change = Some(first_step_after(change.number));
+            return;
+        }
+        CaStep::Trust => CaStep::Show,
+        CaStep::Show => CaStep::Forget,
+        CaStep::Forget => CaStep::Done,
+    };
+    if awaited(state).is_empty()
+        && let Some(change) = &mut state.ca_change
+    {
+        change.set_step(next_step);
+        change.ready.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests;

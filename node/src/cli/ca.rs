@@ -1,0 +1,66 @@
+//! `ca show` and `ca rotate`.
+
+use std::time::Duration;
+
+use clap::{ArgMatches, Command};
+use folkmoot_ops::AdminClient;
+use folkmoot_ops::ca::{CaState, RotateCa};
+
+use super::output::{json_lines, note, out};
+
+/// How often to ask how far the change is.
+const POLL: Duration = Duration::from_millis(500);
+
+pub(super) fn command() -> Command {
+    let show = Command::new("show").about("Show the CA, and the nodes for which its change waits");
+    let rotate = Command::new("rotate")
+        .about("Change to a new CA while the cluster runs")
+        .long_about(
+            "Change to a new CA while the cluster runs. Every member gets a new certificate, so \
+             remove lost and stolen nodes first. Earlier join tokens and copies of data folders \
+             stop working. If you interrupt the command, the cluster continues, and the same \
+             command waits again.",
+        );
+    Command::new("ca")
+        .about("The certificate authority of the nodes")
+        .subcommand_required(true)
+        .subcommands([show, rotate])
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let mut state = read(api).await?;
+    if args.subcommand_name() == Some("rotate") {
+        if state.step.is_none() {
+            let after = state.change;
+            let request = serde_json::to_value(RotateCa { after })?;
+            state = serde_json::from_value(api.post("/v1/ca/rotate", &request).await?)?;
+        }
+        let mut last = String::new();
+        while let Some(waiting) = waiting_text(&state) {
+            if waiting != last {
+                note!("{waiting}");
+                last = waiting;
+            }
+            tokio::time::sleep(POLL).await;
+            state = read(api).await?;
+        }
+    }
+    if api.json {
+        return json_lines(&state);
+    }
+    let rest = waiting_text(&state).unwrap_or_else(|| "the nodes trust no other".to_owned());
+    out!("CA {}: {rest}", state.fingerprint)
+}
+
+async fn read(api: &AdminClient) -> anyhow::Result<CaState> {
+    Ok(serde_json::from_value(api.get("/v1/ca").await?)?)
+}
+
+fn waiting_text(state: &CaState) -> Option<String> {
+    let step = state.step.as_ref()?;
+    let nodes: Vec<String> = state.waits_for.iter().map(u32::to_string).collect();
+    let nodes = nodes.join(", ");
+    Some(format!(
+        "the step `{step}` of the change waits for node {nodes}"
+    ))
+}
