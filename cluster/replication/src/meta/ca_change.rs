@@ -93,6 +93,10 @@ pub(super) fn advance(state: &mut MetaState) {
     {
         change.set_step(next_step);
         change.ready.clear();
+        if next_step == CaStep::Show {
+            // They name the old CA, but only the joining node checks that.
+            state.tokens.retain(|token| token.used);
+        }
     }
 }
 

@@ -36,6 +36,11 @@ pub(super) fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Resul
 
 /// Deletes the key of a node that was removed, unless it may be the last copy. Returns whether it did.
 pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::Result<bool> {
+    // During a change, it may have the key of the new CA. The cluster never needs this copy.
+    let progress = folder.path().join(PROGRESS_FILE);
+    if progress.try_exists()? {
+        std::fs::remove_file(progress)?;
+    }
     let path = folder.path().join("ca.key");
     if !path.try_exists()? {
         return Ok(false);
@@ -151,7 +156,9 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let folder = Folder::new(directory.path());
         folder.write("ca.key", b"a key").unwrap();
+        folder.write(PROGRESS_FILE, b"the next key").unwrap();
         assert!(!give_up_key(&folder, false).unwrap() && folder.read("ca.key").is_ok());
+        assert!(folder.read(PROGRESS_FILE).is_err());
         assert!(give_up_key(&folder, true).unwrap() && folder.read("ca.key").is_err());
         assert!(!give_up_key(&folder, true).unwrap());
     }

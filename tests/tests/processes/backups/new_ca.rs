@@ -23,7 +23,7 @@ fn runbook() -> Vec<Vec<&'static str>> {
     let lines = block.lines().take_while(|line| *line != "```");
     let arguments = |line: &'static str| -> Vec<&'static str> {
         let words = line.split_whitespace().take_while(|word| *word != "#");
-        let with_node = |word| if word == "NODE" { "3" } else { word };
+        let with_node = |word: &'static str| if word == "NODE" { "3" } else { word };
         words.skip(1).map(with_node).collect()
     };
     lines.map(arguments).collect()

@@ -1,4 +1,4 @@
-use folkmoot_wire::proto::NodeRecord;
+use folkmoot_wire::proto::{JoinToken, NodeRecord};
 
 use super::*;
 
@@ -44,8 +44,10 @@ fn each_step_waits_for_all_members_and_repetitions_change_nothing() {
     begin(&mut state, 1).unwrap();
     assert_eq!(position(&state), (1, CaStep::Trust));
     assert_eq!(awaited(&state), [3]);
+    state.tokens.push(JoinToken::default());
     state.nodes[2].left = true;
     advance(&mut state);
+    assert!(state.tokens.is_empty(), "it named the old CA");
     take(&mut state, CaStep::Show, &[1, 2]);
     take(&mut state, CaStep::Forget, &[1, 2]);
     begin(&mut state, 0).unwrap();

@@ -151,6 +151,9 @@ impl Rotation {
         if self.ca.certificate() == change.next || !progress.certificate.is_empty() {
             return Ok(progress);
         }
+        // A node that has just joined by the old CA must reach holders that already show the new one.
+        let present = self.ca.folder.node_identity()?;
+        self.identity.renew(&present, progress.other_cas())?;
         let mut failure = anyhow!("no node with the key of the new CA answers");
         for holder in holders(cluster, change) {
             match self.fetch(cluster, change, holder, &mut progress).await {
