@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use anyhow::Context;
+use folkmoot_cluster::environment::Clock;
 use folkmoot_storage::Crash;
 use folkmoot_wire::GroupId;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -242,6 +243,7 @@ impl<'a> Suffering<'a> {
             Fault::StepAll { by_ms } => {
                 for machine in &self.world.machines {
                     machine.clock.step(by_ms);
+                    self.oracle.retention.see_clock(machine.clock.wall_ms());
                 }
                 // The nodes follow one after the other, and refuse each other's stamps meanwhile.
                 self.world.weather.ahead(by_ms);
