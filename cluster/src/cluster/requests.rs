@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::{Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command};
-use folkmoot_wire::{Fault, NodeId};
+use folkmoot_wire::proto::{
+    Command, Maker, MetaOutcome, NodeStatus, Outcome, meta_command, node_reply, node_request,
+};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 
 use super::Cluster;
 use crate::join::JoinToken;
@@ -36,6 +38,23 @@ impl Cluster {
     ) -> Result<Bytes, Fault> {
         let way = (&*self.peers, &*self.view);
         self.questions.ask(way, node, topic, question, wait).await
+    }
+
+    /// Fetches the private key of the CA with this certificate (DER) from another node.
+    ///
+    /// # Errors
+    /// When that node lacks it or does not answer, or this node should not have it.
+    pub async fn fetch_key_of_ca(
+        &self,
+        holder: NodeId,
+        certificate: Bytes,
+    ) -> Result<Bytes, Fault> {
+        let request = node_request::Request::FetchKeyOfCa(certificate);
+        let call = (self.peers).call_living(holder, Class::Bulk, request, limits::RPC_DEADLINE);
+        match call.await? {
+            node_reply::Reply::CaKey(key) => Ok(key),
+            _ => Err(Code::Internal.into()),
+        }
     }
 
     /// Proposes commands to a shard as a whole. Returns their outcomes, in order.

@@ -359,8 +359,13 @@ impl RpcServer {
             node_request::Request::Question(question) => Ok(node_reply::Reply::Answer(
                 self.questions.answer(question).await?,
             )),
-            node_request::Request::FetchCaKey(_) => {
-                self.joins.ca_key_for(from).map(node_reply::Reply::CaKey)
+            node_request::Request::FetchCaKey(_) => self
+                .joins
+                .ca_key_for(from, None)
+                .map(node_reply::Reply::CaKey),
+            node_request::Request::FetchKeyOfCa(certificate) => {
+                let key = self.joins.ca_key_for(from, Some(&certificate[..]));
+                key.map(node_reply::Reply::CaKey)
             }
             node_request::Request::FetchMeta(fetch) => Ok(self.shared.meta.answer(fetch).await),
             node_request::Request::MetaCommand(command) => Ok(node_reply::Reply::MetaOutcome(
@@ -376,6 +381,7 @@ impl RpcServer {
             )),
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {
                 wall_ms: self.shared.stamps.wall_ms(),
+                system_ms: self.shared.stamps.system_ms(),
             })),
             node_request::Request::Status(asked) if asked.only_votes => {
                 Ok(node_reply::Reply::Status(self.status.votes()))

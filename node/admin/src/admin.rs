@@ -5,6 +5,7 @@
 mod archive;
 mod audit;
 mod backup;
+mod ca;
 mod callers;
 mod console;
 mod console_host;

@@ -86,7 +86,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("decommission", args)) => {
             let accepts_loss = args.get_flag(ACCEPT_LOSS);
             let drained = drain(api, node(args), &json!({ "keep_files": !accepts_loss })).await?;
-            if let Some(warning) = drained["removal_warning"].as_str() {
+            let warnings = [&drained["removal_warning"], &drained["ca_warning"]];
+            for warning in warnings.into_iter().filter_map(Value::as_str) {
                 note!("{warning}");
             }
             let answer = remove(api, &drained["node"], accepts_loss).await?;

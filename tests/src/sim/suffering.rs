@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use anyhow::Context;
+use folkmoot_cluster::environment::Clock;
 use folkmoot_storage::Crash;
 use folkmoot_wire::GroupId;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -239,6 +240,14 @@ impl<'a> Suffering<'a> {
                 self.world.machines[machine].slower(Duration::from_millis(by_ms));
             }
             Fault::Step { machine, by_ms } => self.world.machines[machine].clock.step(by_ms),
+            Fault::StepAll { by_ms } => {
+                for machine in &self.world.machines {
+                    machine.clock.step(by_ms);
+                    self.oracle.retention.see_clock(machine.clock.wall_ms());
+                }
+                // The nodes follow one after the other, and refuse each other's stamps meanwhile.
+                self.world.weather.ahead(by_ms);
+            }
             Fault::Join { machine } => self.operator.join(self.world, machine)?,
             Fault::Drain { machine } => self.operator.drain(machine, true),
             Fault::Rehome { group, to } => self.operator.rehome(group, to),

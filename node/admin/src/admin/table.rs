@@ -1,6 +1,7 @@
 //! All routes of the admin API, with the right that each demands and its action in the audit log.
 
 use super::archive;
+use super::ca;
 use super::console::words;
 use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
@@ -42,6 +43,8 @@ fn cluster() -> Vec<Route> {
         Route::read("/nodes", Right::SeeCluster, "Lists the nodes", nodes::list).open_on_machine(),
         Route::change("/nodes/{node}/drain", Right::OperateCluster, "node.drain", "Moves all shards away from a node. With `undo`, the node gets its share again. `keep_files` refuses a node whose removal would give up files", previews::drain).query(&["previewed"]).body(&["undo", "keep_files"]),
         Route::change("/nodes/{node}/remove", Right::OperateCluster, "node.remove", "Removes a drained node for ever. `accept_loss=true` gives up the files that only it has", previews::remove).query(&["previewed", "accept_loss"]),
+        Route::read("/ca", Right::SeeCluster, "Shows the `fingerprint` of the CA and the number of its latest `change`. During one, `waits_for` lists the nodes that have not taken its `step`", ca::show),
+        Route::change("/ca/rotate", Right::OperateCluster, "ca.rotate", "Begins the change to a new CA, if `after` is the number of the latest change", ca::rotate).body(&["after"]),
         Route::read("/regions", Right::SeeCluster, "Lists the regions", regions::list).open_on_machine(),
         Route::change("/regions/{region}/remove", Right::OperateCluster, "region.remove", "Gives the shards of a region to the region `to`, and drains its nodes, which you then remove. It needs `yes`, or `accept_loss` if data would be lost", super::region_removal::remove).body(&["to", "yes", "accept_loss"]),
         Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region. `survival_goal` is `node`, `region` or `topology`; `voters` is optional. `will_survive` in the answer says what the shards will survive. `keep_survival` refuses a goal with which that is less than at present", previews::set_goal).query(&["previewed"]).body(&["survival_goal", "voters", "keep_survival"]),
