@@ -51,6 +51,8 @@ pub struct RaftShard {
     stopped: AtomicBool,
     /// A requested purge waits while it would delete entries after this one.
     kept_after: AtomicU64,
+    /// The last entry of the requested purges.
+    purge_wanted: AtomicU64,
     gate: Gate,
     waiting: Arc<Semaphore>,
     waiting_bytes: Arc<Semaphore>,
@@ -163,6 +165,7 @@ impl RaftShard {
             failed,
             stopped: AtomicBool::new(false),
             kept_after: AtomicU64::new(u64::MAX),
+            purge_wanted: AtomicU64::new(0),
             gate,
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
             waiting_bytes: Arc::new(Semaphore::new(options.max_inflight_bytes)),
@@ -355,6 +358,12 @@ impl RaftShard {
         self.kept_after.store(index, Ordering::Relaxed);
     }
 
+    /// Whether [`keep_log_after`](Self::keep_log_after) delays a requested purge.
+    #[must_use]
+    pub fn is_purge_waiting(&self) -> bool {
+        self.purge_wanted.load(Ordering::Relaxed) > self.kept_after.load(Ordering::Relaxed)
+    }
+
     /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
     ///
     /// # Errors
@@ -364,6 +373,7 @@ impl RaftShard {
         if self.inbound.log.purged() >= index {
             return Ok(true);
         }
+        self.purge_wanted.fetch_max(index, Ordering::Relaxed);
         if index > self.kept_after.load(Ordering::Relaxed) {
             return Ok(false);
         }

@@ -137,6 +137,12 @@ impl ShardWriter {
         self.progress.lock().from_ms
     }
 
+    /// The last entry that the backup has; `None`: this writer has not looked yet.
+    #[must_use]
+    pub fn saved_index(&self) -> Option<u64> {
+        self.progress.lock().saved
+    }
+
     /// Whether the backup has a state of the shard, and the log since then.
     #[must_use]
     pub fn is_restorable(&self) -> bool {

@@ -3,6 +3,7 @@
 //! have a task, so that a large state or file does not delay the logs.
 
 mod cleanup;
+mod kept_logs;
 mod last_round;
 pub mod settings;
 mod states;
@@ -76,6 +77,9 @@ pub struct Progress {
     /// From which time on it can restore all of them.
     #[serde(default)]
     pub from_ms: u64,
+    /// The last saved entry of each shard that the node leads.
+    #[serde(default)]
+    pub saved: BTreeMap<u32, u64>,
 }
 
 /// The values of the metrics. The ages are 0 while backups are off.
@@ -212,10 +216,12 @@ impl Backups {
             let active = self.active_settings();
             let work = async {
                 let Some((settings, series)) = &active else {
+                    self.release_logs();
                     return self.remove_deletion_notes().await;
                 };
                 let (rounds, next_round) = watch::channel(Round::default());
                 tokio::join!(
+                    self.keep_logs(),
                     self.save_logs(settings, *series, rounds),
                     self.save_states(next_round.clone()),
                     self.save_files(next_round.clone()),
@@ -229,9 +235,7 @@ impl Backups {
                 () = work => {}
                 () = changed => {}
             }
-            for (_, writer) in std::mem::take(&mut *self.writers.lock()).into_values() {
-                writer.raft.keep_log_after(None);
-            }
+            self.writers.lock().clear();
             self.outcomes.lock().clear();
         }
     }
@@ -261,9 +265,6 @@ impl Backups {
             kept.take_if(|(its_term, writer)| {
                 *its_term != term || !Arc::ptr_eq(&writer.raft, &raft)
             });
-            if kept.is_none() {
-                raft.keep_log_after(None);
-            }
             if leads {
                 has_new |= kept.is_none();
                 let new = || Arc::new(ShardWriter::new(shard.id, raft, series, self.now_ms()));
@@ -314,10 +315,6 @@ impl Backups {
                 due = began + ROUND_EVERY;
                 if result.is_err() {
                     due = Instant::now() + RETRY;
-                    // Recalled texts must leave the disk even while the backup fails.
-                    for writer in self.writers() {
-                        writer.raft.keep_log_after(None);
-                    }
                 }
                 self.finish(Task::Logs, requests, result);
                 answered = requests.all;
@@ -538,6 +535,9 @@ impl Backups {
             from_ms: (writers.iter().map(|writer| writer.restorable_from_ms()))
                 .max()
                 .unwrap_or(0),
+            saved: (writers.iter())
+                .filter_map(|writer| Some((writer.shard.0, writer.saved_index()?)))
+                .collect(),
         }
     }
 

@@ -151,8 +151,6 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
         fill(&anns, 1_201..=messages).await;
         let last = anns.post(reply("white")).await.expect("said").seq;
         let whole = scroll(&anns, last).await;
-        // With so frequent purges, the backup's log can have a gap. A state after it bridges that.
-        node.json(&["backup", "now"]);
         let (before, bytes_before) = (moment(), store_bytes(voters));
 
         // The marker is plain text, so only the parts come back wrong.

@@ -17,7 +17,7 @@ use crate::questions;
 pub(super) const SAVE_LOGS: &str = "backup_save_logs";
 
 /// With the drain and both hand-overs, a stop stays within 45 s beyond `leave_seconds`.
-const WAIT: Duration = Duration::from_secs(8);
+pub(super) const WAIT: Duration = Duration::from_secs(8);
 /// The pause before the second attempt: a successor may not lead yet.
 const NEW_LEADER: Duration = Duration::from_millis(500);
 const POLL: Duration = Duration::from_millis(20);
@@ -129,6 +129,7 @@ mod tests {
                 error: error.map(str::to_owned),
                 shards: BTreeMap::from([*time]),
                 from_ms: 0,
+                saved: BTreeMap::new(),
             });
             require_saved(0..2, answers, 60_000).map_err(|error| error.to_string())
         };

@@ -1,0 +1,89 @@
+//! Keeps the entries that the backup lacks in the Raft logs of this node. Followers keep them too:
+//! each may be the next leader, which must continue the backup where the last one stopped.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use folkmoot_consensus::{RaftShard, Sequencer};
+use folkmoot_wire::ShardId;
+use futures_util::future::join_all;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use super::last_round::{SAVE_LOGS, WAIT};
+use super::{Backups, LOOK_EVERY, Progress, RETRY};
+use crate::questions;
+
+/// How long purges wait for a backup that fails. Beyond it, the backup's log gets a gap: recalled
+/// texts must leave the disk.
+const PATIENCE: Duration = Duration::from_secs(3_600);
+/// The first entry has no command, and a change of voters may have to purge it.
+const FIRST_ENTRY: u64 = 1;
+
+impl Backups {
+    fn replicas(&self) -> Vec<(ShardId, Arc<RaftShard>)> {
+        let cluster = &self.node.cluster;
+        let placement = cluster.view.placement();
+        let shards = placement.all_shards();
+        shards
+            .filter_map(|shard| Some((shard.id, cluster.raft_of(shard.id)?)))
+            .collect()
+    }
+
+    /// Lets purges go on without the backup.
+    pub(super) fn release_logs(&self) {
+        for (_, raft) in self.replicas() {
+            raft.keep_log_after(None);
+        }
+    }
+
+    /// Holds each purge back until the leader has saved its entries. Runs until it is dropped.
+    pub(super) async fn keep_logs(&self) {
+        let mut known: BTreeMap<ShardId, Weak<RaftShard>> = BTreeMap::new();
+        let mut unsaved_since: BTreeMap<ShardId, Instant> = BTreeMap::new();
+        loop {
+            let mut replicas = self.replicas();
+            for (id, raft) in &replicas {
+                let former = known.insert(*id, Arc::downgrade(raft));
+                if former.is_none_or(|former| former.as_ptr() != Arc::as_ptr(raft)) {
+                    raft.keep_log_after(Some(FIRST_ENTRY));
+                    unsaved_since.remove(id);
+                }
+            }
+            replicas.retain(|(_, raft)| raft.is_purge_waiting());
+            let (saved, mut has_failed) = (self.save_at_leaders(&replicas).await, false);
+            for (id, raft) in replicas {
+                if let Some(index) = saved.get(&id.0) {
+                    raft.keep_log_after(Some(*index));
+                }
+                if !raft.is_purge_waiting() {
+                    unsaved_since.remove(&id);
+                    continue;
+                }
+                has_failed = true;
+                let since = unsaved_since.entry(id).or_insert_with(Instant::now);
+                if since.elapsed() >= PATIENCE {
+                    raft.keep_log_after(Some(raft.status().last_applied));
+                }
+            }
+            match has_failed {
+                true => sleep(RETRY).await,
+                false => sleep_until(self.node.cluster.view.next_beat(LOOK_EVERY)).await,
+            }
+        }
+    }
+
+    /// Makes the leaders of these replicas save their logs. Returns the last saved entries.
+    async fn save_at_leaders(&self, replicas: &[(ShardId, Arc<RaftShard>)]) -> BTreeMap<u32, u64> {
+        let leaders: BTreeSet<_> = (replicas.iter())
+            .filter_map(|(_, raft)| raft.status().leader)
+            .collect();
+        let (cluster, mut calls) = (&self.node.cluster, Vec::new());
+        for node in leaders {
+            let call = questions::ask::<Progress>(cluster, node, SAVE_LOGS, &(), WAIT);
+            calls.push(call);
+        }
+        let answers = join_all(calls).await.into_iter().flatten();
+        answers.flat_map(|progress| progress.saved).collect()
+    }
+}
