@@ -317,7 +317,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("doctor", args)) => doctor::run(&api, args).await,
         Some(("disk", _)) => disk::run(&api).await,
         Some(("backup", args)) => backup::run(&api, args).await,
-        Some(("restore", _)) => restore::go_live(&api).await,
+        Some(("restore", args)) => restore::go_live(&api, args).await,
         Some(("node", args)) => match offline::run(api.json, args) {
             Some(done) => done,
             None => leave::run(&api, args).await,

@@ -5,6 +5,7 @@ use anyhow::Context;
 use serde::{Deserialize, Serialize};
 
 use crate::calendar::second;
+use crate::catalog::{Catalog, ShardObjects};
 use crate::repository::Repository;
 
 /// The object that says when the last restored cluster went live.
@@ -19,10 +20,20 @@ struct Live {
 /// A restored cluster has taken over the backup, at this time.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a cluster that was restored from this backup went live at {}, so this older one no longer saves into it. Stop its nodes, and let them join the restored cluster with empty data folders; first export what users have written here since. If this cluster is the real one, stop the other, and begin a backup at an empty place with `folkmoot backup URL`",
+    "a cluster that was restored from this backup went live at {}, so this older one no longer saves into it. Stop its nodes, and let them join the restored cluster with empty data folders; first export what users have written here since. If this cluster is the real one, stop the other, begin a backup at an empty place with `folkmoot backup URL`, and restart these nodes",
     second(*.0)
 )]
 pub struct Replaced(u64);
+
+/// The last time at which any cluster saved a log in this backup; 0: never.
+///
+/// # Errors
+/// When the repository fails.
+pub async fn last_write_ms(repository: &Repository) -> anyhow::Result<u64> {
+    let catalog = Catalog::read(&repository.storage).await?;
+    let shards = catalog.series.values().flat_map(|shards| shards.values());
+    Ok(shards.filter_map(ShardObjects::end_ms).max().unwrap_or(0))
+}
 
 /// Takes the backup for a cluster that went live at `since_ms`; 0: it was never restored.
 ///

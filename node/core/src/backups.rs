@@ -5,6 +5,7 @@
 mod cleanup;
 mod kept_logs;
 mod last_round;
+pub mod original;
 pub mod settings;
 mod states;
 mod waiting_folders;

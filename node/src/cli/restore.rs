@@ -71,7 +71,7 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
                 .value_parser(parse_time)
                 .help("Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the latest]"),
         )
-        .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time"))
+        .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time. With --go-live: replace the original even if it still runs. With --from: give up the other nodes"))
         .arg(flag("require_files", "require-files", "End with exit code 1 if an uploaded file is damaged or missing. All else is restored anyway").conflicts_with("go_live"))
         .arg(flag("beside", "beside", "Run the result as a copy on loopback, for `group export`, while the real cluster runs").requires("data"))
         .arg(
@@ -87,8 +87,13 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
     configured(command.next_help_heading("Configuration"))
 }
 
-pub(super) async fn go_live(api: &AdminClient) -> anyhow::Result<()> {
-    let answer = api.post("/v1/restore/go-live", &json!({})).await?;
+pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let accepts_loss = args.get_flag("accept_loss");
+    if !accepts_loss {
+        note!("Checking that the original cluster has stopped. This can take 75 seconds");
+    }
+    let request = json!({ "accept_loss": accepts_loss });
+    let answer = api.post("/v1/restore/go-live", &request).await?;
     if api.json {
         return json_lines(&answer);
     }

@@ -242,7 +242,7 @@ fn one_empty_machine_brings_back_a_cluster_whose_machines_are_all_destroyed() {
     });
     assert_eq!(calls.load(Ordering::Relaxed), 0);
     assert!(!founder.ask(&["backup", "now"]).status.success());
-    new.json(&["restore", "--go-live"]);
+    new.json(&["restore", "--go-live", "--accept-loss"]);
     until("the call of the hook", || {
         (calls.load(Ordering::Relaxed) > 0).then_some(())
     });
@@ -357,7 +357,7 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
 
     // The old node returns after the restored one went live. It serves users, and saves elsewhere.
     let moved = backup.start("moved", Running::anywhere(), &[]);
-    moved.json(&["restore", "--go-live"]);
+    moved.json(&["restore", "--go-live", "--accept-loss"]);
     moved.json(&["backup", "now"]);
     cluster.nodes[0].again();
     let old = &cluster.nodes[0];

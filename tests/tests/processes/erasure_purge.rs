@@ -199,7 +199,7 @@ fn an_erased_person_leaves_all_files_and_no_restore_brings_them_back() {
     assert!(traces(&backup.data("new")).contains_key("text"));
     let node = backup.start("new", Running::anywhere(), &[]);
     assert_eq!(status(&node, &id)["state"], "purging");
-    node.json(&["restore", "--go-live"]);
+    node.json(&["restore", "--go-live", "--accept-loss"]);
     certificate(&node, &id);
     assert_eq!(traces(&node.data), BTreeMap::new());
     runtime.block_on(check_history(&node, group, user));

@@ -293,6 +293,6 @@ fn a_restored_cluster_keeps_what_has_expired_until_it_goes_live() {
     // The leader looks for expired entries once a second.
     std::thread::sleep(Duration::from_secs(3));
     assert!(has_text());
-    new.json(&["restore", "--go-live"]);
+    new.json(&["restore", "--go-live", "--accept-loss"]);
     until("a log without the text", || (!has_text()).then_some(()));
 }

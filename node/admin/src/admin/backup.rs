@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
+use axum::body::Bytes;
 use axum::extract::State;
 use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::check::{self, Report};
@@ -13,7 +14,7 @@ use folkmoot_backup::location::Location;
 use folkmoot_backup::repository::Repository;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::backups::settings::{self, CHECKED, LIVE_SINCE, Settings};
-use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT};
+use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_node_core::boot::restored_folder::is_copy;
 use folkmoot_node_core::questions;
 use folkmoot_ports::restored::{PAUSED, is_paused, setting};
@@ -51,6 +52,13 @@ enum IfKnown {
 pub(super) struct NowRequest {
     #[serde(default)]
     state: bool,
+}
+
+#[derive(Deserialize, Default)]
+#[serde(default)]
+struct GoLiveRequest {
+    /// Replaces the original cluster, even if it still runs.
+    accept_loss: bool,
 }
 
 fn conflict(detail: impl Into<String>) -> Fault {
@@ -317,7 +325,35 @@ async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 
-pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+async fn check_original_stopped(cluster: &Cluster) -> Result<(), Fault> {
+    let Some(settings) = current(cluster).ok().filter(|it| it.series.is_some()) else {
+        return Ok(());
+    };
+    let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
+        .parse()
+        .unwrap_or(0);
+    let checked = original::check_stopped(&settings, restored_ms, cluster.wall_ms()).await;
+    // The check takes its time, in which a second request may have succeeded.
+    if !is_paused(cluster.view.placement().state()) {
+        return Err(conflict("this cluster is live already"));
+    }
+    checked.map_err(|error| {
+        conflict(format!(
+            "{error:#}. Going live replaces that cluster: it loses its backup and sends its users away, what they have written since the restore is lost, and this one deletes files in their common `media` or `s3_bucket`. A drill ends here. Otherwise stop that cluster and restore again, or repeat the command with --accept-loss"
+        ))
+    })
+}
+
+pub(super) async fn go_live(
+    State(admin): State<Arc<Admin>>,
+    body: Bytes,
+) -> Result<Json<Value>, Refusal> {
+    // Scripts for earlier releases send no body.
+    let request: GoLiveRequest = match body.is_empty() {
+        true => GoLiveRequest::default(),
+        false => serde_json::from_slice(&body)
+            .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?,
+    };
     let cluster = &admin.running.node.cluster;
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already").into());
@@ -325,6 +361,9 @@ pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
     if is_copy(admin.running.data_folder()) {
         let detail = "this node is a copy from `restore --beside`, and cannot go live";
         return Err(conflict(detail).into());
+    }
+    if !request.accept_loss {
+        check_original_stopped(cluster).await?;
     }
     let settings = current(cluster)
         .ok()

@@ -87,7 +87,7 @@ fn of_backups() -> Vec<Route> {
         Route::change("/backup/accept-loss", Right::ManageAccess, "backup.accept_loss", "Gives up the uploaded files that the nodes miss", backup::accept_loss),
         Route::change("/backup/check", Right::OperateCluster, "backup.check", "Reads the whole backup, and reports damage", backup::check),
         Route::change("/backup/checked", Right::OperateCluster, "backup.checked", "Notes that a check with the recovery key has succeeded", backup::checked).body(&["deep"]),
-        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster send requests to other systems, and write backups", backup::go_live),
+        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster send requests to other systems, and write backups. Refuses without `accept_loss` if the original may still run", backup::go_live).body(&["accept_loss"]),
     ]
 }
 

@@ -27,7 +27,7 @@ fn an_owner_signs_in_to_the_restored_cluster_and_finds_the_restore_in_the_audit_
     let console = Visitor::console(&node, "ada");
     assert_eq!(console.get("/admin/v1/session").1["role"], "owner");
     assert_eq!(auditor.at(&node).get("/admin/v1/backup").1["paused"], true);
-    node.json(&["restore", "--go-live"]);
+    node.json(&["restore", "--go-live", "--accept-loss"]);
     let actions = actions(&node, &[]);
     for action in ["backup.set", "key.create", "restore.run", "restore.go_live"] {
         let is_there = actions.iter().any(|entry| entry["action"] == action);

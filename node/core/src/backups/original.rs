@@ -1,0 +1,78 @@
+//! Finds out whether the original of a restored cluster still runs. Its backup is the only place
+//! that both are sure to reach.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use folkmoot_backup::calendar::second;
+use folkmoot_backup::live::last_write_ms;
+use tokio::time::sleep;
+
+use super::settings::Settings;
+
+/// A running cluster writes its backup at least this often: a round, and time for it to finish.
+const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(15));
+
+/// Checks that nobody has written the backup since the restore began. If the last write is recent,
+/// waits until the next one would have come.
+///
+/// # Errors
+/// When somebody has, or the backup cannot be read.
+pub async fn check_stopped(
+    settings: &Settings,
+    restored_ms: u64,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let last_write = || async {
+        let read = async { last_write_ms(&settings.open().await?).await };
+        let unknown = "cannot read the backup, which shows whether the original cluster still runs";
+        read.await.context(unknown)
+    };
+    check_silence(last_write, restored_ms, now_ms).await
+}
+
+async fn check_silence<F: Future<Output = anyhow::Result<u64>>>(
+    last_write: impl Fn() -> F,
+    restored_ms: u64,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let first_ms = last_write().await?;
+    let silent_for = Duration::from_millis(now_ms.saturating_sub(first_ms));
+    let mut last_ms = first_ms;
+    if first_ms <= restored_ms && silent_for < SILENCE {
+        sleep(SILENCE - silent_for).await;
+        last_ms = last_write().await?;
+    }
+    // The clock of the original may be behind, so any new write counts.
+    ensure!(
+        last_ms <= restored_ms && last_ms <= first_ms,
+        "another cluster wrote the backup at {}, after this restore began, and may still run",
+        second(last_ms)
+    );
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+    use std::future::ready;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn an_original_counts_as_stopped_only_after_it_has_missed_a_round() {
+        for (writes, is_stopped) in [
+            (vec![100_000], true),
+            (vec![499_000, 499_000], true),
+            (vec![501_000], false),
+            (vec![499_000, 559_000], false),
+            (vec![439_000, 499_000], false),
+        ] {
+            let left = RefCell::new(writes.clone());
+            let last_write = || ready(anyhow::Ok(left.borrow_mut().remove(0)));
+            let checked = check_silence(last_write, 500_000, 502_000).await;
+            assert_eq!(checked.is_ok(), is_stopped, "{writes:?}");
+            assert!(left.borrow().is_empty(), "{writes:?}");
+        }
+    }
+}
