@@ -484,6 +484,9 @@ impl Backups {
         outcome.requests = requests.all;
         let since_ms = outcome.failure.take().map(|(_, since_ms)| since_ms);
         let is_replaced = matches!(&result, Err(error) if error.is::<Replaced>());
+        if is_replaced {
+            self.node.give_way_to_restored();
+        }
         let was_replaced = std::mem::replace(&mut outcome.is_replaced, is_replaced);
         match result {
             Ok(()) if since_ms.is_some() => tracing::info!("the backup works again"),

@@ -48,6 +48,9 @@ pub struct NodeParts {
 )]
 pub struct Removed;
 
+/// Why a node of a replaced cluster serves nobody.
+pub const REPLACED: &str = "a restored cluster has replaced this one, so no backup would have what is written here: `folkmoot doctor` says what to do";
+
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -62,10 +65,11 @@ pub struct Node {
     pub push: Option<Arc<Push>>,
     /// Applies word lists and the check.
     pub moderation: Opaque<Arc<Moderation>>,
-    _clean_media: Option<AbortOnDropHandle<()>>,
-    _push: Option<AbortOnDropHandle<()>>,
+    clean_media: Option<AbortOnDropHandle<()>>,
+    pushing: Option<AbortOnDropHandle<()>>,
     listeners: Vec<Arc<dyn Listener>>,
     removed: CancellationToken,
+    replaced: CancellationToken,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
@@ -115,11 +119,11 @@ impl Node {
         let edge_port = Arc::downgrade(&edge);
         let server = cluster.start(edge_port, parts.joining).await?;
         let node = Arc::new(Self {
-            _push: push.as_ref().map(|push| push.run(&cluster.consumers)),
+            pushing: push.as_ref().map(|push| push.run(&cluster.consumers)),
             push,
             cluster: Opaque::new(cluster),
             edge: Opaque::new(edge),
-            _clean_media: media
+            clean_media: media
                 .as_ref()
                 .map(|(media, _)| media.keep_clean(purge_every)),
             media,
@@ -127,6 +131,7 @@ impl Node {
             moderation: Opaque::new(moderation),
             listeners: parts.listeners,
             removed: CancellationToken::new(),
+            replaced: CancellationToken::new(),
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
@@ -151,8 +156,29 @@ impl Node {
     pub fn unready(&self) -> Vec<String> {
         match self.removed.is_cancelled() {
             true => vec![Removed.to_string()],
+            false if self.is_replaced() => vec![REPLACED.to_owned()],
             false => self.cluster.unready(),
         }
+    }
+
+    /// Whether a restored cluster has taken the place of this node's cluster.
+    #[must_use]
+    pub fn is_replaced(&self) -> bool {
+        self.replaced.is_cancelled()
+    }
+
+    /// Until the next start, serves no clients and sends no pushes. Also stops the search for unused
+    /// files, which would delete those of the other cluster in a common bucket.
+    pub(crate) fn give_way_to_restored(&self) {
+        if self.is_replaced() {
+            return;
+        }
+        self.replaced.cancel();
+        for task in self.clean_media.iter().chain(&self.pushing) {
+            task.abort();
+        }
+        let edge: Arc<Edge> = Arc::clone(&self.edge);
+        self.spawn(async move { edge.drain().await });
     }
 
     /// Waits until an operator has removed this node from the cluster.

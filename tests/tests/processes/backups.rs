@@ -355,17 +355,25 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
     json(&backup.restore("moved", &[]));
     assert_eq!(texts_in(&backup.data("moved"), new_id), expected);
 
-    // The old node returns after the restored one went live. It serves users, and saves elsewhere.
+    // The old node returns after the restored one went live. It serves nobody until it saves elsewhere.
     let moved = backup.start("moved", Running::anywhere(), &[]);
     moved.json(&["restore", "--go-live", "--accept-loss"]);
     moved.json(&["backup", "now"]);
     cluster.nodes[0].again();
     let old = &cluster.nodes[0];
-    until("the old node", || old.at.ready().then_some(()));
+    until("the old node", || {
+        old.log().contains("no longer saves into it").then_some(())
+    });
+    until("its admin API", || old.at.get("/v1/backup"));
     bad_input::assert_fails(&old.ask(&["backup", "now"]), "no longer saves into it");
-    assert!(old.at.ready() && old.log().contains("no longer saves into it"));
+    assert!(!old.at.ready());
     let status = old.ask(&["status"]).stdout;
     assert!(String::from_utf8_lossy(&status).contains("has replaced this one"));
     moved.json(&["backup", "now"]);
-    Backup::begin(old);
+    let _elsewhere = Backup::begin(old);
+    cluster.nodes[0].kill();
+    cluster.nodes[0].again();
+    let old = &cluster.nodes[0];
+    until("the old node", || old.at.ready().then_some(()));
+    old.json(&["backup", "now"]);
 }

@@ -29,7 +29,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let parts = || (survey.reports.iter()).map(|(id, report)| (*id, &report.backup));
     if parts().any(|(_, part)| part.is_replaced) {
         let text = "A restored cluster has replaced this one";
-        let meaning = "It has taken over the backup, so nothing that users write here is saved. Stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other, and begin a backup at an empty place.";
+        let meaning = "It has taken over the backup, so these nodes serve no users. Stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other, begin a backup at an empty place, and restart these nodes.";
         let line = "a restored cluster has replaced this one, and the backup no longer saves it: stop these nodes, or see `folkmoot doctor` if they are the real ones";
         let replaced = finding("cluster_replaced", text, meaning).in_readyz(line);
         return Some(replaced.critical().next("folkmoot backup ls"));

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Extension, Query, Request, State};
-use axum::http::header;
 use axum::http::request::Parts;
+use axum::http::{Method, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use folkmoot_api::{Application, Failure, LiveSignals, PersonExports, Scope};
 use folkmoot_edge::Edge;
 use folkmoot_node_core::boot::Running;
-use folkmoot_node_core::node::Node;
+use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -85,7 +85,23 @@ pub(super) fn routes(running: &Running) -> Router {
         .route_layer(from_fn_with_state(gate, identify))
         .merge(routes.documentation)
         .merge(routes.webhooks)
+        .route_layer(from_fn_with_state(
+            Arc::clone(&running.node),
+            refuse_changes_if_replaced,
+        ))
         .fallback(folkmoot_api::unknown_path)
+}
+
+/// Reading stays possible, so that an operator can rescue the last messages.
+async fn refuse_changes_if_replaced(
+    State(node): State<Arc<Node>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    if node.is_replaced() && request.method() != Method::GET {
+        return Failure::from(Fault::new(Code::Unavailable, REPLACED)).into_response();
+    }
+    next.run(request).await
 }
 
 async fn identify(State(gate): State<Arc<Gate>>, request: Request, next: Next) -> Response {
