@@ -1,7 +1,7 @@
 //! `config set`, `config unset` and `config ls`.
 
 use anyhow::{Context, bail};
-use clap::{Arg, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_node_core::config::{expand_home, shared};
 use folkmoot_ops::AdminClient;
 use serde_json::{Map, Value, json};
@@ -18,6 +18,14 @@ const COLUMNS: &[Column] = &[
     ("nodes that cannot use it", "unusable_on"),
 ];
 
+fn yes() -> Arg {
+    Arg::new("yes")
+        .long("yes")
+        .visible_alias("accept-loss")
+        .action(ArgAction::SetTrue)
+        .help("Change `issuer` although the users then start again without their groups")
+}
+
 pub(super) fn commands(config: Command) -> Command {
     let words = || Arg::new("words").required(true);
     let keys = shared::names().collect::<Vec<_>>().join(", ");
@@ -25,6 +33,7 @@ pub(super) fn commands(config: Command) -> Command {
     config
         .subcommand(
             Command::new("set")
+                .arg(yes())
                 .about("Set keys for all nodes that do not set them themselves")
                 .after_help(format!("Keys: {keys}"))
                 .arg(
@@ -37,7 +46,8 @@ pub(super) fn commands(config: Command) -> Command {
         .subcommand(
             Command::new("unset")
                 .about("Remove shared keys")
-                .arg(words().num_args(1..).value_name("KEY").help("The keys")),
+                .arg(words().num_args(1..).value_name("KEY").help("The keys"))
+                .arg(yes()),
         )
 }
 
@@ -75,7 +85,14 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         _ => bail!("unknown command"),
     };
-    let answer = api.post(PATH, &json!({ "values": values })).await?;
+    let mut body = json!({ "values": values });
+    if args
+        .subcommand()
+        .is_some_and(|(_, args)| args.get_flag("yes"))
+    {
+        body["accept_loss"] = true.into();
+    }
+    let answer = api.post(PATH, &body).await?;
     if values.contains_key("s3_bucket") {
         note!(
             "Uploaded files do not move by themselves. Copy them to the new place while each node is stopped, or nobody can read them: see \"Uploaded files\" in the manual"

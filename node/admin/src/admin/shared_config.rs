@@ -8,8 +8,8 @@ use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_node_core::archive::bucket::setting_of;
 use folkmoot_node_core::audit::{Notes, without_secrets};
-use folkmoot_node_core::boot::shared_config::{Differences, check, differences};
-use folkmoot_node_core::config::shared;
+use folkmoot_node_core::boot::shared_config::{Differences, check, differences, may_have_users};
+use folkmoot_node_core::config::{Config, Layers, shared};
 use folkmoot_replication::meta::shared_config::{values, values_after};
 use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting, meta_command::Op};
@@ -72,6 +72,9 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
 
 #[derive(Deserialize)]
 pub(super) struct Changes {
+    /// Changes `issuer` also if the cluster has users.
+    #[serde(default)]
+    accept_loss: bool,
     values: BTreeMap<String, Value>,
 }
 
@@ -82,6 +85,7 @@ pub(super) async fn set(
 ) -> Result<Json<Value>, Refusal> {
     let view = &admin.running.node.cluster.view;
     let mut retries = 0..RETRIES.0;
+    check_issuer(&admin, &changes).await?;
     loop {
         let state = Arc::clone(view.placement().state());
         let mut old = values(&state);
@@ -103,6 +107,36 @@ pub(super) async fn set(
         answer["warning"] = ARCHIVE_STAYS.into();
     }
     Ok(Json(answer))
+}
+
+/// Refuses another `issuer` once there are users: a user is `iss` and `sub` together.
+async fn check_issuer(admin: &Admin, changes: &Changes) -> Result<(), Fault> {
+    let cluster = &admin.running.node.cluster;
+    let Some(value) = changes
+        .values
+        .get("issuer")
+        .filter(|_| !changes.accept_loss)
+    else {
+        return Ok(());
+    };
+    let shared = values(cluster.view.placement().state()).remove("issuer");
+    let new = match value {
+        Value::Null if shared.is_none() => return Ok(()),
+        Value::Null => {
+            let defaults = Config::load(Layers::default()).map_err(|_| Code::Internal)?;
+            defaults.text("issuer").to_owned()
+        }
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    };
+    let current = &admin.running.issuer;
+    if new == *current || shared.as_ref() == Some(&new) || !may_have_users(cluster).await {
+        return Ok(());
+    }
+    let detail = format!(
+        "a user is `iss` and `sub` together: after the next restart, all users with tokens of {current:?} would start again without their groups and messages. To change `issuer` anyway, repeat the command with --yes"
+    );
+    Err(Fault::new(Code::Conflict, detail))
 }
 
 fn command(state: &MetaState, changes: &Changes) -> Result<Op, Fault> {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use folkmoot_cluster::Cluster;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::shared_config::{Values, values};
+use folkmoot_storage::{Direction, Table, keys};
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::Mutex;
@@ -18,6 +19,8 @@ use crate::node::Node;
 use crate::questions;
 
 const TOPIC: &str = "shared_config";
+/// The topic that asks a node whether its part of the user directory has an entry.
+const HAS_USERS: &str = "has_users";
 /// The shared keys of the bucket at the last start, for commands that run beside the node.
 pub(super) const BUCKET_FILE: &str = "bucket.json";
 
@@ -107,6 +110,21 @@ pub async fn differences(
     questions::ask_all(cluster, TOPIC, &version).await
 }
 
+/// Whether the cluster has users, or a node that would know does not answer.
+pub async fn may_have_users(cluster: &Cluster) -> bool {
+    let answers = questions::ask_all::<bool>(cluster, HAS_USERS, &()).await;
+    answers.into_values().any(|answer| answer.unwrap_or(true))
+}
+
+fn has_users(node: Option<Arc<Node>>) -> Result<bool, Fault> {
+    let node = node.ok_or(Code::Unavailable)?;
+    let first = node
+        .cluster
+        .store
+        .scan(Table::Users, &[], keys::TABLE_END, 1, Direction::Forward);
+    Ok(!first.map_err(|_| Code::Unavailable)?.is_empty())
+}
+
 struct Follower {
     node: Arc<Node>,
     own: Config,
@@ -125,6 +143,10 @@ pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config) {
     let (cluster, weak) = (&follower.node.cluster, Arc::downgrade(&follower));
     let mut changed = cluster.view.watch();
     follower.apply(&mut follower.applied.lock(), follower.current());
+    let node = Arc::downgrade(&follower.node);
+    questions::serve(cluster, HAS_USERS, move |(): ()| {
+        std::future::ready(has_users(node.upgrade()))
+    });
     questions::serve(cluster, TOPIC, move |version: u64| {
         let follower = weak.upgrade();
         async move {
