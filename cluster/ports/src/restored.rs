@@ -9,6 +9,9 @@ pub const PAUSED: &str = "restored";
 /// This setting has the first node number that was free at the last restore.
 pub const FIRST_NEW_NODE: &str = "restored_nodes";
 
+/// This setting has a value if the last restore found its place for files in use.
+pub const SHARES_FILES: &str = "restored_shares_files";
+
 /// The value of a setting; empty if it has none.
 #[must_use]
 pub fn setting<'a>(state: &'a MetaState, key: &str) -> &'a str {
@@ -29,6 +32,18 @@ pub fn is_paused(state: &MetaState) -> bool {
 pub fn check_live(state: &MetaState) -> Result<(), Fault> {
     if is_paused(state) {
         let detail = "the server was restored from a backup, and calls no other system until an operator runs `folkmoot restore --go-live`";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    Ok(())
+}
+
+/// Checks that the cluster may change the uploaded files.
+///
+/// # Errors
+/// `unavailable` while it [`is_paused`], if they may be those of its original.
+pub fn check_own_files(state: &MetaState) -> Result<(), Fault> {
+    if is_paused(state) && !setting(state, SHARES_FILES).is_empty() {
+        let detail = "the server was restored from a backup, and changes no files until an operator runs `folkmoot restore --go-live`";
         return Err(Fault::new(Code::Unavailable, detail));
     }
     Ok(())

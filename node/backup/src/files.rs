@@ -305,7 +305,22 @@ pub struct RestoredFiles {
 /// When `media` fails, or the backup cannot be listed.
 pub async fn restore(
     reader: &Reader,
-    (media, scratch): (&Objects, &Path),
+    media: (&Objects, &Path),
+    owners: impl IntoIterator<Item = u32>,
+    named: &NamedFiles,
+    at_ms: u64,
+) -> anyhow::Result<RestoredFiles> {
+    restore_aside(reader, media.0, media, owners, named, at_ms).await
+}
+
+/// As [`restore`], but only reads `media`, and writes what it lacks to `target`.
+///
+/// # Errors
+/// As [`restore`].
+pub async fn restore_aside(
+    reader: &Reader,
+    media: &Objects,
+    (target, scratch): (&Objects, &Path),
     owners: impl IntoIterator<Item = u32>,
     named: &NamedFiles,
     at_ms: u64,
@@ -328,7 +343,7 @@ pub async fn restore(
         });
         let work = stream::iter(copies.into_iter().enumerate()).map(|(number, (name, copy))| {
             let scratch = scratch.join(format!("restoring-{number}"));
-            async move { restore_object(reader, media, &scratch, &name, copy).await }
+            async move { restore_object(reader, target, &scratch, &name, copy).await }
         });
         let mut work = work.buffer_unordered(AT_ONCE);
         while let Some(problem) = work.try_next().await? {

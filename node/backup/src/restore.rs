@@ -8,9 +8,11 @@ mod replay;
 use std::path::Path;
 use std::sync::Arc;
 
-use folkmoot_storage::{Indexed, RocksOptions, RocksStore, Store};
-use folkmoot_wire::NodeId;
-use folkmoot_wire::proto::MetaState;
+use folkmoot_ports::restored::SHARES_FILES;
+use folkmoot_replication::meta::shared_config::{self, Values};
+use folkmoot_storage::{Batch, Indexed, RocksOptions, RocksStore, Store, Table, keys, value};
+use folkmoot_wire::proto::{MetaState, Setting};
+use folkmoot_wire::{NodeId, ShardId};
 
 use crate::named_files::NamedFiles;
 use crate::repository::Reader;
@@ -44,7 +46,8 @@ pub async fn restore_store(
     // This layer also erases the text of a message when it stores its recall.
     let store = Indexed::over(files)?;
     let compared_states = replay::all_shards(reader, plan, &store, progress).await?;
-    let meta = one_node::hand_to_founder(&*store, plan, replaced, now_ms)?;
+    let former = (plan.meta.clone(), plan.series_count);
+    let meta = one_node::hand_to_founder(&*store, former, replaced, now_ms)?;
     let named_files = NamedFiles::of(&*store)?;
     store.close()?;
     Ok(Restored {
@@ -52,4 +55,32 @@ pub async fn restore_store(
         compared_states,
         named_files,
     })
+}
+
+/// Tells the cluster in the restored store in `folder` where its files are. `bucket` has the `s3_*`
+/// keys for all nodes. `is_shared`: the original may use the same place.
+///
+/// # Errors
+/// When the disk fails.
+pub fn set_place_of_files(
+    folder: &Path,
+    meta: &mut MetaState,
+    bucket: Values,
+    is_shared: bool,
+) -> anyhow::Result<()> {
+    shared_config::add(meta, bucket);
+    meta.settings.retain(|setting| setting.key != SHARES_FILES);
+    if is_shared {
+        let (key, value) = (SHARES_FILES.to_owned(), "yes".to_owned());
+        meta.settings.push(Setting { key, value });
+    }
+    let store = RocksStore::open(folder, &RocksOptions::default())?;
+    let mut batch = Batch::new();
+    batch.put(
+        Table::Shards,
+        keys::shards::key(ShardId::META),
+        value::encode_value(&*meta),
+    );
+    store.write(batch)?;
+    Ok(store.close()?)
 }

@@ -25,6 +25,7 @@ mod search;
 pub mod shared_config;
 mod sign_in;
 mod sockets;
+mod waiting_files;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -442,6 +443,8 @@ async fn open(
             reserve.watch(NodeId(identity.node), Arc::clone(&node)),
         )),
     ];
+    let files = waiting_files::move_when_live(Arc::clone(&node), folder.clone(), config.clone());
+    finding.push(AbortOnDropHandle::new(tokio::spawn(files)));
     finding.extend(collector);
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));

@@ -247,6 +247,13 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     let archive_claim = claim_archive(&restore, &config).await;
     let files = restore.run(&mut show).await.map_err(unfinished)?;
     end_progress();
+    if restored_folder::shares_files(folder) {
+        note!(
+            "The original may still use {}. Uploads, and {} objects that are missing there, wait for --go-live",
+            place.name,
+            files.count
+        );
+    }
     for problem in &files.problems {
         note!("Not restored: {problem}");
     }

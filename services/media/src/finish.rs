@@ -67,6 +67,7 @@ impl Media {
             name: clean_name(&new.name),
             r#type: new.media_type,
         };
+        self.records.check_writable()?;
         self.uploads.create(&file, &record)?;
         let store = async {
             let open = self.uploads.take(&file, application).await?;
@@ -133,6 +134,7 @@ impl Media {
             ..Attachment::default()
         };
         let name = object_name(&file);
+        self.records.check_writable()?;
         let stored = self.records.objects.put_file(&name, &ready).await;
         stored.map_err(|error| failed(&error))?;
         // Last, because each attempt makes another one.

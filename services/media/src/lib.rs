@@ -64,6 +64,8 @@ pub struct MediaOptions {
     /// A folder for unfinished uploads and for the cache. If the objects are in a folder, it must
     /// be the same.
     pub folder: PathBuf,
+    /// Another folder for the cache, if another node may use `folder`.
+    pub cache_in: Option<PathBuf>,
     /// Where the node notes that a file is withdrawn, while `objects` takes no change.
     pub withdrawals: Objects,
     /// Size of the largest file, in bytes.
@@ -116,7 +118,10 @@ impl Media {
     ) -> std::io::Result<Arc<Self>> {
         let (uploads, parts) = (
             Uploads::open(&options.folder)?,
-            Parts::open(&options.folder, options.cache)?,
+            Parts::open(
+                options.cache_in.as_ref().unwrap_or(&options.folder),
+                options.cache,
+            )?,
         );
         Ok(Arc::new_cyclic(|me| Self {
             me: Weak::clone(me),
@@ -124,7 +129,8 @@ impl Media {
             parts,
             user_pictures: UserPictures::new(),
             cdn: options.cdn,
-            records: Records::new(options.objects, options.withdrawals),
+            records: Records::new(options.objects, options.withdrawals)
+                .of_cluster(Arc::clone(&cluster_port)),
             cluster_port,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,

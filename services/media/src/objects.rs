@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::media::{DELETION_NOTES, RECORD, object_name};
+use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, ObjectId};
 use futures_util::stream::StreamExt;
@@ -46,6 +47,8 @@ pub(crate) struct Records {
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
     /// The records of withdrawn files that `objects` has refused, until their next change.
     withdrawals: Objects,
+    /// Says whether `objects` may be changed; `None`: always.
+    cluster_port: Option<Arc<dyn ClusterPort>>,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects. An owner has few folders.
@@ -61,8 +64,26 @@ impl Records {
                 .time_to_live(STALE)
                 .build(),
             withdrawals,
+            cluster_port: None,
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
+        }
+    }
+
+    /// These records, unchangeable while they may belong to the original of a restored cluster.
+    pub(crate) fn of_cluster(self, cluster_port: Arc<dyn ClusterPort>) -> Self {
+        let cluster_port = Some(cluster_port);
+        Self {
+            cluster_port,
+            ..self
+        }
+    }
+
+    /// Call this before each change of `objects`.
+    pub(crate) fn check_writable(&self) -> Result<(), Fault> {
+        match &self.cluster_port {
+            Some(port) => restored::check_own_files(port.placement().state()),
+            None => Ok(()),
         }
     }
 
@@ -160,6 +181,7 @@ impl Records {
 
     /// Writes the record of a file. The file exists from then on.
     pub(crate) async fn write(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
+        self.check_writable()?;
         let name = Self::record_name(file);
         let stored = self.objects.put(&name, record.encode_to_vec()).await;
         stored.map_err(|error| failed(&error))?;
@@ -222,6 +244,7 @@ impl Records {
 
     /// Deletes a file that nobody needs, and lets the backup drop its copy.
     async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
+        self.check_writable()?;
         let note = format!("{DELETION_NOTES}/{}", object_name(file));
         let noted = self.objects.put(&note, "").await;
         self.delete(file).await?;
@@ -236,6 +259,7 @@ impl Records {
     /// Deletes a file, but not its copy in the backup. Its record goes first, so that no record is
     /// without its file.
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
+        self.check_writable()?;
         self.forget(file).await;
         for name in [Self::record_name(file), object_name(file)] {
             let deleted = self.objects.delete(&name).await;

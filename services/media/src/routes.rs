@@ -186,6 +186,7 @@ async fn create(
     check_poster(&member)?;
     let size = number(&headers, "upload-length")?;
     media.check_size(size)?;
+    media.records.check_writable()?;
     media.quota.take(user, size, Instant::now())?;
     let file = media.new_id();
     let mut record = StoredUpload {

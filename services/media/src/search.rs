@@ -44,6 +44,9 @@ impl Media {
     /// Searches all files of this node once, as of the time `now_ms`, in milliseconds since 1970.
     /// With S3, also those of nodes that have left the cluster.
     pub async fn delete_unused(&self, now_ms: u64) {
+        if self.records.check_writable().is_err() {
+            return;
+        }
         let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
         if let Err(error) = self.uploads.delete_untouched(before_ms) {
             tracing::warn!(%error, "cannot delete abandoned uploads");

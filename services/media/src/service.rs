@@ -309,6 +309,7 @@ impl Media {
         let id = self.new_id();
         let (from, to) = (object_name(&file), object_name(&id));
         let attachment = before.attachment.clone().unwrap_or_default();
+        self.records.check_writable()?;
         let copied = self.records.objects.copy(&from, &to, attachment.size);
         copied.await.map_err(|error| failed(&error))?;
         let start = self.new_record(group).await;

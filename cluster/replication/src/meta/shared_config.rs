@@ -38,6 +38,14 @@ pub fn remove(state: &mut MetaState, is_removed: impl Fn(&str) -> bool) {
     settings.retain(|setting| !setting.key.strip_prefix(PREFIX).is_some_and(&is_removed));
 }
 
+/// Adds values whose keys the state does not have.
+pub fn add(state: &mut MetaState, values: Values) {
+    for (key, value) in values {
+        let key = format!("{PREFIX}{key}");
+        state.settings.push(Setting { key, value });
+    }
+}
+
 pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_SHARED_CONFIG) {
         return Err(Code::UnknownRequest.into());
@@ -55,10 +63,7 @@ pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32,
         return Err(Fault::new(Code::TooLarge, detail));
     }
     remove(state, |_| true);
-    for (key, value) in new {
-        let key = format!("{PREFIX}{key}");
-        state.settings.push(Setting { key, value });
-    }
+    add(state, new);
     Ok(0)
 }
 

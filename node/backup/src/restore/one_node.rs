@@ -13,8 +13,6 @@ use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
 use folkmoot_wire::{NodeId, ShardId};
 
-use super::plan::Plan;
-
 /// Records of table Inbox that are read at once.
 const PAGE: usize = 1_024;
 
@@ -25,14 +23,14 @@ fn first_index(now_ms: u64) -> u64 {
     now_ms * 1_000
 }
 
-/// Writes the meta state and the replicas. Returns that state.
+/// Writes the meta state and the replicas. Returns that state. The generation of each shard rises by
+/// `generations`.
 pub(super) fn hand_to_founder(
     store: &dyn Store,
-    plan: &Plan,
+    (mut meta, generations): (MetaState, u32),
     replaced: NodeId,
     now_ms: u64,
 ) -> anyhow::Result<MetaState> {
-    let mut meta = plan.meta.clone();
     let mut batch = Batch::new();
     let mut next_deliveries = BTreeMap::new();
     // A clock that is behind must not lower an index.
@@ -59,13 +57,13 @@ pub(super) fn hand_to_founder(
         record.change += 1;
         // The terms start again, so the generation must raise the epochs, also above those of
         // clusters that were restored from the same time before.
-        record.generation += plan.series_count;
+        record.generation += generations;
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
     // A token may have been used after the time of the restore.
     meta.tokens.clear();
     meta.challenges.clear();
-    // The restore may put the files into another place. The node's own configuration names it.
+    // The restore may put the files into another place, which it then shares.
     shared_config::remove(&mut meta, |key| key.starts_with("s3_"));
     let first_new_node = meta.next_node.to_string();
     for (key, value) in [

@@ -14,6 +14,12 @@ use crate::config::Config;
 pub(super) const UNUSABLE_KEYS: &str =
     "check `s3_endpoint`, `s3_bucket`, `s3_region` and `s3_key_id`";
 
+/// In the data folder of a restored node whose place for files was in use: the files that are missing
+/// there, until the cluster goes live.
+pub(super) const WAITING_FILES: &str = "waiting-files";
+/// Such a node's cache, which must not replace that of the original.
+const SEPARATE_CACHE: &str = "media-cache";
+
 /// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
     config: &Config,
@@ -25,12 +31,19 @@ pub(super) fn parts(
     let withdrawals = folder.path().join("withdrawn");
     let withdrawals = Objects::in_folder(&withdrawals)
         .with_context(|| format!("cannot use {}", withdrawals.display()))?;
+    let is_shared = folder.path().join(WAITING_FILES).exists();
+    let cache = folder.path().join(SEPARATE_CACHE);
+    if !is_shared {
+        // Usually there is none.
+        let _ = std::fs::remove_dir_all(&cache);
+    }
     let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
     let url = config.optional("media_url");
     let options = MediaOptions {
         objects,
         folder,
+        cache_in: is_shared.then_some(cache),
         withdrawals,
         largest: megabytes("media_file_mb")?,
         daily: megabytes("media_daily_mb")?,

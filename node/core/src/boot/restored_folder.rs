@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use folkmoot_backup::files::{self, RestoredFiles};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::Reader;
-use folkmoot_backup::restore::{Plan, restore_store};
+use folkmoot_backup::restore::{Plan, restore_store, set_place_of_files};
 use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
 use folkmoot_object_store::Objects;
@@ -24,6 +25,7 @@ use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::{ClusterCa, NodeKey};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::MetaState;
+use futures_util::TryStreamExt;
 use prost::Message;
 use serde_json::json;
 
@@ -45,6 +47,11 @@ const OF_THE_DISK: &str = "lost+found";
 /// Whether `restore --beside` has made this folder.
 pub fn is_copy(data: &Path) -> bool {
     data.join(COPY).exists()
+}
+
+/// Whether the restore into this folder has found its place for files in use.
+pub fn shares_files(folder: &Folder) -> bool {
+    folder.path().join(media::WAITING_FILES).exists()
 }
 
 /// Checks that no restore has stopped halfway in this folder, which has no node.
@@ -128,6 +135,8 @@ pub struct PlaceForFiles {
     pub name: String,
     objects: Objects,
     scratch: PathBuf,
+    /// The `s3_*` keys; empty for a folder.
+    bucket: BTreeMap<String, String>,
 }
 
 impl PlaceForFiles {
@@ -140,11 +149,56 @@ impl PlaceForFiles {
             name = format!("the bucket {bucket}");
         }
         objects.try_out().await.with_context(|| unusable(&name))?;
+        let mut bucket = config.portable();
+        bucket.retain(|key, value| {
+            objects.is_shared() && key.starts_with("s3_") && !value.is_empty()
+        });
         Ok(Self {
             name,
             objects,
             scratch,
+            bucket,
         })
+    }
+
+    /// Whether a node has run with this folder, or the bucket has files of these nodes.
+    async fn is_in_use(&self, owners: Range<u32>) -> anyhow::Result<bool> {
+        if !self.objects.is_shared() {
+            return Ok(self.scratch.join("uploads").exists());
+        }
+        for owner in owners {
+            if self
+                .objects
+                .list(&owner.to_string())
+                .try_next()
+                .await?
+                .is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Gives this place to the restored cluster in `folder`. If the original may use it, nothing
+    /// there changes before the cluster goes live. Returns where its missing files must wait then.
+    async fn assign(
+        &self,
+        folder: &Folder,
+        meta: &mut MetaState,
+        kit: &Kit,
+    ) -> anyhow::Result<Option<PathBuf>> {
+        let is_in_use = self.is_in_use(FOUNDER.0..meta.next_node).await?;
+        let bucket = self.bucket.get("s3_bucket");
+        let is_inherited = bucket.is_some() && bucket == kit.configuration.get("s3_bucket");
+        let is_shared = is_in_use || is_inherited;
+        set_place_of_files(&folder.store(), meta, self.bucket.clone(), is_shared)?;
+        if !is_in_use {
+            return Ok(None);
+        }
+        let waiting = folder.path().join(media::WAITING_FILES);
+        folkmoot_ops::private_folder::create(&waiting)?;
+        Ok(Some(waiting))
     }
 
     /// Adds the files that are missing here, as [`files::restore`] describes.
@@ -195,9 +249,20 @@ impl Restore<'_> {
         let now_ms = self.began_ms;
         let former: Identity = serde_json::from_str(&self.kit.identity)?;
         let (store, replaced) = (folder.store(), NodeId(former.node));
-        let restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
+        let mut restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
+        let waiting = self
+            .place
+            .assign(folder, &mut restored.meta, self.kit)
+            .await?;
         let (owners, named) = (FOUNDER.0..plan.meta.next_node, &restored.named_files);
-        let files = self.place.fill(reader, owners, named, plan.at_ms).await?;
+        let files = match waiting {
+            Some(path) => {
+                let (place, aside) = (&self.place.objects, Objects::in_folder(&path)?);
+                let target = (&aside, path.as_path());
+                files::restore_aside(reader, place, target, owners, named, plan.at_ms).await?
+            }
+            None => self.place.fill(reader, owners, named, plan.at_ms).await?,
+        };
         repeated_erasures::leave(&reader.repository, folder).await?;
         let identity = self.founder(former, &restored.meta)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;

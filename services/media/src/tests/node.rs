@@ -71,6 +71,7 @@ impl Node {
 
     fn open(folder: tempfile::TempDir, store: PathBuf, cluster: Arc<Cluster>) -> Self {
         let options = MediaOptions {
+            cache_in: None,
             objects: Objects::in_folder(&store).unwrap(),
             folder: folder.path().to_owned(),
             withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
