@@ -4,6 +4,7 @@ mod causes;
 mod one_node;
 mod plan;
 mod replay;
+mod survivor;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use crate::named_files::NamedFiles;
 use crate::repository::Reader;
 
 pub use plan::{Plan, Wanted};
+pub use survivor::Survivor;
 
 /// What a restore has built.
 pub struct Restored {

@@ -434,7 +434,7 @@ impl ShardWriter {
 }
 
 /// The slots that a shard has in this view of the store, and the keys of its state.
-fn ranges_of(
+pub(crate) fn ranges_of(
     shard: &Shard,
     placement: &Placement,
     view: &dyn Read,

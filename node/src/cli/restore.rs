@@ -13,9 +13,11 @@ use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
 use folkmoot_node_admin::admin::size;
-use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
+use folkmoot_node_core::boot::restored_folder::{
+    self, CONFIGURATION, LastNode, PlaceForFiles, Restore,
+};
 use folkmoot_node_core::boot::shared_config;
-use folkmoot_node_core::config::{Config, KEYS, Layers};
+use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -60,16 +62,23 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
         .arg(
             Arg::new("backup")
                 .value_name("URL")
-                .required_unless_present("go_live")
+                .required_unless_present_any(["go_live", "from"])
                 .help("The folder or s3:// URL of the backup"),
         )
-        .arg(key_arg("File with the recovery key").required_unless_present("go_live"))
+        .arg(key_arg("File with the recovery key").required_unless_present_any(["go_live", "from"]))
         .arg(
             Arg::new("at")
                 .long("at")
                 .value_name("TIME")
                 .value_parser(parse_time)
                 .help("Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the latest]"),
+        )
+        .arg(
+            Arg::new("from")
+                .long("from")
+                .value_name("DIR")
+                .conflicts_with_all(["backup", "key", "at", "beside", "files_of", "go_live", "require_files"])
+                .help("Instead of a backup, use the data folder of a stopped node whose cluster has lost its majority for ever. Give that node's configuration, and an empty folder as --data"),
         )
         .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time. With --go-live: replace the original even if it still runs. With --from: give up the other nodes"))
         .arg(flag("require_files", "require-files", "End with exit code 1 if an uploaded file is damaged or missing. All else is restored anyway").conflicts_with("go_live"))
@@ -112,6 +121,9 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
     let given = Config::unchecked(start::layers(args))?;
     let folder = Folder::new(std::path::absolute(given.text("data")).context("--data")?);
     let work = async {
+        if let Some(from) = args.get_one::<String>("from") {
+            return restore_from_node(args, &expand_home(from), &folder).await;
+        }
         match args.get_many::<u32>("files_of") {
             Some(nodes) => restore_files(args, &folder, nodes.copied().collect()).await,
             None => restore(args, &folder).await,
@@ -288,6 +300,39 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         "uploaded files are not restored ({}). Everything else is: you can start the node without them",
         files.problems.len()
     );
+    Ok(config)
+}
+
+/// Makes the last node of a cluster a cluster of its own. Returns its configuration.
+async fn restore_from_node(
+    args: &ArgMatches,
+    from: &Path,
+    folder: &Folder,
+) -> anyhow::Result<Config> {
+    restored_folder::check_empty(folder)?;
+    let node = LastNode::open(from)?;
+    let others = node.other_nodes();
+    ensure!(
+        args.get_flag("accept_loss"),
+        "this gives up the nodes {others:?} for ever: what they committed without this node is lost, and so are the files in their folders, unless a backup has them. If one of them can still start, start it instead. Otherwise repeat the command with --accept-loss"
+    );
+    let began_ms = restored_folder::begin(folder)?;
+    let (config, place) = configure(args, folder, &node.kit.configuration).await?;
+    note!("Copying the node. Its uploaded files are in {}", place.name);
+    node.restore(folder, &place, began_ms)
+        .await
+        .map_err(unfinished)?;
+    let file = folder.path().join(CONFIGURATION);
+    if args.get_flag("json") {
+        json_lines(&json!({ "data": folder.path(), "config": file, "nodes_given_up": others }))?;
+    } else {
+        out!(
+            "{} has all that the node had. Next:",
+            folder.path().display()
+        )?;
+        out!("  folkmoot start --config {}", shell_word(&file))?;
+        out!("  folkmoot restore --go-live")?;
+    }
     Ok(config)
 }
 

@@ -1,6 +1,8 @@
 //! Backups, and restores after everything is lost or beside the running cluster.
 
 mod bad_input;
+mod drill;
+mod last_node;
 mod lost_files;
 mod lost_founder;
 

@@ -118,15 +118,7 @@ impl Replay<'_> {
             if shard.parent.is_some() && applied(&**self.store, shard.id)?.is_none() {
                 return Ok(None);
             }
-            let config = ShardConfig {
-                shard: shard.id,
-                region: shard.region,
-                slots: shard.made,
-                generation: shard.generation,
-                cluster: self.cluster,
-                digest_key: digest_key(&self.cluster),
-            };
-            let machine = ChatMachine::open(config, Arc::clone(self.store) as Arc<dyn Read>)?;
+            let machine = open_machine(shard, self.cluster, self.store)?;
             let inherits = self.plan.shards.get(&shard.id);
             let inherits = inherits.filter(|steps| steps.state.is_none());
             ensure!(
@@ -150,12 +142,7 @@ impl Replay<'_> {
         let machine = self
             .machine(shard)?
             .context("the shard does not exist yet")?;
-        let mut batch = Batch::new();
-        machine.apply(at, payload, &mut batch)?;
-        store.write(batch)?;
-        machine.settled();
-        machine.take_owed();
-        Ok(())
+        apply_batch(machine, &**store, at, payload)
     }
 
     /// Returns the batches that follow up to the time of the plan.
@@ -265,26 +252,70 @@ impl Replay<'_> {
         let Some(parent) = parent.cloned() else {
             return Ok(());
         };
+        let (store, at_ms) = (self.store, self.plan.at_ms);
         let machine = self.machine(&parent)?.context("a parent is missing")?;
-        if machine.slots().1 < child.made.0 {
-            return Ok(());
-        }
-        let at = At {
-            index: machine.applied_index() + 1,
-            term: 0,
-            leader: NodeId(0),
-        };
-        let split = SplitOff {
-            from: child.made.0.0.into(),
-            shard: child.id.0,
-        };
-        let batch = CommandBatch {
-            proposed_hlc: Hlc::from_parts(self.plan.at_ms, 0).as_u64(),
-            commands: vec![Command {
-                group: Bytes::new(),
-                op: Some(Op::SplitOff(split)),
-            }],
-        };
-        self.apply(&parent, at, &Bytes::from(batch.encode_to_vec()))
+        finish_split(machine, &**store, child, at_ms)
     }
+}
+
+pub(super) fn open_machine(
+    shard: &Shard,
+    cluster: [u8; 16],
+    store: &Arc<dyn Store>,
+) -> anyhow::Result<ChatMachine> {
+    let config = ShardConfig {
+        shard: shard.id,
+        region: shard.region,
+        slots: shard.made,
+        generation: shard.generation,
+        cluster,
+        digest_key: digest_key(&cluster),
+    };
+    Ok(ChatMachine::open(
+        config,
+        Arc::clone(store) as Arc<dyn Read>,
+    )?)
+}
+
+pub(super) fn apply_batch(
+    machine: &mut ChatMachine,
+    store: &dyn Store,
+    at: At,
+    payload: &Bytes,
+) -> anyhow::Result<()> {
+    let mut batch = Batch::new();
+    machine.apply(at, payload, &mut batch)?;
+    store.write(batch)?;
+    machine.settled();
+    machine.take_owed();
+    Ok(())
+}
+
+/// Splits `child` off, if its parent still has its slots.
+pub(super) fn finish_split(
+    parent: &mut ChatMachine,
+    store: &dyn Store,
+    child: &Shard,
+    at_ms: u64,
+) -> anyhow::Result<()> {
+    if parent.slots().1 < child.made.0 {
+        return Ok(());
+    }
+    let at = At {
+        index: parent.applied_index() + 1,
+        term: 0,
+        leader: NodeId(0),
+    };
+    let split = SplitOff {
+        from: child.made.0.0.into(),
+        shard: child.id.0,
+    };
+    let batch = CommandBatch {
+        proposed_hlc: Hlc::from_parts(at_ms, 0).as_u64(),
+        commands: vec![Command {
+            group: Bytes::new(),
+            op: Some(Op::SplitOff(split)),
+        }],
+    };
+    apply_batch(parent, store, at, &Bytes::from(batch.encode_to_vec()))
 }

@@ -3,6 +3,8 @@
 //! The identity comes last. Until then no node starts in the folder, and a restore that was
 //! interrupted can be repeated.
 
+mod last_node;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
@@ -34,6 +36,8 @@ use crate::archive::bucket::setting_of;
 use crate::archive::claims::Claim;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
+
+pub use last_node::LastNode;
 
 /// Exists while a restore writes the folder.
 const RESTORING: &str = "restoring";
@@ -264,40 +268,17 @@ impl Restore<'_> {
             None => self.place.fill(reader, owners, named, plan.at_ms).await?,
         };
         repeated_erasures::leave(&reader.repository, folder).await?;
-        let identity = self.founder(former, &restored.meta)?;
+        let identity = founder(former, &restored.meta, self.is_copy)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
-        let ca = ClusterCa::from_pem(&self.kit.ca_certificate, &self.kit.ca_key)?;
-        let request = NodeKey::from_pem(&self.kit.node_key)?.request()?;
-        let now = Duration::from_millis(now_ms);
-        let certificate = ca.issue(&request, FOUNDER, &identity.region, now, CERTIFICATE_LIFE)?;
-        folder.write("ca.crt", self.kit.ca_certificate.as_bytes())?;
-        match self.is_copy {
-            true => folder.write(COPY, b"")?,
-            false => folder.write("ca.key", self.kit.ca_key.as_bytes())?,
-        }
-        folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
-        folder.write("node.key", self.kit.node_key.as_bytes())?;
-        folder.write("meta.first", &restored.meta.encode_to_vec())?;
-        folder.founded()?;
-        folder.begin(&identity)?;
-        folder.complete()?;
-        fs::remove_file(folder.path().join(RESTORING))?;
+        complete(
+            folder,
+            self.kit,
+            &identity,
+            &restored.meta,
+            self.is_copy,
+            now_ms,
+        )?;
         Ok(files)
-    }
-
-    fn founder(&self, mut identity: Identity, meta: &MetaState) -> anyhow::Result<Identity> {
-        let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
-        let record = record.context("the backup has no record of the founder")?;
-        identity.node = FOUNDER.0;
-        identity.founder = true;
-        identity.region.clone_from(&record.region);
-        identity.name.clone_from(&record.name);
-        if self.is_copy {
-            let mut key = [0; 32];
-            SystemRandom.fill(&mut key);
-            identity.gossip_key = format!("01{}", hex::encode(key));
-        }
-        Ok(identity)
     }
 
     fn audit_entry(&self, identity: &Identity, now_ms: u64) -> Entry {
@@ -313,4 +294,46 @@ impl Restore<'_> {
             ..Entry::new(Way::Machine, "restore.run")
         }
     }
+}
+
+/// Writes the keys, and then the identity.
+fn complete(
+    folder: &Folder,
+    kit: &Kit,
+    identity: &Identity,
+    meta: &MetaState,
+    is_copy: bool,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let ca = ClusterCa::from_pem(&kit.ca_certificate, &kit.ca_key)?;
+    let request = NodeKey::from_pem(&kit.node_key)?.request()?;
+    let now = Duration::from_millis(now_ms);
+    let certificate = ca.issue(&request, FOUNDER, &identity.region, now, CERTIFICATE_LIFE)?;
+    folder.write("ca.crt", kit.ca_certificate.as_bytes())?;
+    match is_copy {
+        true => folder.write(COPY, b"")?,
+        false => folder.write("ca.key", kit.ca_key.as_bytes())?,
+    }
+    folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
+    folder.write("node.key", kit.node_key.as_bytes())?;
+    folder.write("meta.first", &meta.encode_to_vec())?;
+    folder.founded()?;
+    folder.begin(identity)?;
+    folder.complete()?;
+    Ok(fs::remove_file(folder.path().join(RESTORING))?)
+}
+
+fn founder(mut identity: Identity, meta: &MetaState, is_copy: bool) -> anyhow::Result<Identity> {
+    let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
+    let record = record.context("the backup has no record of the founder")?;
+    identity.node = FOUNDER.0;
+    identity.founder = true;
+    identity.region.clone_from(&record.region);
+    identity.name.clone_from(&record.name);
+    if is_copy {
+        let mut key = [0; 32];
+        SystemRandom.fill(&mut key);
+        identity.gossip_key = format!("01{}", hex::encode(key));
+    }
+    Ok(identity)
 }

@@ -16,7 +16,7 @@ fn holders_of_ca(node: &Node) -> Option<Vec<u64>> {
     holders.map(|node| node["node"].as_u64()).collect()
 }
 
-fn has_three_voters(shard: &Value) -> bool {
+pub(super) fn has_three_voters(shard: &Value) -> bool {
     let count = |key: &str| shard[key].as_array().map(Vec::len);
     (count("voters"), count("next")) == (Some(3), Some(0))
 }

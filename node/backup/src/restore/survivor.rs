@@ -1,0 +1,188 @@
+//! Restores from the store of the last node of a cluster, instead of a backup.
+//!
+//! A voter may not have heard that its last entries were committed, so the whole log counts.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::{Context, ensure};
+use bytes::Bytes;
+use folkmoot_chat::{At, ChatMachine, applied, slots_held};
+use folkmoot_consensus::export::{StatePages, applied_index, batch_of_page, read_log};
+use folkmoot_consensus::is_installing;
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_replication::{meta, state_ranges};
+use folkmoot_storage::{Batch, Indexed, Read, RocksOptions, RocksStore, Store, Table, keys, value};
+use folkmoot_wire::proto::{MetaCommand, MetaState};
+use folkmoot_wire::{NodeId, ShardId};
+use prost::Message;
+
+use super::one_node::hand_to_founder;
+use super::replay::{apply_batch, finish_split, open_machine};
+use crate::shard_writer::ranges_of;
+
+/// Bytes of a log that are read at once.
+const PART_BYTES: usize = 4 * 1024 * 1024;
+/// An index that no log reaches.
+const END: u64 = u64::MAX - 1;
+
+/// The stores of a stopped node. They are only read.
+pub struct Survivor {
+    state: Arc<dyn Read>,
+    journal: Arc<dyn Read>,
+    /// The cluster, as far as the node knows it.
+    pub meta: MetaState,
+}
+
+impl Survivor {
+    /// `known` is the node's copy of the meta state.
+    ///
+    /// # Errors
+    /// When the stores are damaged, or lack a shard.
+    pub fn new(
+        state: Arc<dyn Read>,
+        journal: Arc<dyn Read>,
+        known: MetaState,
+    ) -> anyhow::Result<Self> {
+        let mut survivor = Self {
+            state,
+            journal,
+            meta: known,
+        };
+        if let Some(own) = survivor.replica_of_meta()?
+            && own.version > survivor.meta.version
+        {
+            survivor.meta = own;
+        }
+        ensure!(!survivor.meta.nodes.is_empty(), "the node knows no cluster");
+        meta::check_build(&survivor.meta)?;
+        let placement = Placement::new(Arc::new(survivor.meta.clone()));
+        let mut missing = Vec::new();
+        for shard in placement.shards() {
+            if !survivor.has_replica(shard.id)? && !survivor.is_in_parent(shard, &placement)? {
+                missing.push(shard.id.0);
+            }
+        }
+        ensure!(
+            missing.is_empty(),
+            "the node was no voter of the shards {missing:?}, so it lacks their groups and users: use the folder of another node, or the backup"
+        );
+        Ok(survivor)
+    }
+
+    fn has_replica(&self, shard: ShardId) -> anyhow::Result<bool> {
+        Ok(applied_index(shard, &*self.state)?.is_some() && !is_installing(shard, &*self.state)?)
+    }
+
+    /// Whether the state is from before the split that creates this shard.
+    fn is_in_parent(&self, shard: &Shard, placement: &Placement) -> anyhow::Result<bool> {
+        let Some(parent) = shard.parent.and_then(|id| placement.shard(id)) else {
+            return Ok(false);
+        };
+        let slots = slots_held(&*self.state, parent.id)?.unwrap_or(parent.made);
+        Ok(slots.1 >= shard.made.0)
+    }
+
+    fn replica_of_meta(&self) -> anyhow::Result<Option<MetaState>> {
+        let stored = self
+            .state
+            .get(Table::Shards, &keys::shards::key(ShardId::META))?;
+        let after = applied_index(ShardId::META, &*self.state)?;
+        let Some((stored, after)) = stored.zip(after) else {
+            return Ok(None);
+        };
+        let mut state: MetaState = value::decode_value(stored)?;
+        self.each_batch(ShardId::META, after, &mut |at, payload| {
+            meta::apply(&mut state, at.index, MetaCommand::decode(payload)?);
+            Ok(())
+        })?;
+        Ok(Some(state))
+    }
+
+    fn each_batch(
+        &self,
+        shard: ShardId,
+        mut after: u64,
+        apply: &mut dyn FnMut(At, Bytes) -> anyhow::Result<()>,
+    ) -> anyhow::Result<()> {
+        loop {
+            let part = read_log(shard, &*self.journal, (after, END), PART_BYTES)?;
+            if part.last == END {
+                return Ok(());
+            }
+            ensure!(
+                part.after == after,
+                "the log of shard {shard} lacks the entries after {after}: run `folkmoot node verify`"
+            );
+            for (position, payload) in part.payloads {
+                let at = At {
+                    index: position.index,
+                    term: position.term,
+                    leader: position.leader,
+                };
+                apply(at, payload)?;
+            }
+            after = part.last;
+        }
+    }
+
+    /// Builds a store in `folder` in which the founder takes the place of the node `me`, and has all
+    /// shards. Returns its meta state.
+    ///
+    /// # Errors
+    /// When the stores are damaged, or the disk fails.
+    pub fn restore(&self, folder: &Path, me: NodeId, now_ms: u64) -> anyhow::Result<MetaState> {
+        let files: Arc<dyn Store> = Arc::new(RocksStore::open(folder, &RocksOptions::default())?);
+        let store: Arc<dyn Store> = Indexed::over(files)?;
+        let cluster = <[u8; 16]>::try_from(&self.meta.cluster[..]);
+        let cluster = cluster.context("the node has no valid id of its cluster")?;
+        let placement = Placement::new(Arc::new(self.meta.clone()));
+        let mut machines: BTreeMap<ShardId, ChatMachine> = BTreeMap::new();
+        // Parents come before their children.
+        for shard in placement.shards() {
+            if let Some(parent) = shard.parent.and_then(|id| machines.get_mut(&id)) {
+                finish_split(parent, &*store, shard, now_ms)?;
+            }
+            let has_replica = self.has_replica(shard.id)?;
+            if has_replica {
+                self.copy_state(shard, &placement, &*store)?;
+            }
+            let after = match has_replica {
+                true => applied_index(shard.id, &*self.state)?,
+                false => applied(&*store, shard.id)?.map(|state| state.index),
+            };
+            let after = after.with_context(|| format!("the node lacks shard {}", shard.id))?;
+            let mut machine = open_machine(shard, cluster, &store)?;
+            self.each_batch(shard.id, after, &mut |at, payload| {
+                apply_batch(&mut machine, &*store, at, &payload)
+            })?;
+            machines.insert(shard.id, machine);
+        }
+        let meta = hand_to_founder(&*store, (self.meta.clone(), 1), me, now_ms)?;
+        store.close()?;
+        Ok(meta)
+    }
+
+    /// Replaces what the shard has from its parent.
+    fn copy_state(
+        &self,
+        shard: &Shard,
+        placement: &Placement,
+        store: &dyn Store,
+    ) -> anyhow::Result<()> {
+        if shard.parent.is_some() {
+            let mut batch = Batch::new();
+            for (table, from, to) in state_ranges(shard, shard.made, &[]) {
+                batch.delete_range(table, from, to);
+            }
+            store.write(batch)?;
+        }
+        let (_, ranges) = ranges_of(shard, placement, &*self.state)?;
+        let mut pages = StatePages::new(Arc::clone(&self.state), ranges);
+        while let Some(page) = pages.next_page()? {
+            store.write(batch_of_page(page)?)?;
+        }
+        Ok(())
+    }
+}
