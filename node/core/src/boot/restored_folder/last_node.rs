@@ -9,7 +9,7 @@ use folkmoot_backup::kit::Kit;
 use folkmoot_backup::restore::Survivor;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_ops::data_folder::{Folder, Identity};
-use folkmoot_ops::offline_log::open_offline;
+use folkmoot_ops::open_offline;
 use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::shared_config::values;
 use folkmoot_storage::Read;
