@@ -35,18 +35,27 @@ pub async fn last_write_ms(repository: &Repository) -> anyhow::Result<u64> {
     Ok(shards.filter_map(ShardObjects::end_ms).max().unwrap_or(0))
 }
 
+/// When the cluster that has this backup went live; 0: it was never restored.
+///
+/// # Errors
+/// When the repository fails.
+pub async fn claimed_ms(repository: &Repository) -> anyhow::Result<u64> {
+    let storage = &repository.storage;
+    let found = storage.get(LIVE).await?;
+    let found = found.map(|json| serde_json::from_slice::<Live>(&json));
+    let damaged = || format!("{LIVE} in {} is damaged: delete it", storage.url);
+    let found = found.transpose().with_context(damaged)?;
+    let found = found.filter(|live| live.cluster == repository.cluster);
+    Ok(found.map_or(0, |live| live.since_ms))
+}
+
 /// Takes the backup for a cluster that went live at `since_ms`; 0: it was never restored.
 ///
 /// # Errors
 /// When the repository fails; [`Replaced`].
 pub async fn claim(repository: &Repository, since_ms: u64) -> anyhow::Result<()> {
     let (storage, cluster) = (&repository.storage, repository.cluster.clone());
-    let found = storage.get(LIVE).await?;
-    let found = found.map(|json| serde_json::from_slice::<Live>(&json));
-    let damaged = || format!("{LIVE} in {} is damaged: delete it", storage.url);
-    let found = found.transpose().with_context(damaged)?;
-    let found = found.filter(|live| live.cluster == cluster);
-    let found_ms = found.map_or(0, |live| live.since_ms);
+    let found_ms = claimed_ms(repository).await?;
     if found_ms > since_ms {
         return Err(Replaced(found_ms).into());
     }

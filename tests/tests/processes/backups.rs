@@ -377,5 +377,8 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
     cluster.nodes[0].again();
     let old = &cluster.nodes[0];
     until("the old node", || old.at.ready().then_some(()));
+    let key = format!("--key={}", backup.key.display());
+    let back = old.ask(&["backup", &backup.url, &key]);
+    bad_input::assert_fails(&back, "a restored cluster took this backup");
     old.json(&["backup", "now"]);
 }

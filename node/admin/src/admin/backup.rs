@@ -17,7 +17,7 @@ use folkmoot_node_core::backups::settings::{self, CHECKED, LIVE_SINCE, Settings}
 use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_node_core::boot::restored_folder::is_copy;
 use folkmoot_node_core::questions;
-use folkmoot_ports::restored::{PAUSED, is_paused, setting};
+use folkmoot_ports::restored::{PAUSED, SHARES_FILES, is_paused, setting};
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 use serde::Deserialize;
@@ -120,6 +120,9 @@ pub(super) async fn set(
     let key = PublicKey::parse(&public_key).map_err(refused)?;
     let created = create(&mut location, key, id).await;
     let repository = created.map_err(refused)?;
+    let since_ms = settings::live_since_ms(cluster.view.placement().state());
+    let unclaimed = original::check_unclaimed(&repository, since_ms, cluster.wall_ms());
+    unclaimed.await.map_err(refused)?;
     let keeps_versions = repository.keeps_versions().await.map_err(refused)?;
     let known = known.filter(|former| former.public_key == public_key);
     // A copy has the key too, but may lack the end of the log.
@@ -332,7 +335,9 @@ async fn check_original_stopped(cluster: &Cluster) -> Result<(), Fault> {
     let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
         .parse()
         .unwrap_or(0);
-    let checked = original::check_stopped(&settings, restored_ms, cluster.wall_ms()).await;
+    let shares_files = !setting(cluster.view.placement().state(), SHARES_FILES).is_empty();
+    let checked =
+        original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
     // The check takes its time, in which a second request may have succeeded.
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already"));

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use folkmoot_backup::calendar::second;
-use folkmoot_backup::live::last_write_ms;
+use folkmoot_backup::live::{claimed_ms, last_write_ms};
+use folkmoot_backup::repository::Repository;
 use tokio::time::sleep;
 
 use super::settings::Settings;
@@ -17,9 +18,11 @@ const SILENCE: Duration = super::ROUND_EVERY.saturating_add(Duration::from_secs(
 /// waits until the next one would have come.
 ///
 /// # Errors
-/// When somebody has, or the backup cannot be read.
+/// When somebody has, or the backup cannot be read. A backup that is gone is no error
+/// unless the cluster `shares_files`: going live can then take nothing from the original.
 pub async fn check_stopped(
     settings: &Settings,
+    shares_files: bool,
     restored_ms: u64,
     now_ms: u64,
 ) -> anyhow::Result<()> {
@@ -28,7 +31,44 @@ pub async fn check_stopped(
         let unknown = "cannot read the backup, which shows whether the original cluster still runs";
         read.await.context(unknown)
     };
-    check_silence(last_write, restored_ms, now_ms).await
+    match check_silence(last_write, restored_ms, now_ms).await {
+        Err(error) if !shares_files && is_gone(&error) => Ok(()),
+        checked => checked,
+    }
+}
+
+/// Whether the place has answered that the backup or its access key is gone. Other failures may pass.
+fn is_gone(error: &anyhow::Error) -> bool {
+    let text = format!("{error:#}");
+    let answers = ["there is no folder", "has no backup", "403 Forbidden"];
+    answers.iter().any(|answer| text.contains(answer))
+}
+
+/// Checks that a cluster which went live at `since_ms` can begin to write this backup, and that
+/// neither it nor another one must stop serving then.
+///
+/// # Errors
+/// When one must, or the repository fails.
+pub async fn check_unclaimed(
+    repository: &Repository,
+    since_ms: u64,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let found_ms = claimed_ms(repository).await?;
+    ensure!(
+        found_ms <= since_ms,
+        "a restored cluster took this backup at {}: choose an empty place",
+        second(found_ms)
+    );
+    if found_ms < since_ms {
+        let last_ms = last_write_ms(repository).await?;
+        ensure!(
+            Duration::from_millis(now_ms.saturating_sub(last_ms)) >= SILENCE,
+            "the original cluster wrote this backup at {}, and would send its users away: choose an empty place, or stop it and repeat the command two minutes later",
+            second(last_ms)
+        );
+    }
+    Ok(())
 }
 
 async fn check_silence<F: Future<Output = anyhow::Result<u64>>>(
@@ -57,7 +97,23 @@ mod tests {
     use std::cell::RefCell;
     use std::future::ready;
 
+    use folkmoot_backup::keys::RecoveryKey;
+
     use super::*;
+
+    #[tokio::test]
+    async fn a_backup_that_is_gone_hinders_only_a_cluster_that_shares_files() {
+        let folder = tempfile::tempdir().unwrap();
+        for place in [folder.path().to_owned(), folder.path().join("gone")] {
+            let settings = Settings {
+                location: serde_json::from_value(serde_json::json!({ "url": place })).unwrap(),
+                public_key: RecoveryKey::generate().public().to_string(),
+                series: None,
+            };
+            check_stopped(&settings, false, 0, 0).await.unwrap();
+            check_stopped(&settings, true, 0, 0).await.unwrap_err();
+        }
+    }
 
     #[tokio::test(start_paused = true)]
     async fn an_original_counts_as_stopped_only_after_it_has_missed_a_round() {
