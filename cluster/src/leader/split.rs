@@ -36,6 +36,8 @@ const SELDOM: Duration = Duration::from_secs(2);
 const IDLE: Duration = Duration::from_secs(10);
 /// The leader waits this long for voters that have not applied the split.
 const PATIENCE: Duration = Duration::from_secs(60);
+/// How long that purge waits for the backup.
+const BACKUP_PATIENCE: Duration = Duration::from_secs(30);
 
 /// Steps that need no repetition.
 #[derive(Default)]
@@ -120,6 +122,10 @@ impl Splitter {
         let has = |node: &NodeId| matched.get(node).is_none_or(|matched| *matched >= at);
         if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < PATIENCE {
             return false;
+        }
+        // A gap in a backup that fails is the smaller harm.
+        if since.elapsed() >= BACKUP_PATIENCE && self.voter.raft.is_purge_waiting() {
+            self.voter.raft.keep_log_after(Some(at));
         }
         self.voter.raft.purge(at).await.unwrap_or(true)
     }

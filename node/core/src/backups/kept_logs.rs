@@ -42,7 +42,7 @@ impl Backups {
         let mut known: BTreeMap<ShardId, Weak<RaftShard>> = BTreeMap::new();
         let mut unsaved_since: BTreeMap<ShardId, Instant> = BTreeMap::new();
         loop {
-            let mut replicas = self.replicas();
+            let replicas = self.replicas();
             for (id, raft) in &replicas {
                 let former = known.insert(*id, Arc::downgrade(raft));
                 if former.is_none_or(|former| former.as_ptr() != Arc::as_ptr(raft)) {
@@ -50,16 +50,20 @@ impl Backups {
                     unsaved_since.remove(id);
                 }
             }
-            replicas.retain(|(_, raft)| raft.is_purge_waiting());
-            let (saved, mut has_failed) = (self.save_at_leaders(&replicas).await, false);
-            for (id, raft) in replicas {
+            let mut waiting = replicas.clone();
+            waiting.retain(|(_, raft)| raft.is_purge_waiting());
+            let (saved, mut has_failed) = (self.save_at_leaders(&waiting).await, false);
+            // A leader saves all its shards, whose purges often come one after the other.
+            for (id, raft) in &replicas {
                 if let Some(index) = saved.get(&id.0) {
                     raft.keep_log_after(Some(*index));
+                    if !raft.is_purge_waiting() {
+                        unsaved_since.remove(id);
+                    }
                 }
-                if !raft.is_purge_waiting() {
-                    unsaved_since.remove(&id);
-                    continue;
-                }
+            }
+            waiting.retain(|(_, raft)| raft.is_purge_waiting());
+            for (id, raft) in waiting {
                 has_failed = true;
                 let since = unsaved_since.entry(id).or_insert_with(Instant::now);
                 if since.elapsed() >= PATIENCE {
@@ -78,12 +82,23 @@ impl Backups {
         let leaders: BTreeSet<_> = (replicas.iter())
             .filter_map(|(_, raft)| raft.status().leader)
             .collect();
+        let applied: BTreeMap<u32, u64> = (replicas.iter())
+            .map(|(id, raft)| (id.0, raft.status().last_applied))
+            .collect();
         let (cluster, mut calls) = (&self.node.cluster, Vec::new());
         for node in leaders {
             let call = questions::ask::<Progress>(cluster, node, SAVE_LOGS, &(), WAIT);
             calls.push(call);
         }
-        let answers = join_all(calls).await.into_iter().flatten();
-        answers.flat_map(|progress| progress.saved).collect()
+        let mut saved = BTreeMap::new();
+        for progress in join_all(calls).await.into_iter().flatten() {
+            // An earlier release names no entries, but has saved all that it had when it was asked.
+            if progress.saved.is_empty() && progress.error.is_none() {
+                let shards = progress.shards.keys();
+                saved.extend(shards.filter_map(|id| Some((*id, *applied.get(id)?))));
+            }
+            saved.extend(progress.saved);
+        }
+        saved
     }
 }
