@@ -60,7 +60,10 @@ impl Survivor {
         let placement = Placement::new(Arc::new(survivor.meta.clone()));
         let mut missing = Vec::new();
         for shard in placement.shards() {
-            if !survivor.has_replica(shard.id)? && !survivor.is_in_parent(shard, &placement)? {
+            let is_there = survivor.has_replica(shard.id)?
+                || survivor.is_in_parent(shard, &placement)?
+                || survivor.has_whole_log(shard)?;
+            if !is_there {
                 missing.push(shard.id.0);
             }
         }
@@ -73,6 +76,12 @@ impl Survivor {
 
     fn has_replica(&self, shard: ShardId) -> anyhow::Result<bool> {
         Ok(applied_index(shard, &*self.state)?.is_some() && !is_installing(shard, &*self.state)?)
+    }
+
+    /// Whether the log alone gives the shard. A new voter may have stopped before it stored a state.
+    fn has_whole_log(&self, shard: &Shard) -> anyhow::Result<bool> {
+        let first = read_log(shard.id, &*self.journal, (0, END), 1)?;
+        Ok(shard.parent.is_none() && first.after == 0)
     }
 
     /// Whether the state is from before the split that creates this shard.
@@ -150,6 +159,7 @@ impl Survivor {
             }
             let after = match has_replica {
                 true => applied_index(shard.id, &*self.state)?,
+                false if shard.parent.is_none() => Some(0),
                 false => applied(&*store, shard.id)?.map(|state| state.index),
             };
             let after = after.with_context(|| format!("the node lacks shard {}", shard.id))?;

@@ -61,7 +61,7 @@ fn the_last_of_three_nodes_goes_on_with_all_that_it_has() {
         let ann = connect(&node, "ann", Carrier::Quic).await;
         let group = ann.group(lounge);
         let download = group.download(&file.object).await.expect("a member");
-        assert!(download.bytes().await.expect("all of it") == b"signed".to_vec());
+        assert_eq!(download.bytes().await.expect("all of it"), "signed");
         group.send("we go on").await.expect("committed");
     });
     assert_eq!(texts(&log_at(&node, &id)), ["the last word", "we go on"]);
