@@ -257,7 +257,12 @@ fn history_stays_whole_through_faults_of_the_bucket_recalls_and_restores() {
             let counts = ["number ", RECALLED, ERASED].map(|text| count(&entries, text));
             assert_eq!(counts, [messages, recalled, 0], "{data}");
             group.download(&file.object).await.expect("the photo");
+            cluster.nodes = vec![node];
         }
+
+        // A new node has no keys of its own, and gets the bucket that the last restore has used.
+        let keys = fs::read(cluster.join("us", &QUIET).data.join("bucket.json"));
+        assert!(has(&keys.expect("a file"), "s3_bucket"));
     });
 }
 
