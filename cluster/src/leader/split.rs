@@ -36,7 +36,7 @@ const SELDOM: Duration = Duration::from_secs(2);
 const IDLE: Duration = Duration::from_secs(10);
 /// The leader waits this long for voters that have not applied the split.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// How long that purge waits for the backup.
+/// How long the purge after a split waits for the backup.
 const BACKUP_PATIENCE: Duration = Duration::from_secs(30);
 
 /// Steps that need no repetition.

@@ -107,7 +107,7 @@ mod tests {
         for place in [folder.path().to_owned(), folder.path().join("gone")] {
             let settings = Settings {
                 location: serde_json::from_value(serde_json::json!({ "url": place })).unwrap(),
-                public_key: RecoveryKey::generate().public().to_string(),
+                public_key: RecoveryKey::generate().public().text(),
                 series: None,
             };
             check_stopped(&settings, false, 0, 0).await.unwrap();
