@@ -50,6 +50,8 @@ pub struct RaftShard {
     failed: watch::Receiver<Option<String>>,
     /// A requested purge waits while it would delete entries after this one.
     kept_after: AtomicU64,
+    /// The last entry of the requested purges.
+    purge_wanted: AtomicU64,
     gate: Gate,
     waiting: Arc<Semaphore>,
     waiting_bytes: Arc<Semaphore>,
@@ -160,6 +162,7 @@ impl RaftShard {
             leader,
             failed,
             kept_after: AtomicU64::new(u64::MAX),
+            purge_wanted: AtomicU64::new(0),
             gate,
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
             waiting_bytes: Arc::new(Semaphore::new(options.max_inflight_bytes)),
@@ -352,6 +355,12 @@ impl RaftShard {
         self.kept_after.store(index, Ordering::Relaxed);
     }
 
+    /// Whether [`keep_log_after`](Self::keep_log_after) delays a requested purge.
+    #[must_use]
+    pub fn is_purge_waiting(&self) -> bool {
+        self.purge_wanted.load(Ordering::Relaxed) > self.kept_after.load(Ordering::Relaxed)
+    }
+
     /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
     ///
     /// # Errors
@@ -361,6 +370,7 @@ impl RaftShard {
         if self.inbound.log.purged() >= index {
             return Ok(true);
         }
+        self.purge_wanted.fetch_max(index, Ordering::Relaxed);
         if index > self.kept_after.load(Ordering::Relaxed) {
             return Ok(false);
         }

@@ -4,7 +4,9 @@
 
 mod archive;
 mod cleanup;
+mod kept_logs;
 mod last_round;
+pub mod original;
 mod states;
 mod waiting_folders;
 
@@ -48,6 +50,8 @@ const ROUND_EVERY: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(10);
 /// Time between two looks for shards that cannot wait for the next round.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
+/// Time for a node to learn that its cluster has moved the backup or gone live itself.
+const CATCH_UP: Duration = Duration::from_secs(2);
 /// Logs that a node saves at the same time.
 const LOGS_AT_ONCE: usize = 16;
 /// How long deletion notes wait for a backup that is off. Beyond it: should the same backup
@@ -79,6 +83,9 @@ pub struct Progress {
     /// From which time on it can restore all of them.
     #[serde(default)]
     pub from_ms: u64,
+    /// The last saved entry of each shard that the node leads.
+    #[serde(default)]
+    pub saved: BTreeMap<u32, u64>,
 }
 
 /// The values of the metrics. The ages are 0 while backups are off.
@@ -196,6 +203,21 @@ impl Backups {
         Ok(repository)
     }
 
+    /// As [`Self::open`]. If the cluster was replaced, the node stops serving. It looks twice, because
+    /// its settings may be outdated, and only a restart undoes this.
+    async fn open_or_give_way(&self, settings: &Settings) -> anyhow::Result<Repository> {
+        match self.open(settings).await {
+            Err(error) if error.is::<Replaced>() && !self.node.is_replaced() => {}
+            opened => return opened,
+        }
+        sleep(CATCH_UP).await;
+        let opened = self.open(settings).await;
+        if matches!(&opened, Err(error) if error.is::<Replaced>()) {
+            self.node.give_way_to_restored();
+        }
+        opened
+    }
+
     /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
     /// is turned off gets it if possible: it can still be restored, but its place may be gone.
     pub(crate) async fn note_erasure(
@@ -228,10 +250,12 @@ impl Backups {
             let active = self.active_settings();
             let work = async {
                 let Some((settings, series)) = &active else {
+                    self.release_logs();
                     return self.remove_deletion_notes().await;
                 };
                 let (rounds, next_round) = watch::channel(Round::default());
                 tokio::join!(
+                    self.keep_logs(),
                     self.save_logs(settings, *series, rounds),
                     self.save_states(next_round.clone()),
                     self.save_files(next_round.clone()),
@@ -246,9 +270,7 @@ impl Backups {
                 () = work => {}
                 () = changed => {}
             }
-            for (_, writer) in std::mem::take(&mut *self.writers.lock()).into_values() {
-                writer.raft.keep_log_after(None);
-            }
+            self.writers.lock().clear();
             self.outcomes.lock().clear();
         }
     }
@@ -278,9 +300,6 @@ impl Backups {
             kept.take_if(|(its_term, writer)| {
                 *its_term != term || !Arc::ptr_eq(&writer.raft, &raft)
             });
-            if kept.is_none() {
-                raft.keep_log_after(None);
-            }
             if leads {
                 has_new |= kept.is_none();
                 let new = || Arc::new(ShardWriter::new(shard.id, raft, series, self.now_ms()));
@@ -321,7 +340,7 @@ impl Backups {
             };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
-                let (repository, result) = match self.open(settings).await {
+                let (repository, result) = match self.open_or_give_way(settings).await {
                     Ok(repository) => {
                         let result = self.save_each_log(settings, &repository).await;
                         (Some(repository), result)
@@ -331,10 +350,6 @@ impl Backups {
                 due = began + ROUND_EVERY;
                 if result.is_err() {
                     due = Instant::now() + RETRY;
-                    // Recalled texts must leave the disk even while the backup fails.
-                    for writer in self.writers() {
-                        writer.raft.keep_log_after(None);
-                    }
                 }
                 self.finish(Task::Logs, requests, result);
                 answered = requests.all;
@@ -557,6 +572,9 @@ impl Backups {
             from_ms: (writers.iter().map(|writer| writer.restorable_from_ms()))
                 .max()
                 .unwrap_or(0),
+            saved: (writers.iter())
+                .filter_map(|writer| Some((writer.shard.0, writer.saved_index()?)))
+                .collect(),
         }
     }
 

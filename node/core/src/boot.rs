@@ -27,6 +27,7 @@ mod search;
 pub mod shared_config;
 mod sign_in;
 mod sockets;
+mod waiting_files;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -459,6 +460,8 @@ async fn open(
             reserve.watch(NodeId(identity.node), Arc::clone(&node)),
         )),
     ];
+    let files = waiting_files::move_when_live(Arc::clone(&node), folder.clone(), config.clone());
+    finding.push(AbortOnDropHandle::new(tokio::spawn(files)));
     finding.extend(collector);
     let bucket = Arc::new(BucketWatch::default());
     finding.extend(media::watch_bucket(&node, &bucket));

@@ -18,6 +18,14 @@ const COLUMNS: &[Column] = &[
     ("nodes that cannot use it", "unusable_on"),
 ];
 
+fn yes() -> Arg {
+    Arg::new("yes")
+        .long("yes")
+        .visible_alias("accept-loss")
+        .action(ArgAction::SetTrue)
+        .help("Change `issuer` although the users then start again without their groups")
+}
+
 pub(super) fn commands(config: Command) -> Command {
     let words = || Arg::new("words").required(true);
     let no_trial = Arg::new("no-trial")
@@ -31,6 +39,7 @@ pub(super) fn commands(config: Command) -> Command {
     config
         .subcommand(
             Command::new("set")
+                .arg(yes())
                 .about("Set keys for all nodes that do not set them themselves")
                 .after_help(format!("Keys: {keys}"))
                 .arg(no_trial.clone())
@@ -45,6 +54,7 @@ pub(super) fn commands(config: Command) -> Command {
             Command::new("unset")
                 .about("Remove shared keys")
                 .arg(no_trial)
+                .arg(yes())
                 .arg(words().num_args(1..).value_name("KEY").help("The keys")),
         )
 }
@@ -84,10 +94,10 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         _ => bail!("unknown command"),
     };
     let mut body = json!({ "values": values });
-    if let Some((_, args)) = args.subcommand()
-        && args.get_flag("no-trial")
-    {
-        body["no_trial"] = true.into();
+    for (flag, field) in [("no-trial", "no_trial"), ("yes", "accept_loss")] {
+        if (args.subcommand()).is_some_and(|(_, args)| args.get_flag(flag)) {
+            body[field] = true.into();
+        }
     }
     let answer = api.post(PATH, &body).await?;
     if values.contains_key("s3_bucket") {

@@ -95,7 +95,7 @@ fn of_backups() -> Vec<Route> {
         Route::change("/backup/accept-loss", Right::ManageAccess, "backup.accept_loss", "Gives up the uploaded files that the nodes miss", backup::accept_loss),
         Route::change("/backup/check", Right::OperateCluster, "backup.check", "Reads the whole backup, and reports damage", backup::check),
         Route::change("/backup/checked", Right::OperateCluster, "backup.checked", "Notes that a check with the recovery key has succeeded", backup::checked).body(&["deep"]),
-        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster send requests to other systems, and write backups", backup::go_live),
+        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster send requests to other systems, and write backups. Refuses without `accept_loss` if the original may still run", backup::go_live).body(&["accept_loss"]),
     ]
 }
 
@@ -180,7 +180,7 @@ fn access() -> Vec<Route> {
         Route::change("/passwords", Right::ManageAccess, "passwords.set", "Says who may use a password: `for` is `owners` or `everybody`", providers::set_passwords).body(&["for"]),
         Route::change("/providers/{provider}/remove", Right::ManageAccess, "provider.remove", "Removes a provider, and so ends its sessions", providers::remove).body(&["accept_loss"]),
         Route::read("/config", Right::ManageAccess, "Lists the shared configuration, and the nodes on which a value does not hold", shared_config::list),
-        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes. `values` is an object with a text for each key, or null to remove it", shared_config::set).body(&["values"]),
+        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes. `values` is an object with a text for each key, or null to remove it", shared_config::set).body(&["values", "accept_loss"]),
         Route::read("/keys", Right::ManageAccess, "Lists the keys", keys::list),
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create).body(&["name", "scopes", "role", "groups", "seconds"]),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke).body(&["name"]),

@@ -21,6 +21,11 @@ pub(super) const UNUSABLE_KEYS: &str =
 /// The shortest and the longest [`MediaOptions::grace`]. Even the shortest outlasts a check before
 /// delivery and a proposal.
 const GRACE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_mins(10));
+/// In the data folder of a restored node whose place for files was in use: the files that are missing
+/// there, until the cluster goes live.
+pub(super) const WAITING_FILES: &str = "waiting-files";
+/// Such a node's cache, which must not replace that of the original.
+const SEPARATE_CACHE: &str = "media-cache";
 
 /// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
@@ -33,6 +38,12 @@ pub(super) fn parts(
     let withdrawals = folder.path().join("withdrawn");
     let withdrawals = Objects::in_folder(&withdrawals)
         .with_context(|| format!("cannot use {}", withdrawals.display()))?;
+    let is_shared = folder.path().join(WAITING_FILES).exists();
+    let cache = folder.path().join(SEPARATE_CACHE);
+    if !is_shared {
+        // Usually there is none.
+        let _ = std::fs::remove_dir_all(&cache);
+    }
     let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
     let purge_every = u64::from(config.number("purge_every")?);
@@ -40,6 +51,7 @@ pub(super) fn parts(
     let options = MediaOptions {
         objects,
         folder,
+        cache_in: is_shared.then_some(cache),
         withdrawals,
         largest: megabytes("media_file_mb")?,
         daily: megabytes("media_daily_mb")?,

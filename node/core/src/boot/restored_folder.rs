@@ -3,9 +3,12 @@
 //! The identity comes last. Until then no node starts in the folder, and a restore that was
 //! interrupted can be repeated.
 
+mod last_node;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -15,7 +18,7 @@ use folkmoot_backup::files::{self, RestoredFiles};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::Reader;
-use folkmoot_backup::restore::{Plan, restore_store};
+use folkmoot_backup::restore::{Plan, restore_store, set_place_of_files};
 use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
 use folkmoot_object_store::Objects;
@@ -24,6 +27,7 @@ use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::{ClusterCa, NodeKey};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::MetaState;
+use futures_util::TryStreamExt;
 use prost::Message;
 use serde_json::json;
 
@@ -32,6 +36,8 @@ use crate::archive::bucket::setting_of;
 use crate::archive::claims::Claim;
 use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
+
+pub use last_node::LastNode;
 
 /// Exists while a restore writes the folder.
 const RESTORING: &str = "restoring";
@@ -45,6 +51,11 @@ const OF_THE_DISK: &str = "lost+found";
 /// Whether `restore --beside` has made this folder.
 pub fn is_copy(data: &Path) -> bool {
     data.join(COPY).exists()
+}
+
+/// Whether the restore into this folder has found its place for files in use.
+pub fn shares_files(folder: &Folder) -> bool {
+    folder.path().join(media::WAITING_FILES).exists()
 }
 
 /// Checks that no restore has stopped halfway in this folder, which has no node.
@@ -117,6 +128,8 @@ pub struct PlaceForFiles {
     pub name: String,
     objects: Objects,
     scratch: PathBuf,
+    /// The `s3_*` keys; empty for a folder.
+    bucket: BTreeMap<String, String>,
 }
 
 impl PlaceForFiles {
@@ -129,11 +142,56 @@ impl PlaceForFiles {
             name = format!("the bucket {bucket}");
         }
         objects.try_out().await.with_context(|| unusable(&name))?;
+        let mut bucket = config.portable();
+        bucket.retain(|key, value| {
+            objects.is_shared() && key.starts_with("s3_") && !value.is_empty()
+        });
         Ok(Self {
             name,
             objects,
             scratch,
+            bucket,
         })
+    }
+
+    /// Whether a node has run with this folder, or the bucket has files of these nodes.
+    async fn is_in_use(&self, owners: Range<u32>) -> anyhow::Result<bool> {
+        if !self.objects.is_shared() {
+            return Ok(self.scratch.join("uploads").exists());
+        }
+        for owner in owners {
+            if self
+                .objects
+                .list(&owner.to_string())
+                .try_next()
+                .await?
+                .is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Gives this place to the restored cluster in `folder`. If the original may use it, nothing
+    /// there changes before the cluster goes live. Returns where its missing files must wait then.
+    async fn assign(
+        &self,
+        folder: &Folder,
+        meta: &mut MetaState,
+        kit: &Kit,
+    ) -> anyhow::Result<Option<PathBuf>> {
+        let is_in_use = self.is_in_use(FOUNDER.0..meta.next_node).await?;
+        let bucket = self.bucket.get("s3_bucket");
+        let is_inherited = bucket.is_some() && bucket == kit.configuration.get("s3_bucket");
+        let is_shared = is_in_use || is_inherited;
+        set_place_of_files(&folder.store(), meta, self.bucket.clone(), is_shared)?;
+        if !is_in_use {
+            return Ok(None);
+        }
+        let waiting = folder.path().join(media::WAITING_FILES);
+        folkmoot_ops::private_folder::create(&waiting)?;
+        Ok(Some(waiting))
     }
 
     /// Adds the files that are missing here, as [`files::restore`] describes.
@@ -184,44 +242,32 @@ impl Restore<'_> {
         let now_ms = self.began_ms;
         let former: Identity = serde_json::from_str(&self.kit.identity)?;
         let (store, replaced) = (folder.store(), NodeId(former.node));
-        let restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
+        let mut restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
+        let waiting = self
+            .place
+            .assign(folder, &mut restored.meta, self.kit)
+            .await?;
         let (owners, named) = (FOUNDER.0..plan.meta.next_node, &restored.named_files);
-        let files = self.place.fill(reader, owners, named, plan.at_ms).await?;
+        let files = match waiting {
+            Some(path) => {
+                let (place, aside) = (&self.place.objects, Objects::in_folder(&path)?);
+                let target = (&aside, path.as_path());
+                files::restore_aside(reader, place, target, owners, named, plan.at_ms).await?
+            }
+            None => self.place.fill(reader, owners, named, plan.at_ms).await?,
+        };
         repeated_erasures::leave(&reader.repository, folder).await?;
-        let identity = self.founder(former, &restored.meta)?;
+        let identity = founder(former, &restored.meta, self.is_copy)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
-        let ca = ClusterCa::from_pem(&self.kit.ca_certificate, &self.kit.ca_key)?;
-        let request = NodeKey::from_pem(&self.kit.node_key)?.request()?;
-        let now = Duration::from_millis(now_ms);
-        let certificate = ca.issue(&request, FOUNDER, &identity.region, now, CERTIFICATE_LIFE)?;
-        folder.write("ca.crt", self.kit.ca_certificate.as_bytes())?;
-        match self.is_copy {
-            true => folder.write(COPY, b"")?,
-            false => folder.write("ca.key", self.kit.ca_key.as_bytes())?,
-        }
-        folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
-        folder.write("node.key", self.kit.node_key.as_bytes())?;
-        folder.write("meta.first", &restored.meta.encode_to_vec())?;
-        folder.founded()?;
-        folder.begin(&identity)?;
-        folder.complete()?;
-        fs::remove_file(folder.path().join(RESTORING))?;
+        complete(
+            folder,
+            self.kit,
+            &identity,
+            &restored.meta,
+            self.is_copy,
+            now_ms,
+        )?;
         Ok(files)
-    }
-
-    fn founder(&self, mut identity: Identity, meta: &MetaState) -> anyhow::Result<Identity> {
-        let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
-        let record = record.context("the backup has no record of the founder")?;
-        identity.node = FOUNDER.0;
-        identity.founder = true;
-        identity.region.clone_from(&record.region);
-        identity.name.clone_from(&record.name);
-        if self.is_copy {
-            let mut key = [0; 32];
-            SystemRandom.fill(&mut key);
-            identity.gossip_key = format!("01{}", hex::encode(key));
-        }
-        Ok(identity)
     }
 
     fn audit_entry(&self, identity: &Identity, now_ms: u64) -> Entry {
@@ -237,4 +283,46 @@ impl Restore<'_> {
             ..Entry::new(Way::Machine, "restore.run")
         }
     }
+}
+
+/// Writes the keys, and then the identity.
+fn complete(
+    folder: &Folder,
+    kit: &Kit,
+    identity: &Identity,
+    meta: &MetaState,
+    is_copy: bool,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let ca = ClusterCa::from_pem(&kit.ca_certificate, &kit.ca_key)?;
+    let request = NodeKey::from_pem(&kit.node_key)?.request()?;
+    let now = Duration::from_millis(now_ms);
+    let certificate = ca.issue(&request, FOUNDER, &identity.region, now, CERTIFICATE_LIFE)?;
+    folder.write("ca.crt", kit.ca_certificate.as_bytes())?;
+    match is_copy {
+        true => folder.write(COPY, b"")?,
+        false => folder.write("ca.key", kit.ca_key.as_bytes())?,
+    }
+    folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
+    folder.write("node.key", kit.node_key.as_bytes())?;
+    folder.write("meta.first", &meta.encode_to_vec())?;
+    folder.founded()?;
+    folder.begin(identity)?;
+    folder.complete()?;
+    Ok(fs::remove_file(folder.path().join(RESTORING))?)
+}
+
+fn founder(mut identity: Identity, meta: &MetaState, is_copy: bool) -> anyhow::Result<Identity> {
+    let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
+    let record = record.context("the backup has no record of the founder")?;
+    identity.node = FOUNDER.0;
+    identity.founder = true;
+    identity.region.clone_from(&record.region);
+    identity.name.clone_from(&record.name);
+    if is_copy {
+        let mut key = [0; 32];
+        SystemRandom.fill(&mut key);
+        identity.gossip_key = format!("01{}", hex::encode(key));
+    }
+    Ok(identity)
 }

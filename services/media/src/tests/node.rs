@@ -81,6 +81,7 @@ impl Node {
         grace_ms: u64,
     ) -> Self {
         let options = MediaOptions {
+            cache_in: None,
             objects: Objects::in_folder(&store).unwrap(),
             folder: folder.path().to_owned(),
             withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
