@@ -98,10 +98,10 @@ pub fn draw(seed: u64, shape: &Shape) -> Vec<Planned> {
     planned.extend(alone(&mut Draw::of(seed, "alone"), shape));
     planned.extend(moves(&mut Draw::of(seed, "moves")));
     planned.extend(splits(&mut Draw::of(seed, "splits")));
-    planned.extend(all_step(&mut Draw::of(seed, "all clocks step")));
     planned.sort_by_key(|planned| planned.at);
     // Last, because the histories that once failed name their faults by position.
     planned.extend(removed(&mut Draw::of(seed, "a region removed"), shape));
+    planned.extend(all_step(&mut Draw::of(seed, "all clocks step")));
     planned
 }
 
