@@ -43,6 +43,9 @@ pub use makers::{OWNER, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 
+/// The setting with the time of the last `restore --go-live`, in milliseconds since 1970. It only
+/// rises: a cluster that finds a later time in its backup takes itself for replaced.
+pub const LIVE_SINCE: &str = "backup_live_since";
 /// Most nodes of a cluster. Removed nodes do not count.
 pub const NODES_MAX: usize = 1_000;
 /// Further limits for the state of a cluster.
@@ -439,8 +442,13 @@ fn set_setting(
     let Some(setting) = setting else {
         return Err(Fault::new(Code::Invalid, "the command contains no setting"));
     };
+    let only_rises =
+        setting.key == LIVE_SINCE && supports(state, folkmoot_wire::version::APPLY_RECOVERY);
+    let time = |value: &str| value.parse::<u64>().unwrap_or(0);
     if let Some(held) = state.settings.iter_mut().find(|s| s.key == setting.key) {
-        held.value = setting.value;
+        if !only_rises || time(&held.value) < time(&setting.value) {
+            held.value = setting.value;
+        }
     } else if state.settings.len() >= SETTINGS_MAX {
         return Err(Fault::new(
             Code::TooLarge,

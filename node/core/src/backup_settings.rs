@@ -11,12 +11,12 @@ use folkmoot_wire::proto::{MetaState, SetSetting, Setting, meta_command::Op};
 use folkmoot_wire::{Code, Fault};
 use serde::{Deserialize, Serialize};
 
+pub use folkmoot_replication::meta::LIVE_SINCE;
+
 /// The setting with [`Settings`] as JSON.
 pub(crate) const BACKUP: &str = "backup";
 /// The setting with the time of the last successful check, in milliseconds since 1970.
 pub const CHECKED: &str = "backup_checked";
-/// The setting with the time of the last `restore --go-live`, in milliseconds since 1970.
-pub const LIVE_SINCE: &str = "backup_live_since";
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {

@@ -227,6 +227,24 @@ fn shards_are_created_when_there_are_enough_nodes() {
 }
 
 #[test]
+fn the_time_of_going_live_only_rises() {
+    let recovery = folkmoot_wire::version::APPLY_RECOVERY;
+    for (apply_version, expected) in [(recovery - 1, "99"), (recovery, "100")] {
+        let mut meta = Meta::default();
+        meta.init(1, 1);
+        meta.state.apply_version = apply_version;
+        for value in ["98", "100", "99"] {
+            let setting = Some(Setting {
+                key: super::LIVE_SINCE.into(),
+                value: value.into(),
+            });
+            assert_eq!(meta.run(1, Op::SetSetting(SetSetting { setting })).code, 0);
+        }
+        assert_eq!(meta.state.settings[0].value, expected);
+    }
+}
+
+#[test]
 fn settings_regions_and_addresses_change() {
     let mut meta = Meta::default();
     meta.init(1, 1);
