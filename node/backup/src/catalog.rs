@@ -38,6 +38,8 @@ pub(crate) struct ShardObjects {
     pub(crate) points: Vec<Dated>,
     pub(crate) pieces: Vec<LogPiece>,
     pub(crate) marks: Vec<Dated>,
+    /// Since when no restore needs the shard, because it was given up with its region.
+    pub(crate) lost_ms: Option<u64>,
 }
 
 /// Pieces that follow each other without a gap.
@@ -101,6 +103,14 @@ impl ShardObjects {
                 Some(last) if from <= last.1 => last.1 = last.1.max(until),
                 _ if from <= until => periods.push((from, until)),
                 _ => {}
+            }
+        }
+        if let Some(lost_ms) = self.lost_ms {
+            let from = lost_ms + CLOCKS_DIFFER_MS;
+            periods.retain(|period| period.0 < from);
+            match periods.last_mut() {
+                Some(last) if from <= last.1 => last.1 = u64::MAX,
+                _ => periods.push((from, u64::MAX)),
             }
         }
         periods
@@ -178,6 +188,10 @@ impl Catalog {
                 Kind::Mark(shard, index, ms) => {
                     let marks = &mut shards.entry(shard).or_default().marks;
                     marks.push(Dated { ms, index, name });
+                }
+                Kind::Lost(shard, ms) => {
+                    let lost_ms = &mut shards.entry(shard).or_default().lost_ms;
+                    *lost_ms = Some(lost_ms.map_or(ms, |known| known.min(ms)));
                 }
                 Kind::LogPiece(shard, after, last) => {
                     shards.entry(shard).or_default().pieces.push(LogPiece {

@@ -1,13 +1,14 @@
 //! Deletes old weeks. Each week has its own states, so no newer object needs an older one.
 
 use folkmoot_object_store::Listed;
+use folkmoot_wire::ShardId;
 use futures_util::stream::{self, StreamExt};
 
 use crate::calendar::{DAY_MS, WEEK_MS};
 use crate::catalog::Catalog;
 use crate::kit;
 use crate::location::Storage;
-use crate::names::{self, Kind, WEEKS};
+use crate::names::{self, Kind, Series, WEEKS, Week};
 use crate::repository::Repository;
 
 /// A week goes this long after its beginning, which is 28 days after its end.
@@ -17,6 +18,21 @@ pub const KEPT_MS: u64 = WEEK_MS + 28 * DAY_MS;
 const DELETED_AT_ONCE: usize = 32;
 /// After this many failures in a row the repository is the likely cause, and the cleanup ends.
 const FAILURES_MAX: usize = 100;
+
+/// Notes in the present week that a shard was given up with its region. Without this, the backup
+/// would wait for that shard for ever: it would name no later time, and keep all old weeks.
+///
+/// # Errors
+/// When the repository fails.
+pub async fn note_lost_shard(
+    repository: &Repository,
+    series: Series,
+    shard: ShardId,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    let label = Week::of(series, now_ms).lost(shard, now_ms);
+    repository.put(&label, Vec::new()).await.map(drop)
+}
 
 /// Deletes the weeks and kits that are too old, unless nothing could be restored without them.
 /// Returns the number of deleted objects.
@@ -38,7 +54,10 @@ pub async fn delete_old(repository: &Repository, now_ms: u64) -> anyhow::Result<
         .last_key_value()
         .is_some_and(|(series, shards)| {
             let mut former = before.series.get(series).into_iter().flatten();
-            former.any(|(id, _)| shards.get(id).is_none_or(|shard| shard.points.is_empty()))
+            former.any(|(id, _)| {
+                let kept = shards.get(id);
+                kept.is_none_or(|shard| shard.points.is_empty() && shard.lost_ms.is_none())
+            })
         });
     if loses_state || after.periods().is_empty() {
         return Ok(0);

@@ -7,6 +7,7 @@
 //! | `weeks/WEEK/points/SHARD/INDEX-TIME` | the pages that make up the state after a log entry |
 //! | `weeks/WEEK/log/SHARD/AFTER-LAST` | committed batches |
 //! | `weeks/WEEK/log/SHARD/INDEX-at-TIME` | nothing: at this time, the log ended with this entry |
+//! | `weeks/WEEK/lost/SHARD/TIME` | nothing: from this time on, the cluster does without the shard |
 //! | `kits/TIME` | keys and configuration |
 //! | `erased/USER` | nothing: a restore erases this person again |
 //! | `files/…` | uploaded files |
@@ -84,6 +85,10 @@ impl Week {
         format!("{}/{after}-{last}", self.log_folder(shard))
     }
 
+    pub(crate) fn lost(self, shard: ShardId, ms: u64) -> String {
+        format!("{}/lost/{}/{ms}", self.folder(), shard.0)
+    }
+
     pub(crate) fn mark(self, shard: ShardId, index: u64, ms: u64) -> String {
         format!("{}/{index}-at-{ms}", self.log_folder(shard))
     }
@@ -99,6 +104,8 @@ pub(crate) enum Kind {
     LogPiece(ShardId, u64, u64),
     /// The index and the time.
     Mark(ShardId, u64, u64),
+    /// The time.
+    Lost(ShardId, u64),
 }
 
 /// Whether another program has left this beside our files: macOS its `._NAME`, a NAS its `@eaDir`,
@@ -139,6 +146,10 @@ fn parse_label(label: &str) -> Option<(Week, Kind)> {
         [WEEKS, week, "state", page] if is_hash(page) => {
             return Some((Week::parse(week)?, Kind::Page));
         }
+        [WEEKS, week, "lost", shard, ms] => {
+            let kind = Kind::Lost(ShardId(shard.parse().ok()?), ms.parse().ok()?);
+            return Some((Week::parse(week)?, kind));
+        }
         [WEEKS, week, folder, shard, numbers] => (week, folder, shard, numbers),
         _ => return None,
     };
@@ -170,6 +181,7 @@ mod tests {
             week.point(ShardId(1), 2, 3),
             week.log_piece(ShardId(1), 2, 3),
             week.mark(ShardId(1), 2, 3),
+            week.lost(ShardId(1), 3),
             format!("{KITS}/5"),
             format!("{FILES}/1/7c/f07c.about_0_1"),
             format!("{FILES}/1/7c/f07c_deleted_5"),

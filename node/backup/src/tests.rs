@@ -6,7 +6,7 @@ use folkmoot_wire::ShardId;
 
 use crate::calendar::{DAY_MS, WEEK_MS, monday_of};
 use crate::catalog::{CLOCKS_DIFFER_MS, Catalog};
-use crate::cleanup::{KEPT_MS, delete_old};
+use crate::cleanup::{KEPT_MS, delete_old, note_lost_shard};
 use crate::contents::Point;
 use crate::keys::RecoveryKey;
 use crate::location::Location;
@@ -160,6 +160,33 @@ async fn an_old_week_goes_only_when_a_newer_one_can_be_restored() {
         6
     );
     assert_eq!(periods().await, [first_day(began_ms + WEEK_MS)]);
+}
+
+#[tokio::test]
+async fn a_shard_that_was_given_up_holds_back_no_period_and_no_old_week() {
+    let folder = tempfile::tempdir().unwrap();
+    let repository = backup_in(folder.path()).await.repository;
+    let began_ms = monday_of(1_772_333_970_000);
+    let series = Series {
+        began_ms,
+        first_new_shard: 2,
+    };
+    let (lost, next_ms) = (ShardId(1), began_ms + WEEK_MS);
+    for (shard, ms) in [(lost, began_ms), (ShardId::META, next_ms)] {
+        let week = Week::of(series, ms);
+        for label in [week.point(shard, 1, ms), week.mark(shard, 1, ms + DAY_MS)] {
+            repository.put(&label, point(&[])).await.unwrap();
+        }
+    }
+    let periods = async || Catalog::read(&repository.storage).await.unwrap().periods();
+    assert_eq!(periods().await, []);
+    let noted = note_lost_shard(&repository, series, lost, next_ms);
+    noted.await.unwrap();
+    let expected = [(next_ms + CLOCKS_DIFFER_MS, next_ms + DAY_MS)];
+    assert_eq!(periods().await, expected);
+    let deleted = delete_old(&repository, began_ms + KEPT_MS).await.unwrap();
+    assert_eq!(deleted, 2);
+    assert_eq!(periods().await, expected);
 }
 
 #[tokio::test]

@@ -257,7 +257,7 @@ impl Backups {
                 tokio::join!(
                     self.keep_logs(),
                     self.save_logs(settings, *series, rounds),
-                    self.save_states(next_round.clone()),
+                    self.save_states(*series, next_round.clone()),
                     self.save_files(next_round.clone()),
                     self.save_archive(next_round.clone()),
                     self.clean_up(next_round),

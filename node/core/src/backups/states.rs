@@ -1,12 +1,16 @@
 //! Saves the states of the shards and the kit: once a week, and when the backup has lost them.
 
+use std::collections::BTreeMap;
+
 use anyhow::Context;
 use folkmoot_backup::calendar::monday_of;
+use folkmoot_backup::cleanup::note_lost_shard;
 use folkmoot_backup::kit::Kit;
+use folkmoot_backup::names::Series;
 use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::ListedPages;
 use folkmoot_ports::restored::setting;
-use folkmoot_wire::NodeId;
+use folkmoot_wire::{NodeId, ShardId};
 use tokio::sync::watch;
 
 use super::{Backups, Round, Task};
@@ -15,10 +19,10 @@ use super::{Backups, Round, Task};
 const VERIFY_EVERY_MS: u64 = 3_600_000;
 
 impl Backups {
-    pub(super) async fn save_states(&self, mut rounds: watch::Receiver<Round>) {
+    pub(super) async fn save_states(&self, series: Series, mut rounds: watch::Receiver<Round>) {
         let mut answered = self.requests.borrow().with_state;
         let (mut kit_week, mut compared, mut verified_ms) = (None, 0, 0);
-        let mut known_ca = None;
+        let (mut known_ca, mut noted_weeks) = (None, BTreeMap::new());
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             let is_asked = round.requests.with_state > answered;
@@ -45,10 +49,36 @@ impl Backups {
                     kit_week = matches!(saved, Ok(true)).then_some(monday_of(now_ms));
                     result = saved.map(drop);
                 }
+                if is_asked {
+                    noted_weeks.clear();
+                }
+                let noted = self.note_lost_shards(repository, series, &mut noted_weeks);
+                result = result.and(noted.await.context("the shards that were given up"));
                 result = result.and(self.save_each_state(repository, is_asked).await);
             }
             self.finish(Task::States, round.requests, result);
         }
+    }
+
+    /// The leader of the meta shard notes each once a week. `noted_weeks` has the last one for each.
+    async fn note_lost_shards(
+        &self,
+        repository: &Repository,
+        series: Series,
+        noted_weeks: &mut BTreeMap<u32, u64>,
+    ) -> anyhow::Result<()> {
+        if !self.node.cluster.leads(ShardId::META) {
+            return Ok(());
+        }
+        let placement = self.node.cluster.view.placement();
+        let now_ms = self.now_ms();
+        for lost in &placement.state().given_up {
+            if noted_weeks.get(&lost.id) != Some(&monday_of(now_ms)) {
+                note_lost_shard(repository, series, ShardId(lost.id), now_ms).await?;
+                noted_weeks.insert(lost.id, monday_of(now_ms));
+            }
+        }
+        Ok(())
     }
 
     async fn save_each_state(&self, repository: &Repository, is_asked: bool) -> anyhow::Result<()> {
