@@ -23,4 +23,7 @@ pub struct RemovalAnswer {
     pub nodes: Vec<u32>,
     /// What is given up, in words.
     pub lost: Vec<String>,
+    /// What to do about each silent node that keeps the key of the CA.
+    #[serde(default)]
+    pub ca_warnings: Vec<String>,
 }

@@ -86,6 +86,9 @@ async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     for loss in &removal.lost {
         note!("giving up {loss}");
     }
+    for warning in &removal.ca_warnings {
+        note!("{warning}");
+    }
     for node in removal.nodes {
         leave::remove(api, &node.into(), request.accept_loss).await?;
     }

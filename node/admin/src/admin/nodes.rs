@@ -149,7 +149,7 @@ pub(super) async fn drain(
 }
 
 /// A node deletes the key when it learns of its removal, which a silent one does not.
-fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
+pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
     let cluster = &admin.running.node.cluster;
     let has_key = cluster.view.placement().ca_holders().contains(&node);
     (has_key && !cluster.reaches(node)).then_some(

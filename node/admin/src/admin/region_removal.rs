@@ -17,6 +17,7 @@ use folkmoot_wire::{Code, Fault, NodeId, RegionId};
 use futures_util::future::join_all;
 
 use super::node_files;
+use super::nodes::ca_warning;
 use super::state::{Admin, Refusal};
 use crate::words::{counted, listed};
 
@@ -51,6 +52,12 @@ pub(super) async fn remove(
     });
     let after = tried_out(&placement, op.clone())?;
     check_ca_key(cluster, &placement, &nodes)?;
+    let mut ca_warnings = Vec::new();
+    for node in &nodes {
+        if let Some(warning) = ca_warning(&admin, *node) {
+            ca_warnings.push(format!("Node {node}: {warning}"));
+        }
+    }
     let is_confirmed = request.accept_loss || (request.yes && lost.is_empty());
     if !is_confirmed {
         let mut lines = vec![format!(
@@ -59,6 +66,7 @@ pub(super) async fn remove(
         )];
         lines.extend(weakened(&placement, &after));
         lines.extend(lost.iter().map(|loss| format!("It gives up {loss}.")));
+        lines.extend(ca_warnings);
         lines.push(match lost.is_empty() {
             true => "No data is lost. Add --yes to go on".to_owned(),
             false => "Start the nodes and move their files into a bucket, or add --accept-loss"
@@ -68,7 +76,12 @@ pub(super) async fn remove(
     }
     cluster.change_meta(op).await?;
     let nodes = nodes.iter().map(|node| node.0).collect();
-    Ok(Json(RemovalAnswer { to, nodes, lost }))
+    Ok(Json(RemovalAnswer {
+        to,
+        nodes,
+        lost,
+        ca_warnings,
+    }))
 }
 
 fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<NodeId, Fault> {
