@@ -77,7 +77,7 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
             Arg::new("from")
                 .long("from")
                 .value_name("DIR")
-                .conflicts_with_all(["backup", "key", "at", "beside", "files_of", "go_live", "require_files"])
+                .conflicts_with_all(["backup", "key", "at", "beside", "files_of", "archive", "go_live", "require_files"])
                 .help("Instead of a backup, use the data folder of a stopped node whose cluster has lost its majority for ever. Give that node's configuration, and an empty folder as --data"),
         )
         .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time. With --go-live: replace the original even if it still runs. With --from: give up the other nodes"))
@@ -347,9 +347,26 @@ async fn restore_from_node(
     node.restore(folder, &place, began_ms)
         .await
         .map_err(unfinished)?;
+    let archive = node.check_archive(&config, folder).await;
+    let archive_problem = archive.err().map(|error| format!("{error:#}"));
+    if let Some(problem) = &archive_problem {
+        note!(
+            "Nobody can read archived messages: {problem}. Give the node that bucket with the flags --s3-*"
+        );
+    }
+    if !others.is_empty() {
+        note!(
+            "The nodes {others:?} may keep the key of the cluster's CA. Unless you wipe their disks, run `folkmoot ca rotate` after --go-live, also if a change of the CA was under way"
+        );
+    }
     let file = folder.path().join(CONFIGURATION);
     if args.get_flag("json") {
-        json_lines(&json!({ "data": folder.path(), "config": file, "nodes_given_up": others }))?;
+        json_lines(&json!({
+            "data": folder.path(),
+            "config": file,
+            "nodes_given_up": others,
+            "archive_problem": archive_problem,
+        }))?;
     } else {
         out!(
             "{} has all that the node had. Next:",

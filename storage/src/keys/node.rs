@@ -103,6 +103,12 @@ pub fn ending(queue: u8, hash: &[u8]) -> Bytes {
     Bytes::from([ENDING, &[queue], hash].concat())
 }
 
+/// The keys of all records of [`ending`].
+#[must_use]
+pub fn all_endings() -> (Bytes, Bytes) {
+    super::prefix_range(ENDING)
+}
+
 /// The keys of all records of [`ending`] in a queue.
 #[must_use]
 pub fn endings(queue: u8) -> (Bytes, Bytes) {

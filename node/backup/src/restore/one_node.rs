@@ -60,6 +60,16 @@ pub(super) fn hand_to_founder(
         record.generation += generations;
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
+    // The founder's region may have been on its way out, but now has the only node.
+    for region in &mut meta.regions {
+        if meta
+            .nodes
+            .iter()
+            .any(|node| !node.left && node.region == region.name)
+        {
+            region.heir = 0;
+        }
+    }
     // A token may have been used after the time of the restore.
     meta.tokens.clear();
     meta.challenges.clear();

@@ -13,7 +13,9 @@ use folkmoot_consensus::export::{StatePages, applied_index, batch_of_page, read_
 use folkmoot_consensus::is_installing;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::{meta, state_ranges};
-use folkmoot_storage::{Batch, Indexed, Read, RocksOptions, RocksStore, Store, Table, keys, value};
+use folkmoot_storage::{
+    Batch, Direction, Indexed, Read, RocksOptions, RocksStore, Store, Table, keys, value,
+};
 use folkmoot_wire::proto::{MetaCommand, MetaState};
 use folkmoot_wire::{NodeId, ShardId};
 use prost::Message;
@@ -24,6 +26,8 @@ use crate::shard_writer::ranges_of;
 
 /// Bytes of a log that are read at once.
 const PART_BYTES: usize = 4 * 1024 * 1024;
+/// More sign-outs than can wait at a node.
+const ENDINGS_MAX: usize = 10_000;
 /// An index that no log reaches.
 const END: u64 = u64::MAX - 1;
 
@@ -169,9 +173,22 @@ impl Survivor {
             })?;
             machines.insert(shard.id, machine);
         }
+        self.copy_endings(&*store)?;
         let meta = hand_to_founder(&*store, (self.meta.clone(), 1), me, now_ms)?;
         store.close()?;
         Ok(meta)
+    }
+
+    /// The sign-outs that have waited for the majority, which the new node completes.
+    fn copy_endings(&self, store: &dyn Store) -> anyhow::Result<()> {
+        let ((from, to), mut batch) = (keys::node::all_endings(), Batch::new());
+        let endings = self
+            .state
+            .scan(Table::Node, &from, &to, ENDINGS_MAX, Direction::Forward)?;
+        for (key, ending) in endings {
+            batch.put(Table::Node, key, ending);
+        }
+        Ok(store.write(batch)?)
     }
 
     /// Replaces what the shard has from its parent.

@@ -15,7 +15,7 @@ use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::RwLock;
 
 use progress::Progress;
-pub(super) use progress::{PROGRESS_FILE, finish_switch};
+pub(super) use progress::{PROGRESS_FILE, ca_after_switch, finish_switch};
 pub(super) use rotation::Rotation;
 
 /// How this node answers requests to join.

@@ -30,7 +30,20 @@ pub(in crate::boot) fn finish_switch(folder: &Folder) -> anyhow::Result<()> {
     Progress::read(folder)?.switch_files(folder)
 }
 
+/// The CA with which the node of this folder would start; `None`: it lacks the key. Changes nothing.
+pub(in crate::boot) fn ca_after_switch(folder: &Folder) -> anyhow::Result<Option<ClusterCa>> {
+    let progress = Progress::read(folder)?;
+    match progress.is_switching() && !progress.key.is_empty() {
+        true => progress.signer(),
+        false => folder.ca(),
+    }
+}
+
 impl Progress {
+    fn is_switching(&self) -> bool {
+        self.step >= CaStep::Show as i32 && !self.certificate.is_empty()
+    }
+
     pub(super) fn read(folder: &Folder) -> anyhow::Result<Self> {
         if !folder.path().join(PROGRESS_FILE).try_exists()? {
             return Ok(Self::default());
@@ -63,7 +76,7 @@ impl Progress {
 
     /// Replaces the files of the old CA once that is due. It can be repeated after an interruption.
     pub(super) fn switch_files(&mut self, folder: &Folder) -> anyhow::Result<()> {
-        if self.step < CaStep::Show as i32 || self.certificate.is_empty() {
+        if !self.is_switching() {
             return Ok(());
         }
         let key_file = folder.path().join("ca.key");

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::restore::Survivor;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
@@ -17,7 +17,10 @@ use folkmoot_wire::NodeId;
 use serde_json::json;
 
 use super::{PlaceForFiles, complete, founder};
+use crate::archive::bucket::setting_of;
 use crate::audit::{AuditLog, Entry, Way};
+use crate::boot::{archive, authority};
+use crate::config::Config;
 
 /// The folders with the node's uploaded files, and with the notes that some are withdrawn.
 const OF_FILES: [&str; 2] = ["media", "withdrawn"];
@@ -48,11 +51,12 @@ impl LastNode {
             None => Arc::clone(&state),
         };
         let survivor = Survivor::new(state, journal, known)?;
-        ensure!(
-            folder.ca()?.is_some(),
-            "{} has no ca.key: copy it there from the folder of another node, or from a kit of the backup",
-            data.display()
-        );
+        let Some(ca) = authority::ca_after_switch(&folder)? else {
+            bail!(
+                "{} has no ca.key: copy it there from the folder of another node, or from a kit of the backup",
+                data.display()
+            );
+        };
         let mut identity = folder.identity()?;
         // Only the founder has it in its file.
         if identity.jwt_secret.is_empty() {
@@ -62,8 +66,8 @@ impl LastNode {
         configuration.retain(|key, _| key.starts_with("s3_"));
         let kit = Kit {
             identity: serde_json::to_string(&identity)?,
-            ca_certificate: folder.read("ca.crt")?,
-            ca_key: folder.read("ca.key")?,
+            ca_certificate: ca.certificate_pem().to_owned(),
+            ca_key: ca.key_pem().as_str().to_owned(),
             node_key: folder.read("node.key")?,
             configuration,
         };
@@ -80,6 +84,18 @@ impl LastNode {
         let members = self.survivor.meta.nodes.iter().filter(|node| !node.left);
         let ids = members.map(|node| node.id);
         ids.filter(|id| *id != self.identity.node).collect()
+    }
+
+    /// Checks that the new node reaches the archive, if the cluster has one.
+    pub async fn check_archive(&self, config: &Config, folder: &Folder) -> anyhow::Result<()> {
+        let Some(setting) = setting_of(&self.survivor.meta) else {
+            return Ok(());
+        };
+        let bucket = archive::open(config, folder, &self.identity.cluster)?;
+        let bucket = bucket.context("the new node has no `s3_bucket`")?;
+        let has_marker = bucket.has_marker(setting.marker).await?;
+        ensure!(has_marker, "its `s3_bucket` is not that of the archive");
+        Ok(())
     }
 
     /// Fills a folder that has [begun](super::begin) at `now_ms`.
