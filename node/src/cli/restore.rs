@@ -282,7 +282,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         began_ms,
     };
     let archive_claim = claim_archive(&restore, &config).await;
-    let files = restore.run(&mut show).await.map_err(unfinished)?;
+    let (files, meta) = restore.run(&mut show).await.map_err(unfinished)?;
     end_progress();
     if restored_folder::shares_files(folder) {
         note!(
@@ -295,6 +295,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         note!("Not restored: {problem}");
     }
     let archive = restored_archive::fill(&restore, &config).await;
+    restore.finish(&meta).map_err(unfinished)?;
     let archive_problem = archive.err().map(|error| format!("{error:#}"));
     if let Some(problem) = &archive_problem {
         note!(

@@ -6,12 +6,12 @@ use folkmoot_backup::repository::Reader;
 use folkmoot_ops::Folder;
 use folkmoot_storage::RocksStore;
 
-use super::archive;
-use super::restored_folder::Restore;
+use super::restored_folder::{Restore, shares_files};
+use super::{archive, media};
 use crate::archive::bucket::setting_of;
 use crate::config::Config;
 
-/// Gives a finished restore its archive, if its bucket is a new or an emptied one. A bucket with the
+/// Gives a restore that has run its archive, if its bucket is a new or an emptied one. A bucket with the
 /// marker may still serve the original, so it is only compared.
 ///
 /// # Errors
@@ -25,6 +25,10 @@ pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> 
     let bucket = bucket.context("the restored node has no `s3_bucket`")?;
     let named = NamedPart::all_in(&RocksStore::open_read_only(&folder.store())?)?;
     let writes = !restore.is_copy && !bucket.has_marker(setting.marker).await?;
+    if !writes && !restore.is_copy {
+        // The bucket is in use, even if it has no uploaded file.
+        folkmoot_ops::private_folder::create(&folder.path().join(media::WAITING_FILES))?;
+    }
     let (copies, present) = (
         Copies::list(&reader.repository).await?,
         bucket.parts().await?,
@@ -53,7 +57,8 @@ pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> 
 /// undamaged. Returns their number.
 ///
 /// # Errors
-/// When either side fails. A repetition continues.
+/// When either side fails, or the archive may be that of the original of a restored cluster that is
+/// not live. A repetition continues.
 pub async fn bring_back(
     reader: &Reader,
     config: &Config,
@@ -63,6 +68,14 @@ pub async fn bring_back(
     let bucket = archive::open(config, folder, &reader.repository.cluster)?;
     let bucket = bucket.context("this node has no `s3_bucket`")?;
     let (copies, mut count) = (Copies::list(&reader.repository).await?, 0);
+    if shares_files(folder) {
+        for marker in &copies.markers {
+            ensure!(
+                !bucket.has_marker(*marker).await?,
+                "the original cluster may still use this archive: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
+            );
+        }
+    }
     for (name, copy) in &copies.parts {
         if copy.unused_since_ms().is_none_or(|ms| ms > at_ms)
             && let Some(bytes) = copies.get(reader, name).await?

@@ -236,8 +236,12 @@ impl Restore<'_> {
         Ok(Some(claim.name(&bucket)))
     }
 
-    /// Writes the store, the uploaded files and the keys. `progress` gets the bytes that are done.
-    pub async fn run(&self, progress: &mut dyn FnMut(u64)) -> anyhow::Result<RestoredFiles> {
+    /// Writes the store and the uploaded files. `progress` gets the bytes that are done. Also returns
+    /// the state for [`Self::finish`].
+    pub async fn run(
+        &self,
+        progress: &mut dyn FnMut(u64),
+    ) -> anyhow::Result<(RestoredFiles, MetaState)> {
         let (reader, plan, folder) = (self.reader, self.plan, self.folder);
         let now_ms = self.began_ms;
         let former: Identity = serde_json::from_str(&self.kit.identity)?;
@@ -257,17 +261,16 @@ impl Restore<'_> {
             None => self.place.fill(reader, owners, named, plan.at_ms).await?,
         };
         repeated_erasures::leave(&reader.repository, folder).await?;
-        let identity = founder(former, &restored.meta, self.is_copy)?;
+        Ok((files, restored.meta))
+    }
+
+    /// Writes the keys. From then on a node can start, and the restore cannot be repeated.
+    pub fn finish(&self, meta: &MetaState) -> anyhow::Result<()> {
+        let (folder, now_ms) = (self.folder, self.began_ms);
+        let former: Identity = serde_json::from_str(&self.kit.identity)?;
+        let identity = founder(former, meta, self.is_copy)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
-        complete(
-            folder,
-            self.kit,
-            &identity,
-            &restored.meta,
-            self.is_copy,
-            now_ms,
-        )?;
-        Ok(files)
+        complete(folder, self.kit, &identity, meta, self.is_copy, now_ms)
     }
 
     fn audit_entry(&self, identity: &Identity, now_ms: u64) -> Entry {
