@@ -7,12 +7,13 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_cluster::Cluster;
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::{NodeId, text};
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
+
+use crate::node::Node;
 
 /// The pause after a trial that has worked, and after one that has failed.
 const PAUSE: Duration = Duration::from_secs(30);
@@ -44,8 +45,8 @@ impl BucketWatch {
     }
 
     /// Tries the bucket until it is dropped.
-    pub(crate) async fn run(self: Arc<Self>, objects: Objects, cluster: Arc<Cluster>) {
-        self.watch(&objects, || writer(&cluster)).await;
+    pub(crate) async fn run(self: Arc<Self>, objects: Objects, node: Arc<Node>) {
+        self.watch(&objects, || writer(&node)).await;
     }
 
     async fn watch(&self, objects: &Objects, writer: impl Fn() -> Option<NodeId>) {
@@ -80,9 +81,10 @@ impl BucketWatch {
     }
 }
 
-/// This node, if it may write. A restored cluster may still have the bucket of the original.
-pub(crate) fn writer(cluster: &Cluster) -> Option<NodeId> {
-    (!is_paused(cluster.view.placement().state())).then_some(cluster.me())
+/// This node, if it may write. A restored cluster and its original may have the same bucket.
+pub(crate) fn writer(node: &Node) -> Option<NodeId> {
+    let is_guest = node.is_replaced() || is_paused(node.cluster.view.placement().state());
+    (!is_guest).then_some(node.cluster.me())
 }
 
 /// Lists objects. With a `writer`, it also writes, reads and deletes the object `trial/NODE`.

@@ -6,8 +6,18 @@ use axum::Json;
 use axum::extract::State;
 use folkmoot_node_core::archive::losses::{self, Checked};
 use folkmoot_node_core::archive::purge::{self, PurgeRequest, Purged};
+use folkmoot_node_core::node::REPLACED;
+use folkmoot_wire::{Code, Fault};
 
 use super::state::{Admin, Refusal};
+
+/// The bucket may now be that of the restored cluster.
+fn check_not_replaced(admin: &Admin) -> Result<(), Fault> {
+    match admin.running.node.is_replaced() {
+        true => Err(Fault::new(Code::Conflict, REPLACED)),
+        false => Ok(()),
+    }
+}
 
 pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
     let (cluster, bucket) = (
@@ -18,6 +28,7 @@ pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Checke
 }
 
 pub(super) async fn accept_loss(State(admin): State<Arc<Admin>>) -> Result<Json<Checked>, Refusal> {
+    check_not_replaced(&admin)?;
     let (cluster, bucket) = (
         &admin.running.node.cluster,
         admin.running.archive.as_deref(),
@@ -29,6 +40,7 @@ pub(super) async fn delete_former(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<PurgeRequest>,
 ) -> Result<Json<Purged>, Refusal> {
+    check_not_replaced(&admin)?;
     let (cluster, bucket) = (
         &admin.running.node.cluster,
         admin.running.archive.as_deref(),

@@ -78,10 +78,13 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
 }
 
 /// Returns the task that tries the bucket; `None`: the files are in a folder.
-pub(super) fn watch_bucket(node: &Node, watch: &Arc<BucketWatch>) -> Option<AbortOnDropHandle<()>> {
+pub(super) fn watch_bucket(
+    node: &Arc<Node>,
+    watch: &Arc<BucketWatch>,
+) -> Option<AbortOnDropHandle<()>> {
     let (media, _) = node.media.as_ref()?;
     let objects = Some(media.objects().clone()).filter(Objects::is_shared)?;
-    let trials = Arc::clone(watch).run(objects, Arc::clone(&node.cluster));
+    let trials = Arc::clone(watch).run(objects, Arc::clone(node));
     Some(AbortOnDropHandle::new(tokio::spawn(trials)))
 }
 

@@ -72,7 +72,7 @@ pub async fn try_bucket(running: &Running, values: &Values) -> anyhow::Result<()
     };
     let objects = Objects::in_bucket(&bucket)?;
     let cluster = &running.node.cluster;
-    let writer = bucket_watch::writer(cluster);
+    let writer = bucket_watch::writer(&running.node);
     let tried = bucket_watch::try_out(&objects, writer).await;
     tried.map_err(|why| anyhow::anyhow!("node {} {why}", cluster.me()))
 }
