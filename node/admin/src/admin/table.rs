@@ -180,7 +180,7 @@ fn access() -> Vec<Route> {
         Route::change("/passwords", Right::ManageAccess, "passwords.set", "Says who may use a password: `for` is `owners` or `everybody`", providers::set_passwords).body(&["for"]),
         Route::change("/providers/{provider}/remove", Right::ManageAccess, "provider.remove", "Removes a provider, and so ends its sessions", providers::remove).body(&["accept_loss"]),
         Route::read("/config", Right::ManageAccess, "Lists the shared configuration, and the nodes on which a value does not hold", shared_config::list),
-        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes. `values` is an object with a text for each key, or null to remove it", shared_config::set).body(&["values", "accept_loss"]),
+        Route::change("/config", Right::ManageAccess, "config.set", "Sets keys for all nodes. `values` is an object with a text for each key, or null to remove it", shared_config::set).body(&["values", "accept_loss", "no_trial"]),
         Route::read("/keys", Right::ManageAccess, "Lists the keys", keys::list),
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create).body(&["name", "scopes", "role", "groups", "seconds"]),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke).body(&["name"]),
