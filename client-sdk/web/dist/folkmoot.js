@@ -4091,7 +4091,7 @@ var init_search_pb = __esm({
     "use strict";
     init_codegenv2();
     init_entry_pb();
-    file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+    file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJyCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkSEQoIYXJjaGl2ZWQYygIgASgIIo0BCglTZWFyY2hIaXQSDQoFZ3JvdXAYASABKAwSJwoFZW50cnkYAiABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIoCgZjaGFuZ2UYAyABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIPCgdzaW1pbGFyGAQgASgIEg0KBXdvcmRzGAUgAygJYgZwcm90bzM", [file_folkmoot_v1_entry]);
     SearchSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 0);
     SearchResultsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 1);
     SearchHitSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 2);
@@ -10129,7 +10129,7 @@ async function search(client, query, options) {
   const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
   const isNew = ({ group, seq, time }) => (time > oldest || options.group === void 0 && isEncrypted(group)) && !found.some((hit) => hit.group === group && hit.seq === seq);
   const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
-  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
+  return { hits, next, incompleteRegions: answer.incompleteRegions, archived: answer.archived, isLocal: false };
 }
 var HOLDS, REFUSALS, holdsOf;
 var init_search_pages = __esm({
@@ -20464,6 +20464,8 @@ var SOURCES = [
   ["screen", "video", [{ maxBitrate: 15e5 }]],
   ["screenSound", "audio"]
 ];
+var ONE_LAYER = [{ scaleResolutionDownBy: 2, maxBitrate: 5e5 }];
+var BREAKS_SEALED_LAYERS = /\b(?:Version\/|(?:iPhone|CPU) OS )(?:1[56][._]|17[._][01](?!\d))/;
 var Link = class {
   /** Resolves when the connection is broken or closed. */
   closed;
@@ -20495,7 +20497,9 @@ var Link = class {
         throw error;
       }
     };
-    for (const [source, kind, sendEncodings] of SOURCES) {
+    const hasOneLayer = this.#isSealed && BREAKS_SEALED_LAYERS.test(globalThis.navigator?.userAgent ?? "");
+    for (const [source, kind, layers] of SOURCES) {
+      const sendEncodings = source === "camera" && hasOneLayer ? ONE_LAYER : layers;
       const { sender } = peer.addTransceiver(kind, { direction: "sendonly", ...sendEncodings && { sendEncodings } });
       attach(sender, source);
       this.#senders.set(source, sender);

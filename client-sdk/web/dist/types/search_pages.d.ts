@@ -43,6 +43,8 @@ export interface SearchPage {
     readonly next: string | undefined;
     /** Messages of groups with a home in these regions may be missing. */
     readonly incompleteRegions: readonly string[];
+    /** Old messages of these groups are in the archive, which no search covers. */
+    readonly archived?: boolean | undefined;
     /** No server has answered: these are only the hits of the store. */
     readonly isLocal: boolean;
 }

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/search.proto.
  */
 export const file_folkmoot_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+  fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJyCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkSEQoIYXJjaGl2ZWQYygIgASgIIo0BCglTZWFyY2hIaXQSDQoFZ3JvdXAYASABKAwSJwoFZW50cnkYAiABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIoCgZjaGFuZ2UYAyABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIPCgdzaW1pbGFyGAQgASgIEg0KBXdvcmRzGAUgAygJYgZwcm90bzM", [file_folkmoot_v1_entry]);
 
 /**
  * Finds messages that the user can read, the newest first. All conditions must hold. Without words,
@@ -127,6 +127,13 @@ export type SearchResults = Message<"folkmoot.v1.SearchResults"> & {
    * @generated from field: repeated string incomplete_regions = 3;
    */
   incompleteRegions: string[];
+
+  /**
+   * The reader can read messages that are in the archive, which no search covers.
+   *
+   * @generated from field: bool archived = 330;
+   */
+  archived: boolean;
 };
 
 /**

@@ -102,6 +102,12 @@ export type SearchResults = Message<"folkmoot.v1.SearchResults"> & {
      * @generated from field: repeated string incomplete_regions = 3;
      */
     incompleteRegions: string[];
+    /**
+     * The reader can read messages that are in the archive, which no search covers.
+     *
+     * @generated from field: bool archived = 330;
+     */
+    archived: boolean;
 };
 /**
  * Describes the message folkmoot.v1.SearchResults.

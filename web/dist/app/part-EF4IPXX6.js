@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-XCQS4WKB.js";import"./part-YSGORCL6.js";import"./part-3MSYEVN2.js";import"./part-5ILS6RDD.js";import"./part-MT7UFUZC.js";import"./part-6YIWYBP7.js";export{r as ApproveLink,o as PasteLink};

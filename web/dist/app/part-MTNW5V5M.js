@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-WOFMHH3M.js";import"./part-F2G2PAR7.js";import"./part-XWVUXZFV.js";import"./part-X3C7DLRK.js";import"./part-6YIWYBP7.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

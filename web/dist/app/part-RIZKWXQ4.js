@@ -1,1 +1,0 @@
-import{a as o}from"./part-DDNPMU2Z.js";import"./part-PH36RLNI.js";import"./part-BAIWA6HV.js";import"./part-TVYZ72C4.js";import"./part-RLRNUHHX.js";import"./part-QF4RZP5Q.js";import"./part-OZ7FJOTW.js";import"./part-K3XJ2A4N.js";import"./part-6YIWYBP7.js";export{o as notebookOf};
