@@ -202,6 +202,11 @@ async fn restore_files(
     folder: &Folder,
     owners: Vec<u32>,
 ) -> anyhow::Result<Config> {
+    // Files that the original has deleted would be readable there again.
+    ensure!(
+        !restored_folder::shares_files(folder),
+        "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
+    );
     let (config, reader) = open_for_node(args, folder).await?;
     // No recall would ever reach the files of another node in this node's folder.
     let me = folder.identity()?.node;

@@ -35,6 +35,8 @@ fn a_drill_changes_nothing_of_the_original_until_it_replaces_it() {
     // The round saves the logs, and then reports the lost file.
     assert!(!real.ask(&["backup", "now"]).status.success());
     assert_fails(&drill.ask(&["restore", "--go-live"]), "may still run");
+    let brought_back = backup.restore("drill", &["--files-of=1", &flag]);
+    assert_fails(&brought_back, "may still use");
     assert!(real.at.ready() && !files.exists());
 
     drill.json(&["restore", "--go-live", "--accept-loss"]);
