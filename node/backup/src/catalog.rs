@@ -136,6 +136,15 @@ impl Catalog {
         Ok(Self::of(storage.list(WEEKS).await?))
     }
 
+    /// A restore takes the last series. If that is later than `own`, returns `new` with a beginning
+    /// after it.
+    #[must_use]
+    pub fn series_instead_of(&self, own: Series, new: Series) -> Option<Series> {
+        let last = self.series.keys().next_back().filter(|last| **last > own)?;
+        let began_ms = new.began_ms.max(last.began_ms.checked_add(1)?);
+        Some(Series { began_ms, ..new })
+    }
+
     /// Forgets the states that lack a page, so that [`Self::periods`] has none that needs them.
     /// Returns a line about each. This needs no key.
     ///

@@ -88,6 +88,30 @@ async fn a_period_within_one_second_is_found_by_that_second() {
 }
 
 #[tokio::test]
+async fn a_series_that_a_later_one_hides_is_replaced() {
+    let folder = tempfile::tempdir().unwrap();
+    let repository = backup_in(folder.path()).await.repository;
+    let series = |ms: u64| Series {
+        began_ms: 1_772_333_970_000 + ms,
+        first_new_shard: 1,
+    };
+    for written in [series(10), series(20)] {
+        let mark = Week::of(written, written.began_ms).mark(ShardId::META, 1, written.began_ms);
+        repository.put(&mark, Vec::new()).await.unwrap();
+    }
+    let catalog = Catalog::read(&repository.storage).await.unwrap();
+    for (own, now, expected) in [
+        (10, 30, Some(30)),
+        (10, 15, Some(21)),
+        (20, 30, None),
+        (25, 30, None),
+    ] {
+        let instead = catalog.series_instead_of(series(own), series(now));
+        assert_eq!(instead, expected.map(series), "{own} at {now}");
+    }
+}
+
+#[tokio::test]
 async fn a_link_leads_to_the_same_place_and_a_copy_does_not() {
     let folder = tempfile::tempdir().unwrap();
     let repository = backup_in(folder.path()).await.repository;

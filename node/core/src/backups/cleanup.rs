@@ -1,7 +1,9 @@
-//! Deletes what the backup no longer needs. The leader of the meta shard does it once a day.
+//! Deletes what the backup no longer needs, and checks that no series hides the one that the cluster
+//! writes. The leader of the meta shard does it after each change of the settings, and once a day.
 
 use anyhow::Context;
 use folkmoot_backup::calendar::DAY_MS;
+use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::cleanup::delete_old;
 use folkmoot_backup::files::losses::erase_deleted;
 use folkmoot_backup::repository::Repository;
@@ -18,6 +20,8 @@ impl Backups {
     /// A failure stays until a cleanup succeeds, or another node has the duty.
     pub(super) async fn clean_up(&self, mut rounds: watch::Receiver<Round>) {
         let mut due_ms = 0;
+        // Until then, other nodes may still write the series of the former settings.
+        let settled_ms = self.now_ms() + RETRY_MS;
         // After a failure: the number of requests before it. The next one tries again at once.
         let mut failed_at = None;
         while rounds.changed().await.is_ok() {
@@ -28,13 +32,36 @@ impl Backups {
             } else if let Some(repository) = &round.repository
                 && (is_asked || due_ms <= self.now_ms())
             {
-                let result = self.delete_needless(repository).await;
+                let mut result = self.keep_series_last(repository).await;
+                if result.is_ok() {
+                    result = self.delete_needless(repository).await;
+                }
                 failed_at = result.is_err().then_some(round.requests.all);
-                due_ms = self.now_ms() + if result.is_ok() { DAY_MS } else { RETRY_MS };
+                let is_done = result.is_ok() && settled_ms <= self.now_ms();
+                due_ms = self.now_ms() + if is_done { DAY_MS } else { RETRY_MS };
                 let result = result.context("the deletion of old data");
                 self.finish(Task::Cleanup, round.requests, result);
             }
         }
+    }
+
+    /// Two nodes that each begin a series can store them in reverse order. A restore would then take
+    /// the abandoned one, and lose all that follows it.
+    async fn keep_series_last(&self, repository: &Repository) -> anyhow::Result<()> {
+        let catalog = Catalog::read(&repository.storage).await?;
+        let Some((settings, own)) = self.active_settings() else {
+            return Ok(());
+        };
+        let cluster = &self.node.cluster;
+        let mut next = settings.with_new_series(cluster);
+        next.series = next
+            .series
+            .and_then(|new| catalog.series_instead_of(own, new));
+        if next.series.is_some() {
+            tracing::warn!("the backup has a later series: all shards save their states again");
+            next.store(cluster).await?;
+        }
+        Ok(())
     }
 
     async fn delete_needless(&self, repository: &Repository) -> anyhow::Result<()> {
