@@ -13,6 +13,7 @@ mod tests;
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -45,6 +46,8 @@ pub struct Bucket {
     marker: OnceLock<CurrentMarker>,
     pub(super) lost: Mutex<Missing>,
     pub(super) comparison_wanted: Notify,
+    /// Whether a check has said that this may be the wrong bucket. Another bucket needs a restart.
+    was_doubted: AtomicBool,
 }
 
 impl Bucket {
@@ -56,6 +59,7 @@ impl Bucket {
             marker: OnceLock::new(),
             lost: Mutex::default(),
             comparison_wanted: Notify::new(),
+            was_doubted: AtomicBool::new(false),
         }
     }
 
@@ -121,6 +125,16 @@ impl Bucket {
             Err(fault) if fault.code == Code::Conflict => Ok(false),
             checked => checked.map(|()| true),
         }
+    }
+
+    /// Whether an operator may give up what this bucket lacks. A wrong bucket looks like an emptied
+    /// one, so without the marker a check must first have [said so](Self::note_doubt).
+    pub(super) async fn may_give_up(&self, marker: u64) -> Result<bool, Fault> {
+        Ok(self.has_marker(marker).await? || self.was_doubted.load(Ordering::Relaxed))
+    }
+
+    pub(super) fn note_doubt(&self) {
+        self.was_doubted.store(true, Ordering::Relaxed);
     }
 
     /// The names of all objects.

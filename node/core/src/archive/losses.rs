@@ -41,7 +41,8 @@ pub struct Checked {
     pub given_up_entries: u64,
 }
 
-/// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones.
+/// Reads every object that a row names. With `accepts_loss`, gives up the missing and damaged ones,
+/// but the first check that misses the marker only warns.
 ///
 /// # Errors
 /// `conflict` names the loss. Others when the bucket or a shard does not answer, which is no loss.
@@ -59,6 +60,9 @@ pub async fn check(
     let lacks_marker = !bucket.has_marker(setting.marker).await?;
     if accepts_loss {
         check_live(placement.state())?;
+    }
+    let gives_up = accepts_loss && bucket.may_give_up(setting.marker).await?;
+    if gives_up {
         // Also with the marker, which an outdated copy of the bucket has too.
         same_bucket::adopt(cluster, bucket, setting.marker).await?;
     }
@@ -75,14 +79,17 @@ pub async fn check(
             }
             for (part, read) in parts.iter().zip(join_all(reads).await) {
                 objects += 1;
-                if read?.is_none() && (!accepts_loss || give_up(cluster, bucket, part).await?) {
+                if read?.is_none() && (!gives_up || give_up(cluster, bucket, part).await?) {
                     missing.add(part);
                 }
             }
         }
     }
     watch::compare_everywhere(cluster).await;
-    if !accepts_loss && (missing.objects > 0 || lacks_marker) {
+    if !gives_up && (missing.objects > 0 || lacks_marker) {
+        if lacks_marker {
+            bucket.note_doubt();
+        }
         let what = match missing.objects {
             0 => "the marker of the archive, and so takes no new objects".to_owned(),
             _ if lacks_marker => format!(
@@ -90,7 +97,8 @@ pub async fn check(
             ),
             _ => missing.to_string(),
         };
-        let detail = format!("the bucket lacks {what}. {WAYS_BACK}");
+        let again = if accepts_loss { " again" } else { "" };
+        let detail = format!("the bucket lacks {what}. {WAYS_BACK}{again}");
         return Err(Fault::new(Code::Conflict, detail));
     }
     Ok(Checked {

@@ -26,3 +26,16 @@ async fn only_the_bucket_with_the_marker_takes_parts() {
     assert_eq!(copy.get(&part, 3).await.unwrap(), "tea");
     assert!(other.get(&part, 3).await.is_err());
 }
+
+#[tokio::test]
+async fn a_bucket_without_the_marker_gives_nothing_up_before_a_warning() {
+    let folder = tempfile::tempdir().unwrap();
+    let objects = Objects::in_folder(folder.path()).unwrap();
+    let [bucket, restarted] = ["aa", "aa"].map(|id| Bucket::new(objects.clone(), id));
+    assert!(!bucket.may_give_up(7).await.unwrap());
+    bucket.note_doubt();
+    assert!(bucket.may_give_up(7).await.unwrap());
+    assert!(!restarted.may_give_up(7).await.unwrap());
+    restarted.put_marker(7).await.unwrap();
+    assert!(restarted.may_give_up(7).await.unwrap());
+}
