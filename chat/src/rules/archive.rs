@@ -4,7 +4,7 @@ use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, ENTRIES_SINCE_COPY};
 use folkmoot_wire::proto::{AddPart, Kind, LinksValue, PartValue, ReplacePart, StalePartValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, expiry, safeguard};
+use folkmoot_wire::{Code, expiry, safeguard, version};
 
 use super::cut;
 use crate::answer::{Answer, ApplyError, done, refuse};
@@ -80,6 +80,11 @@ pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
     let Some(mut part) = part.filter(|part| part.value.object == replace.old_object) else {
         return refuse(Code::Conflict, OUTDATED);
     };
+    // An object that begins behind the part's last entry has only blanks: the part was given up.
+    // Its files get deleted, so the backup must neither miss them nor bring them back.
+    if group.supports(version::APPLY_RECOVERY) && replace.floor_chain == part.value.chain {
+        part.value.files.clear();
+    }
     if let Some(cut) = replace.cut {
         let floor = cut::cut_within(group, &part, cut, replace.floor_chain)?;
         part.begin_after(floor);

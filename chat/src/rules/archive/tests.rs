@@ -3,8 +3,8 @@ use folkmoot_storage::{archive, log};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
-    AddPart, Append, CursorBatch, CursorChange, CutLog, HoldCheck, Kind, RecallAll, ReplacePart,
-    RetentionLimits, SealedEntry, StalePartValue, row,
+    AddPart, Append, CursorBatch, CursorChange, CutLog, EntryFiles, HoldCheck, Kind, RecallAll,
+    ReplacePart, RetentionLimits, SealedEntry, StalePartValue, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
@@ -199,6 +199,33 @@ fn with_its_header_an_archived_message_takes_edits_and_its_author_is_answered() 
     assert_eq!(edit(&mut chat, 2), Got::No(Code::TargetNotFound));
     let edited = log::read_entry(&*chat.home.store, &group(1), 13).unwrap();
     assert!(edited.unwrap().is_erased());
+}
+
+#[test]
+fn only_a_part_that_is_given_up_forgets_its_files() {
+    // A usual rewrite of this part names the chain of entry 6.
+    for (apply_version, chain_of, files) in [
+        (version::APPLY_RECOVERY, 6, 1),
+        (version::APPLY_RECOVERY, 9, 0),
+        (version::APPLY_ARCHIVE, 9, 1),
+    ] {
+        let mut chat = Chat::new();
+        let mut add = chat.part(6, 9);
+        add.part.as_mut().unwrap().files.push(EntryFiles {
+            message: 9,
+            ..EntryFiles::default()
+        });
+        for part in [chat.part(0, 6), add] {
+            chat.accepts(Op::AddPart(part));
+        }
+        chat.home.raise(apply_version);
+        chat.accepts(Op::ReplacePart(ReplacePart {
+            floor_chain: chat.entries[chain_of - 1].chain.clone(),
+            ..replace(9, ("old", "new"), 0)
+        }));
+        let rows = archive::part_and_recalls(&*chat.home.store, &group(1), 9);
+        assert_eq!(rows.unwrap().unwrap().0.value.files.len(), files);
+    }
 }
 
 #[test]

@@ -158,6 +158,8 @@ async fn give_up(cluster: &Cluster, bucket: &Bucket, lost: &NamedPart) -> Result
         object: name.object,
         hash: Bytes::copy_from_slice(blake3::hash(&bytes).as_bytes()),
         size,
+        // The object has nothing up to the end of the part, so the row forgets its files.
+        floor_chain: part.value.chain,
         ..ReplacePart::default()
     };
     port.propose(group, Op::ReplacePart(replace)).await?;
