@@ -186,7 +186,7 @@ impl PlaceForFiles {
         let is_inherited = bucket.is_some() && bucket == kit.configuration.get("s3_bucket");
         let is_shared = is_in_use || is_inherited;
         set_place_of_files(&folder.store(), meta, self.bucket.clone(), is_shared)?;
-        if !is_in_use {
+        if !is_shared {
             return Ok(None);
         }
         let waiting = folder.path().join(media::WAITING_FILES);
