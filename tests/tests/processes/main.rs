@@ -14,6 +14,7 @@ mod cdn;
 mod certificates;
 mod chatting;
 mod client_tokens;
+mod clocks;
 mod console;
 mod directory;
 mod disks;

@@ -1,6 +1,7 @@
 //! The runbook "The majority is lost".
 
 use std::fs;
+use std::path::Path;
 
 use folkmoot_client::{Carrier, Post, Upload};
 
@@ -9,6 +10,31 @@ use super::{log_at, texts};
 use crate::node::{Cluster, Node, Running, command, json, until};
 use crate::people::{connect, make_group, runtime};
 
+const RUNBOOKS: &str = include_str!("../../../../docs/operating/runbooks.md");
+
+/// The words of each command of the runbook, with these paths.
+fn runbook(data: &Path, config: &Path) -> Vec<Vec<String>> {
+    let section = RUNBOOKS.split_once("## The majority is lost\n");
+    let block = section.expect("the runbook").1.split_once("```sh\n");
+    let block = block.and_then(|(_, rest)| rest.split_once("```"));
+    let text = block.expect("commands").0.replace("\\\n", "");
+    let own = |word: &str| {
+        word.replace("/var/lib/folkmoot", &data.to_string_lossy())
+            .replace("/etc/folkmoot/folkmoot.toml", &config.to_string_lossy())
+    };
+    text.lines()
+        .map(|line| line.split_whitespace().map(own).collect())
+        .collect()
+}
+
+/// The words of a command after this beginning.
+fn after<'a>(beginning: &str, words: &'a [String]) -> Vec<&'a str> {
+    let (first, rest) = words.split_at(beginning.split(' ').count());
+    assert_eq!(first.join(" "), beginning);
+    rest.iter().map(String::as_str).collect()
+}
+
+/// The test stands in for systemd, `mv` and `install`.
 #[test]
 fn the_last_of_three_nodes_goes_on_with_all_that_it_has() {
     let flags = ["--shards=1", "--voters=3"];
@@ -38,25 +64,43 @@ fn the_last_of_three_nodes_goes_on_with_all_that_it_has() {
     until("the message on the last node", || {
         (texts(&log_at(last, &id)) == ["the last word"]).then_some(())
     });
-    let (old, new) = (last.data.clone(), folder.path().join("new"));
-    let restore = |flags: &[&str]| {
-        let mut restore = command();
-        restore.args(["--json", "restore", "--from"]).arg(&old);
-        let output = restore.arg("--data").arg(&new).args(flags).output();
-        output.expect("the command runs")
+    let (data, config) = (last.data.clone(), folder.path().join("folkmoot.toml"));
+    fs::write(&config, format!("data = {data:?}\nregion = \"eu\"\n")).expect("a file");
+    let printed = runbook(&data, &config);
+    let [stop, rename, create, restore, start, go_live] = &printed[..] else {
+        panic!("the runbook has six commands");
     };
-    assert!(!restore(&["--accept-loss"]).status.success(), "it runs");
+    let mut early = command();
+    early
+        .args(["restore", "--accept-loss", "--from"])
+        .arg(&data);
+    let early = early.arg("--data").arg(folder.path().join("new")).output();
+    assert!(!early.expect("a command").status.success(), "the node runs");
+
+    assert_eq!(after("sudo systemctl stop", stop), ["folkmoot"]);
     for node in &mut cluster.nodes {
         node.kill();
     }
-    assert_fails(&restore(&[]), "gives up the nodes [1, 2]");
-    json(&restore(&["--accept-loss"]));
-    assert_fails(&restore(&["--accept-loss"]), "is not empty");
+    let paths = after("sudo mv", rename);
+    fs::rename(paths[0], paths[1]).expect("moved");
+    let empty = after("sudo install -d", create).pop();
+    fs::create_dir(empty.expect("a path")).expect("a folder");
+    let run = |words: &[&str]| {
+        let output = command().arg("--json").args(words).output();
+        output.expect("the command runs")
+    };
+    let restore = after("sudo -u folkmoot folkmoot", restore);
+    let mut unasked = restore.clone();
+    unasked.retain(|word| *word != "--accept-loss");
+    assert_fails(&run(&unasked), "gives up the nodes [1, 2]");
+    json(&run(&restore));
+    assert_fails(&run(&restore), "is not empty");
 
-    let config = format!("--config={}", new.join("restored.toml").display());
-    let node = Node::spawn_at(Running::anywhere(), command(), &new, &[&*config], &[]);
+    assert_eq!(after("sudo systemctl start", start), ["folkmoot"]);
+    let config = format!("--config={}", config.display());
+    let node = Node::spawn_at(Running::anywhere(), command(), &data, &[&*config], &[]);
     until("the restored node", || node.at.ready().then_some(()));
-    node.json(&["restore", "--go-live"]);
+    node.json(&after("sudo folkmoot", go_live));
     runtime.block_on(async {
         let ann = connect(&node, "ann", Carrier::Quic).await;
         let group = ann.group(lounge);
