@@ -1,22 +1,21 @@
 //! The sessions of a large group write in turns, instead of each waking its writer at once.
 //!
 //! - Over WebSocket, one task writes for many sessions, which saves much of the cost of a delivery.
-//! - Over QUIC, a crowd is paced by its acknowledgements. If 100,000 wrote at once, the socket would
-//!   drop these, and QUIC would send each packet several times.
+//! - Over QUIC, a crowd is paced. If 100,000 wrote at once, their acknowledgements would be late or
+//!   lost, and QUIC would send each packet several times. The pace rises until that begins.
 
 #[cfg(test)]
 mod tests;
 
-use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_transport::{Carrier, Connection};
+use folkmoot_transport::{Carrier, Connection, ConnectionStats};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
-use tokio::task::yield_now;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use super::Outbound;
 
@@ -25,14 +24,13 @@ use super::Outbound;
 const CROWD: usize = 10_000;
 /// Up to this many writers over WebSocket wake at once.
 const FEW: usize = 32;
-/// Sessions of one turn. Other tasks wait about a millisecond for it.
+/// Sessions of one turn over WebSocket. Other tasks wait about a millisecond for it.
 const WRITERS: usize = 64;
-/// Most turns over QUIC without acknowledgement, for each thread.
-const UNACKNOWLEDGED: usize = 64;
+/// Sessions of one turn over QUIC, for each thread. The fewest take about half of its time.
+const PACED_WRITERS: RangeInclusive<usize> = 20..=64;
+const TURN_EVERY: Duration = Duration::from_millis(2);
 /// The longest wait for the acknowledgement of a turn, whose clients may be gone.
 const ACKNOWLEDGED_WITHIN: Duration = Duration::from_millis(400);
-/// Time between two looks at a turn: QUIC has no event for an acknowledgement.
-const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// While it exists, pushes do not wake this writer; replies do. Dropping it wakes the writer.
 pub(crate) struct Turn {
@@ -128,24 +126,38 @@ async fn write_directly(mut turns: mpsc::UnboundedReceiver<Turn>) {
 
 async fn pace(mut turns: mpsc::UnboundedReceiver<Turn>) {
     let threads = Handle::current().metrics().num_workers();
-    let (mut next, mut sent) = (Vec::new(), VecDeque::<SentTurn>::new());
-    while turns.recv_many(&mut next, WRITERS * threads).await > 0 {
-        if sent.len() == UNACKNOWLEDGED
-            && let Some(oldest) = sent.pop_front()
-        {
-            oldest.acknowledged().await;
+    let (fewest, most) = PACED_WRITERS.into_inner();
+    let (mut writers, mut watched) = (fewest, None::<SentTurn>);
+    let (mut next, mut ticks) = (Vec::new(), interval(TURN_EVERY));
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    while turns.recv_many(&mut next, writers * threads).await > 0 {
+        ticks.tick().await;
+        if let Some(outcome) = watched.as_mut().and_then(SentTurn::outcome) {
+            writers = match outcome {
+                Outcome::Acknowledged => (writers + 1).min(most),
+                Outcome::Late => (writers * 3 / 4).max(fewest),
+            };
+            watched = None;
         }
-        sent.push_back(SentTurn::of(&next));
+        // The end of a crowd says nothing about the pace, and nobody would look at it in time.
+        watched = match turns.is_empty() {
+            true => None,
+            false => watched.or_else(|| Some(SentTurn::of(&next))),
+        };
         next.clear();
-        // The writers run, and the socket is read, before the next turn.
-        yield_now().await;
     }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Acknowledged,
+    /// QUIC has sent the packet again.
+    Late,
 }
 
 /// A turn whose writers were woken.
 struct SentTurn {
-    /// Some of its connections, with the bytes that each had received before.
-    samples: Vec<(Weak<dyn Connection>, u64)>,
+    samples: Vec<Sample>,
     deadline: Instant,
 }
 
@@ -154,32 +166,59 @@ impl SentTurn {
     const SAMPLES: usize = 8;
 
     fn of(turns: &[Turn]) -> Self {
-        let sample = |turn: &Turn| {
-            let connection = turn.outbound.connection.as_ref()?;
-            Some((Weak::clone(connection), received(connection)?))
-        };
-        let samples = turns.iter().rev().filter_map(sample).take(Self::SAMPLES);
+        let samples = turns.iter().rev().filter_map(Sample::of);
         Self {
-            samples: samples.collect(),
+            samples: samples.take(Self::SAMPLES).collect(),
             deadline: Instant::now() + ACKNOWLEDGED_WITHIN,
         }
     }
 
-    /// Waits until half of the clients have sent a packet. Single ones may be gone, or may have sent
+    /// The outcome of most samples, once it is known. Single clients may be gone, or may have sent
     /// something else.
-    async fn acknowledged(mut self) {
-        let half = self.samples.len() / 2;
-        while Instant::now() < self.deadline {
-            self.samples
-                .retain(|(connection, before)| received(connection) == Some(*before));
-            if self.samples.len() <= half {
-                return;
-            }
-            sleep(LOOK_EVERY).await;
+    fn outcome(&mut self) -> Option<Outcome> {
+        self.samples.iter_mut().for_each(Sample::update);
+        let is_usual = |outcome| {
+            let all = self.samples.iter();
+            2 * all.filter(|one| one.outcome == Some(outcome)).count() >= self.samples.len()
+        };
+        if is_usual(Outcome::Late) || self.deadline <= Instant::now() {
+            return Some(Outcome::Late);
         }
+        is_usual(Outcome::Acknowledged).then_some(Outcome::Acknowledged)
     }
 }
 
-fn received(connection: &Weak<dyn Connection>) -> Option<u64> {
-    Some(connection.upgrade()?.stats().wire_received)
+/// One connection of a turn. QUIC has no event for an acknowledgement, so this watches its bytes.
+struct Sample {
+    connection: Weak<dyn Connection>,
+    last: ConnectionStats,
+    has_written: bool,
+    outcome: Option<Outcome>,
+}
+
+impl Sample {
+    fn of(turn: &Turn) -> Option<Self> {
+        let connection = turn.outbound.connection.as_ref()?;
+        Some(Self {
+            last: connection.upgrade()?.stats(),
+            connection: Weak::clone(connection),
+            has_written: false,
+            outcome: None,
+        })
+    }
+
+    fn update(&mut self) {
+        let (None, Some(connection)) = (self.outcome, self.connection.upgrade()) else {
+            return;
+        };
+        let now = connection.stats();
+        let has_sent = now.wire_sent > self.last.wire_sent;
+        if has_sent && self.has_written {
+            self.outcome = Some(Outcome::Late);
+        } else if now.wire_received > self.last.wire_received {
+            self.outcome = Some(Outcome::Acknowledged);
+        }
+        self.has_written |= has_sent;
+        self.last = now;
+    }
 }

@@ -1,12 +1,13 @@
 use std::net::{Ipv4Addr, SocketAddr};
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_transport::{ConnectionStats, FramedStream, PeerKind, Result, TransportError};
+use folkmoot_transport::{FramedStream, PeerKind, Result, TransportError};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, RegionId, Slot};
-use futures_util::FutureExt;
+use futures_util::{FutureExt, poll};
 use parking_lot::Mutex;
 
 use super::*;
@@ -17,6 +18,7 @@ struct Link {
     carrier: Carrier,
     is_full: AtomicBool,
     written: Mutex<Vec<Bytes>>,
+    sent: AtomicU64,
     received: AtomicU64,
 }
 
@@ -58,6 +60,7 @@ impl Connection for Link {
 
     fn stats(&self) -> ConnectionStats {
         ConnectionStats {
+            wire_sent: self.sent.load(Ordering::SeqCst),
             wire_received: self.received.load(Ordering::SeqCst),
             ..ConnectionStats::default()
         }
@@ -76,6 +79,7 @@ impl Client {
             carrier,
             is_full: AtomicBool::new(false),
             written: Mutex::default(),
+            sent: AtomicU64::new(0),
             received: AtomicU64::new(0),
         });
         let connection: Arc<dyn Connection> = link.clone();
@@ -158,24 +162,32 @@ fn a_turn_writes_nothing_once_the_queue_is_closed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_crowd_goes_on_when_it_acknowledges_or_has_waited_too_long() {
+async fn the_pace_of_a_crowd_rises_until_packets_are_sent_again() {
+    let (fewest, most) = PACED_WRITERS.into_inner();
     let (sender, receiver) = channel();
-    let window = UNACKNOWLEDGED * WRITERS;
-    let crowd: Vec<_> = (0..window + 3 * WRITERS)
-        .map(|_| Client::over(Carrier::Quic))
-        .collect();
+    let crowd: Vec<_> = (0..40_000).map(|_| Client::over(Carrier::Quic)).collect();
     sender.send(crowd.iter().filter_map(|one| one.push(CROWD + 1, "news")));
-    tokio::spawn(receiver.run());
-    let woken_after = async |wait| {
-        sleep(wait).await;
-        crowd.iter().filter(|one| one.is_woken()).count()
+    let (mut task, mut woken) = (pin!(receiver.run()), 0);
+    // Returns the size of the last turn. After each, the recent clients do the same.
+    let mut turns = async |count: usize, act: fn(&Link) -> Option<&AtomicU64>| {
+        let mut size = 0;
+        for _ in 0..count {
+            assert!(poll!(tokio::task::unconstrained(task.as_mut())).is_pending());
+            let waiting = crowd[woken..].iter();
+            size = waiting.take_while(|one| one.is_woken()).count();
+            woken += size;
+            let recent = &crowd[woken.saturating_sub(3 * most)..woken];
+            for counter in recent.iter().filter_map(|one| act(&one.link)) {
+                counter.fetch_add(30, Ordering::SeqCst);
+            }
+            tokio::time::advance(TURN_EVERY).await;
+        }
+        size
     };
-    assert_eq!(woken_after(2 * LOOK_EVERY).await, window);
-
-    let acknowledge = |one: &Client| one.link.received.store(30, Ordering::SeqCst);
-    acknowledge(&crowd[WRITERS - 1]);
-    assert_eq!(woken_after(2 * LOOK_EVERY).await, 0);
-    crowd[..WRITERS].iter().step_by(2).for_each(acknowledge);
-    assert_eq!(woken_after(2 * LOOK_EVERY).await, WRITERS);
-    assert_eq!(woken_after(ACKNOWLEDGED_WITHIN).await, 2 * WRITERS);
+    assert_eq!(turns(1, |link| Some(&link.received)).await, fewest);
+    assert_eq!(turns(100, |link| Some(&link.received)).await, most);
+    assert_eq!(turns(20, |link| Some(&link.sent)).await, fewest);
+    assert_eq!(turns(100, |link| Some(&link.received)).await, most);
+    // Clients that are gone slow the others down a little, and never stop them.
+    assert_eq!(turns(250, |_| None).await, most * 3 / 4);
 }
