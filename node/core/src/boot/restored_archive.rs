@@ -23,7 +23,7 @@ pub async fn fill(restore: &Restore<'_>, config: &Config) -> anyhow::Result<()> 
     };
     let bucket = archive::open(config, folder, &reader.repository.cluster)?;
     let bucket = bucket.context("the restored node has no `s3_bucket`")?;
-    let named = NamedPart::all_in(&RocksStore::open_read_only(&folder.store())?)?;
+    let named = NamedPart::all_in(&RocksStore::open_read_only(folder.store())?)?;
     let writes = !restore.is_copy && !bucket.has_marker(setting.marker).await?;
     if !writes && !restore.is_copy {
         // The bucket is in use, even if it has no uploaded file.
