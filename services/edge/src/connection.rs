@@ -185,6 +185,8 @@ async fn run(
         biased;
         code = outbound.failed() => match code {
             Code::UserDisabled | Code::TokenExpired => End::Close(code.into()),
+            // The user's home is silent. A lost connection has the same code.
+            Code::Unavailable if !outbound.is_closed() => End::Close(code.into()),
             code => End::Broken(code),
         },
         () = core.turn_to_leave() => {

@@ -339,6 +339,12 @@ impl Outbound {
         }
     }
 
+    /// Whether the queue takes no more frames, as after a failure of the writer.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        self.queue.lock().is_closed()
+    }
+
     /// The number of queued bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {

@@ -197,8 +197,6 @@ fn with_its_header_an_archived_message_takes_edits_and_its_author_is_answered() 
 
     assert_eq!(chat.recall(2, 5, chat.with_header(5)), Got::Seq(15));
     assert_eq!(edit(&mut chat, 2), Got::No(Code::TargetNotFound));
-    let edited = log::read_entry(&*chat.home.store, &group(1), 13).unwrap();
-    assert!(edited.unwrap().is_erased());
 }
 
 #[test]

@@ -138,6 +138,19 @@ fn a_recall_erases_the_message_and_its_edits_also_the_later_ones() {
 }
 
 #[test]
+fn a_recall_erases_an_edit_that_came_after_its_message_was_archived() {
+    let (mut log, group) = (Log::new(), place().group);
+    let message = log.add(Kind::Message, 0, 0);
+    let mut batch = Batch::new();
+    batch.delete(Table::Log, keys::log::key(&group, message));
+    log.store.write(batch).unwrap();
+    let edit = log.add(Kind::Edit, 0, message);
+    log.add(Kind::Recall, 0, message);
+    let entry = crate::log::read_entry(&*log.store, &group, edit).unwrap();
+    assert!(entry.unwrap().is_erased());
+}
+
+#[test]
 fn a_cut_erases_the_edits_of_the_messages_that_it_deletes_and_a_snapshot_does_not() {
     let (mut log, group) = (Log::new(), place().group);
     let (old, young) = (log.add(Kind::Message, 0, 0), log.add(Kind::Message, 0, 0));

@@ -28,8 +28,9 @@ fn roles_with(right: &str) -> &'static [&'static str] {
 /// The only paths that need no sign-in.
 const PUBLIC: [&str; 3] = ["/sign-in", "/sign-out", "/logins"];
 /// The only other paths whose `POST` gets no entry in the audit log.
-const WITHOUT_ENTRY: [&str; 5] = [
+const WITHOUT_ENTRY: [&str; 6] = [
     "/preview",
+    "/archive/check",
     "/imports/people",
     "/backup/now",
     "/word-lists/read",
