@@ -1,7 +1,9 @@
 //! Says which cluster may write a backup. After a restore, the old nodes can return with the same
 //! id and the same settings, but a restore gives only what the restored cluster saves.
 
-use anyhow::Context;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
 use serde::{Deserialize, Serialize};
 
 use crate::calendar::second;
@@ -10,11 +12,17 @@ use crate::repository::Repository;
 
 /// The object that says when the last restored cluster went live.
 const LIVE: &str = "live.json";
+/// Longer than another cluster takes from reading that object to writing it. Not every place can
+/// write on a condition.
+const RIVAL_WRITES_WITHIN: Duration = Duration::from_secs(2);
 
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, PartialEq, Eq)]
 struct Live {
     cluster: String,
     since_ms: u64,
+    /// When its restore began, if it has [competed](compete) for the backup.
+    #[serde(default)]
+    restored_ms: u64,
 }
 
 /// A restored cluster has taken over the backup, at this time.
@@ -40,13 +48,44 @@ pub async fn last_write_ms(repository: &Repository) -> anyhow::Result<u64> {
 /// # Errors
 /// When the repository fails.
 pub async fn claimed_ms(repository: &Repository) -> anyhow::Result<u64> {
+    Ok(read(repository).await?.map_or(0, |live| live.since_ms))
+}
+
+async fn read(repository: &Repository) -> anyhow::Result<Option<Live>> {
     let storage = &repository.storage;
     let found = storage.get(LIVE).await?;
     let found = found.map(|json| serde_json::from_slice::<Live>(&json));
     let damaged = || format!("{LIVE} in {} is damaged: delete it", storage.url);
     let found = found.transpose().with_context(damaged)?;
-    let found = found.filter(|live| live.cluster == repository.cluster);
-    Ok(found.map_or(0, |live| live.since_ms))
+    Ok(found.filter(|live| live.cluster == repository.cluster))
+}
+
+/// Takes the backup for a cluster that is about to go live at `since_ms`. Of several restores that
+/// try this at once, one succeeds.
+///
+/// # Errors
+/// When another cluster has taken it since this restore began, or the repository cannot be read.
+pub async fn compete(
+    repository: &Repository,
+    restored_ms: u64,
+    since_ms: u64,
+) -> anyhow::Result<()> {
+    const TAKEN: &str = "another cluster that was restored from this backup has gone live";
+    let is_rival = |live: Live| live.since_ms > restored_ms && live.restored_ms != restored_ms;
+    ensure!(!read(repository).await?.is_some_and(is_rival), TAKEN);
+    let own = Live {
+        cluster: repository.cluster.clone(),
+        since_ms,
+        restored_ms,
+    };
+    let json = serde_json::to_vec(&own)?;
+    if repository.storage.put(LIVE, json).await.is_err() {
+        // A replica that takes no writes has nothing to lose. The first round reports it.
+        return Ok(());
+    }
+    tokio::time::sleep(RIVAL_WRITES_WITHIN).await;
+    ensure!(read(repository).await? == Some(own), TAKEN);
+    Ok(())
 }
 
 /// Takes the backup for a cluster that went live at `since_ms`; 0: it was never restored.
@@ -60,8 +99,12 @@ pub async fn claim(repository: &Repository, since_ms: u64) -> anyhow::Result<()>
         return Err(Replaced(found_ms).into());
     }
     if found_ms < since_ms {
-        let json = serde_json::to_vec(&Live { cluster, since_ms })?;
-        storage.put(LIVE, json).await?;
+        let live = Live {
+            cluster,
+            since_ms,
+            restored_ms: 0,
+        };
+        storage.put(LIVE, serde_json::to_vec(&live)?).await?;
     }
     Ok(())
 }
@@ -84,5 +127,21 @@ mod tests {
         }
         repository.cluster = "another".to_owned();
         claim(&repository, 0).await.unwrap();
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn of_two_restores_that_go_live_at_once_one_is_refused() {
+        let folder = tempfile::tempdir().unwrap();
+        let repository = &backup_in(folder.path()).await.repository;
+        claim(repository, 5).await.unwrap();
+        let both = tokio::join!(compete(repository, 10, 20), compete(repository, 11, 20));
+        assert_ne!(both.0.is_ok(), both.1.is_ok());
+        let (winner, loser) = if both.0.is_ok() { (10, 11) } else { (11, 10) };
+        compete(repository, loser, 30).await.unwrap_err();
+        // Its command may have been killed.
+        compete(repository, winner, 30).await.unwrap();
+        claim(repository, 30).await.unwrap();
+        // A restore that begins later replaces it, once it has stopped.
+        compete(repository, 40, 50).await.unwrap();
     }
 }

@@ -328,21 +328,32 @@ async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 
-async fn check_original_stopped(cluster: &Cluster) -> Result<(), Fault> {
+/// The time at which this cluster goes live, if it does so now.
+fn next_live_ms(cluster: &Cluster) -> u64 {
+    let former_ms = settings::live_since_ms(cluster.view.placement().state());
+    cluster.wall_ms().max(former_ms + 1)
+}
+
+/// Takes the backup unless another cluster may run. Returns the time at which this one goes live.
+async fn take_over_backup(cluster: &Cluster) -> Result<u64, Fault> {
     let Some(settings) = current(cluster).ok().filter(|it| it.series.is_some()) else {
-        return Ok(());
+        return Ok(next_live_ms(cluster));
     };
     let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
         .parse()
         .unwrap_or(0);
     let shares_files = !setting(cluster.view.placement().state(), SHARES_FILES).is_empty();
-    let checked =
+    let mut checked =
         original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
     // The check takes its time, in which a second request may have succeeded.
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already"));
     }
-    checked.map_err(|error| {
+    let since_ms = next_live_ms(cluster);
+    if checked.is_ok() {
+        checked = original::take_over(&settings, restored_ms, since_ms).await;
+    }
+    checked.map(|()| since_ms).map_err(|error| {
         conflict(format!(
             "{error:#}. Going live replaces that cluster: it loses its backup and sends its users away, what they have written since the restore is lost, and this one deletes files in their common `media` or `s3_bucket`. A drill ends here. Otherwise stop that cluster and restore again, or repeat the command with --accept-loss"
         ))
@@ -367,18 +378,17 @@ pub(super) async fn go_live(
         let detail = "this node is a copy from `restore --beside`, and cannot go live";
         return Err(conflict(detail).into());
     }
-    if !request.accept_loss {
-        check_original_stopped(cluster).await?;
-    }
+    let since_ms = match request.accept_loss {
+        true => next_live_ms(cluster),
+        false => take_over_backup(cluster).await?,
+    };
     let settings = current(cluster)
         .ok()
         .filter(|settings| settings.series.is_some());
     if let Some(settings) = settings.clone() {
         settings.with_new_series(cluster).store(cluster).await?;
     }
-    // The first round writes this into the backup, where old nodes that return see it.
-    let former_ms = settings::live_since_ms(cluster.view.placement().state());
-    let since_ms = cluster.wall_ms().max(former_ms + 1);
+    // From the first round on, this is in the backup, where old nodes that return see it.
     settings::set(cluster, LIVE_SINCE, since_ms.to_string()).await?;
     settings::set(cluster, PAUSED, String::new()).await?;
     let url = settings.map(|settings| settings.location.url);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use folkmoot_backup::calendar::second;
-use folkmoot_backup::live::{claimed_ms, last_write_ms};
+use folkmoot_backup::live::{claimed_ms, compete, last_write_ms};
 use folkmoot_backup::repository::Repository;
 use tokio::time::sleep;
 
@@ -34,6 +34,18 @@ pub async fn check_stopped(
     match check_silence(last_write, restored_ms, now_ms).await {
         Err(error) if !shares_files && is_gone(&error) => Ok(()),
         checked => checked,
+    }
+}
+
+/// Takes the backup, if there is one, before the cluster goes live at `since_ms`. Two restores that
+/// have both found it silent would otherwise both go live.
+///
+/// # Errors
+/// As [`compete`].
+pub async fn take_over(settings: &Settings, restored_ms: u64, since_ms: u64) -> anyhow::Result<()> {
+    match settings.open().await {
+        Err(error) if is_gone(&error) => Ok(()),
+        opened => compete(&opened?, restored_ms, since_ms).await,
     }
 }
 
