@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 
 use crate::keys::{PublicKey, RecoveryKey};
+use crate::kit::Kit;
 use crate::location::{Location, Storage};
 use crate::names::WEEKS;
 
@@ -208,15 +209,40 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Opens a backup.
+    /// Opens a backup, also one that has lost its label.
     ///
     /// # Errors
     /// As [`Repository::open`].
     pub async fn open(location: &Location, key: RecoveryKey) -> anyhow::Result<Self> {
-        Ok(Self {
-            repository: Repository::open(location, key.public()).await?,
-            key: Arc::new(key),
-        })
+        let key = Arc::new(key);
+        match Repository::open(location, key.public()).await {
+            Ok(repository) => Ok(Self { repository, key }),
+            Err(error) => Self::without_label(location, key).await.ok_or(error),
+        }
+    }
+
+    /// The kit also names the cluster, and only the right key opens it.
+    async fn without_label(location: &Location, key: Arc<RecoveryKey>) -> Option<Self> {
+        let storage = location.open().await.ok()?;
+        let label = storage.get(LABEL).await.ok()?;
+        // An intact label has refused the key or this version.
+        if label.is_some_and(|json| serde_json::from_slice::<serde_json::Map<_, _>>(&json).is_ok())
+        {
+            return None;
+        }
+        let repository = Repository {
+            storage,
+            cluster: String::new(),
+            key: Arc::new(key.public()),
+        };
+        let mut reader = Self { repository, key };
+        let kit = Kit::read(&reader).await.ok()?;
+        let identity: serde_json::Value = serde_json::from_str(&kit.identity).ok()?;
+        reader
+            .repository
+            .cluster
+            .push_str(identity["cluster"].as_str()?);
+        Some(reader)
     }
 
     /// The content of a sealed object.

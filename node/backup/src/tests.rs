@@ -9,6 +9,7 @@ use crate::catalog::{CLOCKS_DIFFER_MS, Catalog};
 use crate::cleanup::{KEPT_MS, delete_old, note_lost_shard};
 use crate::contents::Point;
 use crate::keys::RecoveryKey;
+use crate::kit::Kit;
 use crate::location::Location;
 use crate::names::{Series, Week};
 use crate::repository::{Damaged, Reader, Repository, open_storage};
@@ -24,6 +25,30 @@ pub(crate) async fn backup_in(folder: &Path) -> Reader {
         .await
         .unwrap();
     Reader::open(&location, key).await.unwrap()
+}
+
+#[tokio::test]
+async fn a_backup_without_its_label_opens_with_the_right_key() {
+    let folder = tempfile::tempdir().unwrap();
+    let location = Location {
+        url: folder.path().display().to_string(),
+        ..Location::default()
+    };
+    let key = RecoveryKey::generate();
+    let repository = Repository::create(&location, key.public(), "c1").await;
+    let kit = Kit {
+        identity: r#"{"cluster":"c1"}"#.to_owned(),
+        ca_certificate: String::new(),
+        ca_key: String::new(),
+        node_key: String::new(),
+        configuration: [].into(),
+    };
+    kit.save(&repository.unwrap(), 1).await.unwrap();
+    std::fs::remove_file(folder.path().join("repository.json")).unwrap();
+    let wrong = Reader::open(&location, RecoveryKey::generate()).await;
+    assert!(wrong.is_err());
+    let reader = Reader::open(&location, key).await.unwrap();
+    assert_eq!(reader.repository.cluster, "c1");
 }
 
 fn point(pages: &[&str]) -> Vec<u8> {
