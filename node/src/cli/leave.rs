@@ -14,6 +14,8 @@ use folkmoot_ops::AdminClient;
 const POLL: Duration = Duration::from_millis(500);
 /// A shard may lack its majority for this many polls, as while a node restarts.
 const STOPPED_POLLS: u32 = 40;
+/// After this many polls without progress, the command says what it may wait for.
+const SLOW_POLLS: u32 = 30;
 
 pub(super) const ACCEPT_LOSS: &str = "accept-loss";
 
@@ -113,18 +115,29 @@ pub(super) async fn remove(
 ) -> anyhow::Result<Value> {
     wait(api, number).await?;
     let path = format!("/v1/nodes/{number}/remove?accept_loss={accepts_loss}");
-    api.post(&path, &json!({})).await
+    let answer = api.post(&path, &json!({})).await;
+    // The same command in another terminal may have been faster.
+    if answer.is_err() && matches!(listed(api, number).await, Ok(None)) {
+        return Ok(json!({ "node": number, "left": true }));
+    }
+    answer
+}
+
+/// The node with this number, unless it has left.
+async fn listed(api: &AdminClient, number: &Value) -> anyhow::Result<Option<Value>> {
+    let answer = api.get("/v1/nodes").await?;
+    let nodes = answer["nodes"]
+        .as_array()
+        .context("the response has no list")?;
+    Ok(nodes.iter().find(|node| node["node"] == *number).cloned())
 }
 
 /// Waits until the node has no replica, and prints how many are left.
 async fn wait(api: &AdminClient, number: &Value) -> anyhow::Result<()> {
-    let (mut last, mut stopped_polls) = (None, 0);
+    let (mut last, mut same_polls, mut stopped_polls) = (None, 0, 0);
     loop {
-        let answer = api.get("/v1/nodes").await?;
-        let nodes = answer["nodes"]
-            .as_array()
-            .context("the response has no list")?;
-        let found = nodes.iter().find(|node| node["node"] == *number);
+        let found = listed(api, number).await?;
+        let found = found.as_ref();
         // A node that is no longer listed has no replicas either.
         let left = found.map_or(0, |node| node["replicas"].as_u64().unwrap_or(0));
         if left == 0 {
@@ -140,8 +153,15 @@ async fn wait(api: &AdminClient, number: &Value) -> anyhow::Result<()> {
                  restore the cluster, or give up their whole region with `folkmoot region remove`"
             );
         }
+        same_polls += 1;
         if last.replace(left) != Some(left) {
             note!("node {number}: {left} shards left");
+            same_polls = 0;
+        } else if same_polls == SLOW_POLLS {
+            note!(
+                "A shard leaves once its new voter has copied it. If `folkmoot node ls` shows a dead \
+                 node, the copy may wait for that one."
+            );
         }
         tokio::time::sleep(POLL).await;
     }

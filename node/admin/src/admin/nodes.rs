@@ -210,7 +210,11 @@ fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
         return Ok(());
     }
     let lost = lost.join("\n  ");
-    let detail = format!("node {node} is needed. Without it:\n  {lost}");
+    let detail = format!(
+        "node {node} is needed. Without it:\n  {lost}\n\
+         Add a node to its region, and repeat this once `folkmoot node ls` shows that one alive. \
+         To close the region instead, run `folkmoot region remove`"
+    );
     Err(Fault::new(Code::Invalid, detail))
 }
 

@@ -15,7 +15,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     if is_paused(survey.placement.state()) {
         let text = "This cluster was restored, and is not live yet";
         let meaning = "Pushes, hooks, bots, payments and backups wait. Go live once the old nodes are stopped.";
-        let line = "this cluster was restored from a backup: pushes, hooks, bots, payments and backups wait for `folkmoot restore --go-live`";
+        let line = "this cluster was restored: pushes, hooks, bots, payments and backups wait for `folkmoot restore --go-live`";
         let paused = finding("restore_paused", text, meaning).in_readyz(line);
         return Some(paused.next("folkmoot restore --go-live"));
     }

@@ -40,14 +40,16 @@ pub(super) async fn join(
     // Check the folder first, because the cluster counts on every node that it has admitted.
     folder.try_out()?;
     let reply = ask(&*dial, &SystemNames, through, token.ca, &request).await;
-    let reply =
-        reply.map_err(
-            |error| match format!("{error:#}").contains("a join names the node") {
-                // The answer of releases that do not know `node_without_votes`.
-                true => error.context("upgrade all nodes before one with `votes = off` joins"),
-                false => error,
-            },
-        )?;
+    let reply = reply.map_err(|error| match format!("{error:#}") {
+        // The answer of releases that do not know `node_without_votes`.
+        text if text.contains("a join names the node") => {
+            error.context("upgrade all nodes before one with `votes = off` joins")
+        }
+        text if text.contains("UnknownIssuer") => error.context(
+            "the token is for another cluster, or from before `folkmoot ca rotate`: create a new one",
+        ),
+        _ => error,
+    })?;
     let identity = Identity {
         cluster: hex::encode(&reply.cluster),
         node: reply.node,
