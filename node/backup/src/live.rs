@@ -79,12 +79,15 @@ pub async fn compete(
         restored_ms,
     };
     let json = serde_json::to_vec(&own)?;
-    if repository.storage.put(LIVE, json).await.is_err() {
-        // A replica that takes no writes has nothing to lose. The first round reports it.
-        return Ok(());
-    }
+    let written = repository.storage.put(LIVE, json).await;
     tokio::time::sleep(RIVAL_WRITES_WITHIN).await;
-    ensure!(read(repository).await? == Some(own), TAKEN);
+    let found = read(repository).await?;
+    let has_won = match written {
+        Ok(()) => found == Some(own),
+        // The place may be a replica that takes no writes. The first round reports that.
+        Err(_) => !found.is_some_and(is_rival),
+    };
+    ensure!(has_won, TAKEN);
     Ok(())
 }
 

@@ -178,6 +178,12 @@ pub async fn open_storage(location: &Location) -> anyhow::Result<Storage> {
 
 async fn require_label(storage: &Storage) -> anyhow::Result<Label> {
     let label = read_label(storage).await?;
+    ensure!(
+        label.is_some() || storage.list(WEEKS).await?.is_empty(),
+        "the backup in {} has lost {LABEL}. Its recovery key still restores it, and in a live \
+         cluster `folkmoot backup URL` writes the file again",
+        storage.url
+    );
     label.with_context(|| {
         format!(
             "{} has no backup: {LABEL} is missing. Check the URL, and that a folder is mounted. If \

@@ -43,8 +43,20 @@ async fn a_backup_without_its_label_opens_with_the_right_key() {
         node_key: String::new(),
         configuration: [].into(),
     };
-    kit.save(&repository.unwrap(), 1).await.unwrap();
+    let (repository, series) = (
+        repository.unwrap(),
+        Series {
+            began_ms: 1_772_333_970_000,
+            first_new_shard: 1,
+        },
+    );
+    kit.save(&repository, 1).await.unwrap();
+    let mark = Week::of(series, series.began_ms).mark(ShardId::META, 1, series.began_ms);
+    repository.put(&mark, Vec::new()).await.unwrap();
     std::fs::remove_file(folder.path().join("repository.json")).unwrap();
+    // Another cluster may still use it, so it must not look like an empty place.
+    let error = open_storage(&location).await.err().unwrap();
+    assert!(error.to_string().contains("has lost"), "{error}");
     let wrong = Reader::open(&location, RecoveryKey::generate()).await;
     assert!(wrong.is_err());
     let reader = Reader::open(&location, key).await.unwrap();
