@@ -1,11 +1,13 @@
 //! What a cluster has outside of its shards: the key of its CA, its secrets and its configuration.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 
-use crate::location::Storage;
+use crate::keys::RecoveryKey;
+use crate::location::{Location, Storage};
 use crate::names::{KITS, label_of};
 use crate::repository::{Reader, Repository};
 
@@ -50,6 +52,28 @@ impl Kit {
         let json = reader.get(name).await?;
         serde_json::from_slice(&json).with_context(|| format!("cannot read {name}"))
     }
+}
+
+/// Opens a backup, also one that has lost its label: the kit names the cluster too, and only the
+/// right key opens it.
+///
+/// # Errors
+/// As [`Reader::open`].
+pub async fn open_backup(location: &Location, key: RecoveryKey) -> anyhow::Result<Reader> {
+    let key = Arc::new(key);
+    let error = match Reader::open(location, Arc::clone(&key)).await {
+        Ok(reader) => return Ok(reader),
+        Err(error) => error,
+    };
+    let from_kit = async {
+        let mut reader = Reader::without_label(location, key).await?;
+        let kit = Kit::read(&reader).await.ok()?;
+        let identity: serde_json::Value = serde_json::from_str(&kit.identity).ok()?;
+        let cluster = identity["cluster"].as_str()?;
+        reader.repository.cluster.push_str(cluster);
+        Some(reader)
+    };
+    from_kit.await.ok_or(error)
 }
 
 pub(crate) const NO_KIT: &str =

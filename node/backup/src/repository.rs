@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 
 use crate::keys::{PublicKey, RecoveryKey};
-use crate::kit::Kit;
 use crate::location::{Location, Storage};
 use crate::names::WEEKS;
 
@@ -215,23 +214,24 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Opens a backup, also one that has lost its label.
+    /// Opens a backup.
     ///
     /// # Errors
     /// As [`Repository::open`].
-    pub async fn open(location: &Location, key: RecoveryKey) -> anyhow::Result<Self> {
-        let key = Arc::new(key);
-        match Repository::open(location, key.public()).await {
-            Ok(repository) => Ok(Self { repository, key }),
-            Err(error) => Self::without_label(location, key).await.ok_or(error),
-        }
+    pub async fn open(
+        location: &Location,
+        key: impl Into<Arc<RecoveryKey>>,
+    ) -> anyhow::Result<Self> {
+        let key = key.into();
+        let repository = Repository::open(location, key.public()).await?;
+        Ok(Self { repository, key })
     }
 
-    /// The kit also names the cluster, and only the right key opens it.
-    async fn without_label(location: &Location, key: Arc<RecoveryKey>) -> Option<Self> {
+    /// Opens a backup whose label is lost or damaged, without the id of its cluster.
+    pub(crate) async fn without_label(location: &Location, key: Arc<RecoveryKey>) -> Option<Self> {
         let storage = location.open().await.ok()?;
         let label = storage.get(LABEL).await.ok()?;
-        // An intact label has refused the key or this version.
+        // An intact label may refuse the key or this version.
         if label.is_some_and(|json| serde_json::from_slice::<serde_json::Map<_, _>>(&json).is_ok())
         {
             return None;
@@ -241,14 +241,7 @@ impl Reader {
             cluster: String::new(),
             key: Arc::new(key.public()),
         };
-        let mut reader = Self { repository, key };
-        let kit = Kit::read(&reader).await.ok()?;
-        let identity: serde_json::Value = serde_json::from_str(&kit.identity).ok()?;
-        reader
-            .repository
-            .cluster
-            .push_str(identity["cluster"].as_str()?);
-        Some(reader)
+        Some(Self { repository, key })
     }
 
     /// The content of a sealed object.

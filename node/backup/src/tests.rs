@@ -9,7 +9,7 @@ use crate::catalog::{CLOCKS_DIFFER_MS, Catalog};
 use crate::cleanup::{KEPT_MS, delete_old, note_lost_shard};
 use crate::contents::Point;
 use crate::keys::RecoveryKey;
-use crate::kit::Kit;
+use crate::kit::{Kit, open_backup};
 use crate::location::Location;
 use crate::names::{Series, Week};
 use crate::repository::{Damaged, Reader, Repository, open_storage};
@@ -57,9 +57,9 @@ async fn a_backup_without_its_label_opens_with_the_right_key() {
     // Another cluster may still use it, so it must not look like an empty place.
     let error = open_storage(&location).await.err().unwrap();
     assert!(error.to_string().contains("has lost"), "{error}");
-    let wrong = Reader::open(&location, RecoveryKey::generate()).await;
+    let wrong = open_backup(&location, RecoveryKey::generate()).await;
     assert!(wrong.is_err());
-    let reader = Reader::open(&location, key).await.unwrap();
+    let reader = open_backup(&location, key).await.unwrap();
     assert_eq!(reader.repository.cluster, "c1");
 }
 

@@ -163,7 +163,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
 }
 
 async fn check_here(url: &str, key: RecoveryKey, deep: Option<Deep<'_>>) -> anyhow::Result<Value> {
-    let reader = Reader::open(&location(url)?, key).await?;
+    let reader = folkmoot_backup::kit::open_backup(&location(url)?, key).await?;
     let report = check(&reader.repository, SystemClock.wall_ms())
         .await?
         .passed()?;

@@ -163,7 +163,7 @@ fn with_advice(error: anyhow::Error) -> anyhow::Error {
 
 async fn open_backup(args: &ArgMatches) -> anyhow::Result<Reader> {
     let key = recovery_key(args)?.context("--key")?;
-    Reader::open(&location(text(args, "backup"))?, key).await
+    folkmoot_backup::kit::open_backup(&location(text(args, "backup"))?, key).await
 }
 
 /// The configuration of an existing node, and the backup of its cluster.
