@@ -213,6 +213,23 @@ async fn a_block_holds_while_the_home_of_its_user_is_silent() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_addition_outlasts_an_election_at_the_home_of_its_user() {
+    let (world, ann, mut bob) = ann_and_bob().await;
+    let group = bob.create("tea", |_| {}).await;
+    let anns = UserId::from_slice(&ann.user()).unwrap();
+    world.silent_groups.lock().insert(anns.self_group());
+    let body = JoinBody::default().encode_to_vec();
+    let mut add = bob.entry(group, Kind::Join, body.into());
+    add.subject = ann.user();
+    let election = async {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        world.silent_groups.lock().clear();
+    };
+    let (added, ()) = tokio::join!(bob.call(Request::Send(add)), election);
+    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+}
+
+#[tokio::test(start_paused = true)]
 async fn wrong_requests_are_refused() {
     let (world, mut ann, bob) = ann_and_bob().await;
     let me = ann.user();
