@@ -91,10 +91,15 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await inspect(ada, "person");
   });
 
-  const giveBob = async (role) => {
+  const giveBob = async (role, { revokedKey } = {}) => {
     await ada.click(".page-head .button");
     await ada.click(`dialog [value=${role}]`);
     await ada.press("Save", "dialog");
+    if (revokedKey !== undefined) {
+      await ada.reads(`which end with it: ${revokedKey}`, "dialog");
+      await ada.click("dialog [name=accept_loss]");
+      await ada.press("Save", "dialog");
+    }
     await ada.lacks("dialog");
   };
 
@@ -138,7 +143,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
   await step("an open console follows a change of the role, and closes when the role is taken away", async () => {
     await open(bob, "#/nodes/2");
     await bob.reads("Take out of service");
-    await giveBob("auditor");
+    await giveBob("auditor", { revokedKey: "backup" });
     await bob.lacks("main .button");
     assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Log"]);
     await giveBob("moderator");
