@@ -104,7 +104,7 @@ impl Part {
         })
     }
 
-    /// What stands in for the entries once their object is lost: blank entries without a kind. They
+    /// Returns blank entries without a kind, which replace those of a lost object. They
     /// keep the times and counts, and the chain from which the next entry continues.
     #[must_use]
     pub fn lost_entries(&self) -> Vec<SealedEntry> {

@@ -66,7 +66,7 @@ fn id(user: &str) -> Result<UserId, Fault> {
 }
 
 impl Providers {
-    /// Repeats an end of access until the outage is over, or it fails for good.
+    /// Retries the revocation until it succeeds or fails permanently.
     pub(crate) async fn complete(self: Arc<Self>, ending: Ending) {
         let (what, searched) = (ending.what(), Searched::default());
         loop {

@@ -171,7 +171,7 @@ impl SignIn {
         user: UserId,
         nick: &str,
     ) -> Result<bool, Refusal> {
-        // Whoever has taken the last use has got the kind before.
+        // The user who took the link's last use has its kind already.
         if !invitation.is_used_up {
             self.give_kind(invitation, user).await?;
         }

@@ -104,7 +104,7 @@ impl SignIn {
     }
 
     /// Finds or creates the user of an entry in the directory. An erasure keeps too little to tell who
-    /// its person was, so whoever may be that person waits for an owner.
+    /// its person was, so an owner must admit any user who may be that person.
     async fn new_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let (port, directory) = (&*self.cluster_port, providers::directory_realm(realm));
         if !kinds::are_in_use(port.placement().state()) {

@@ -56,7 +56,7 @@ pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::R
 
 struct FolderCa {
     folder: Folder,
-    /// Whoever writes the files of the CA holds the lock.
+    /// A task holds this lock while it writes the files of the CA.
     held: RwLock<Held>,
 }
 

@@ -83,7 +83,7 @@ impl Command {
         plan.digest(&json!([self, self.loss(plan)]).to_string())
     }
 
-    /// What the command gives up. Who confirms a preview that names it accepts the loss.
+    /// The loss that the command causes. An operator accepts it by confirming the preview.
     fn loss<'a>(&self, plan: &'a Plan) -> Option<&'a String> {
         let is_removal = matches!(self, Self::Remove { .. });
         let mut warnings = plan.warnings.iter();

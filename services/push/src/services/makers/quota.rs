@@ -1,5 +1,5 @@
 //! Remembers that a maker takes no more notifications today. vivo lowers the quota of an app that
-//! goes on calling.
+//! keeps sending requests.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
