@@ -405,6 +405,7 @@ impl ClockWatcher {
                 self.check(&mut before).await;
                 tokio::select! {
                     () = self.clocks.set.notified() => {}
+                    () = self.count_peers() => {}
                     () = sleep_until(self.shared.view.next_beat(limits::CLOCK_SAMPLE_EVERY)) => {}
                 }
             };
@@ -430,6 +431,18 @@ impl ClockWatcher {
             }
             self.ask_some().await;
             sleep(limits::CLOCK_BEGIN / 10).await;
+        }
+    }
+
+    /// Keeps the number of peers current between rounds, and never returns. With an old number,
+    /// the founder of a cluster would follow a step of its own clock as if it were still alone.
+    async fn count_peers(&self) {
+        let mut changes = self.shared.view.watch();
+        loop {
+            self.others();
+            if changes.changed().await.is_err() {
+                std::future::pending::<()>().await;
+            }
         }
     }
 

@@ -61,7 +61,7 @@ fn a_cluster_follows_a_step_of_all_clocks_and_not_of_one() {
     let clocks = ["first", "second", "third"]
         .map(|name| Clock::new(folder.path().join(name)).expect("libfaketime"));
     let cluster = start(&clocks);
-    let (first, third) = (&cluster.nodes[0], &cluster.nodes[2]);
+    let first = &cluster.nodes[0];
     let app = App::new(first, "shop", "users,groups,messages,moderation");
     let group = runtime.block_on(people::until("a group", || async {
         let ann = json!({ "sub": "ann", "name": "Ann" });
@@ -71,8 +71,9 @@ fn a_cluster_follows_a_step_of_all_clocks_and_not_of_one() {
         made["id"].as_str().map(str::to_owned)
     }));
 
-    clocks[2].set(2 * HOUR_MS).expect("set");
-    until("the wrong clock", || ignores_its_clock(third).then_some(()));
+    // The founder, which was alone a moment ago.
+    clocks[0].set(2 * HOUR_MS).expect("set");
+    until("the wrong clock", || ignores_its_clock(first).then_some(()));
     assert_eq!(runtime.block_on(hours_ahead(&app, &group)), 0);
 
     let logged: Vec<usize> = cluster.nodes.iter().map(|node| node.log().len()).collect();
