@@ -18,6 +18,7 @@ use crate::rules::{
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
+use crate::rules::{made, takedown};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -130,6 +131,8 @@ commands! {
         AdvanceSweep:   sweeps::advance,            APPLY_MODERATION, NO_OPERATION;
         ForgetUser:     erasure::forget_user,       APPLY_MODERATION, NO_OPERATION;
         RecallAll:      erasure::recall_all,        APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
+        TakeDown:       takedown::take_down,        APPLY_RECOVERY, NO_OPERATION;
+        RemoveItems:    made::remove_items,         APPLY_RECOVERY, "not all nodes let moderators remove notes and stickers yet: try again after the upgrade";
         AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
         AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
         FileReport:     cases::report,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";

@@ -1,5 +1,6 @@
 //! Commands of application servers. An application acts as one of its users, or by itself.
 
+use bytes::Bytes;
 use folkmoot_wire::proto::{Append, ForApplication, Kind};
 use folkmoot_wire::{ClientMsgId, Code, version};
 
@@ -35,6 +36,10 @@ pub(crate) fn check(group: &Group, asked: ForApplication) -> Checked<(Append, So
         true => Writer {
             key_name: asked.key_name,
             webhook_name: asked.webhook_name,
+            webhook_by: match group.supports(version::APPLY_RECOVERY) {
+                true => asked.webhook_by,
+                false => Bytes::new(),
+            },
         },
         false => Writer::default(),
     };

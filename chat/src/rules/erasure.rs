@@ -5,17 +5,17 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::limits::erasure::{DELETED_ROWS, RECALLS};
+use folkmoot_wire::limits::erasure::RECALLS;
 use folkmoot_wire::proto::{
     ContactValue, EntryHeader, ForgetUser, ForgottenValue, GroupKind, GroupValue, Kind, MemberSelf,
     MemberStatus, MemberValue, OwnValue, RecallAll, Role, RoleBody, Swept, outcome,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, GroupId, UserId};
+use folkmoot_wire::{Code, GroupId, UserId, version};
 use prost::Message;
 
 use super::{
-    applicants, contacts, cut, holds, members, packets, reactions, roles, scheduled, timers,
+    applicants, contacts, cut, holds, made, members, packets, reactions, roles, scheduled, timers,
 };
 use crate::answer::{Answer, ApplyError, Checked, answer, invalid, refuse};
 use crate::state::group::Group;
@@ -28,7 +28,10 @@ use crate::state::request::Request;
 pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
     let (is_sender, is_subject) = (header.sender == user, header.subject == user);
     match header.kind() {
-        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => is_sender,
+        // What a webhook has posted is no personal data of its creator.
+        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => {
+            is_sender || (!forgets && header.author() == user)
+        }
         Kind::Join | Kind::Rename => forgets && (is_sender || is_subject),
         // An application gives the first owner a nick.
         Kind::Create => forgets && (is_sender || (is_subject && header.sender.is_empty())),
@@ -65,6 +68,16 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     let now = recall.seqs.iter().filter(|seq| !waiting.contains(*seq));
     let now: Vec<u64> = now.copied().collect();
     holds::require_copies(group, recall.hold_check.as_ref(), &now)?;
+    if let Some(times) = recall.items
+        && group.supports(version::APPLY_RECOVERY)
+    {
+        let user = UserId::from_slice(&recall.user).map_err(invalid)?;
+        let is_held = match &recall.hold_check {
+            Some(check) => holds::covers_group(group, check)?,
+            None => false,
+        };
+        made::sweep(group, user, &(times.since_ms..=times.until_ms), is_held)?;
+    }
     for (seqs, only_forgets) in [(&messages, false), (&names, true)] {
         for seq in seqs {
             let fields = EntryHeader {
@@ -124,8 +137,9 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     if forget.if_present && !is_present(group, user)? {
         return swept(Swept::default());
     }
-    if is_personal(group, user, &value)? {
-        empty_personal(group, &mut value)?;
+    if made::is_personal(group, user, &value)? {
+        cut::require_staying(group)?;
+        made::empty_personal(group, &mut value)?;
     }
     if group.id().self_user().is_some_and(|other| other != user) {
         forget_contact(group, user, &forget.notices_in)?;
@@ -159,38 +173,6 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     Ok(group.raw_row(RowKey::Member(user))?.is_some()
         || group.raw_row(RowKey::Scheduled(user))?.is_some()
         || applicants::has_asked(group, user)?)
-}
-
-/// Whether the group has room only for this user, like their saved messages.
-fn is_personal(group: &mut Group, user: UserId, value: &GroupValue) -> Result<bool, ApplyError> {
-    let is_for_one = match value.kind() {
-        GroupKind::Group => value.member_cap == 1,
-        _ => group.id().is_direct_of(&user, &user),
-    };
-    Ok(is_for_one
-        && value.owner == user.to_bytes()
-        && value.member_count == u32::from(group.member(user)?.is_member()))
-}
-
-/// Deletes what a group with other members would keep.
-fn empty_personal(group: &mut Group, value: &mut GroupValue) -> Checked<()> {
-    if group.is_leaving()? {
-        return refuse(Code::Busy, "the group is moving to another region");
-    }
-    for kind in [
-        RowKind::Profile,
-        RowKind::Note,
-        RowKind::NoteVersions,
-        RowKind::Stickers,
-    ] {
-        for key in group.row_keys(&[kind as u8], DELETED_ROWS)? {
-            group.delete(key)?;
-        }
-    }
-    (value.name, value.data, value.picture) = (String::new(), String::new(), Bytes::new());
-    let age = group.next_age(value)?;
-    (value.seq, value.quiet) = (age.seq, age.quiet);
-    Ok(group.put_value(age, value.clone())?)
 }
 
 /// Empties what this self group has of another user, with the name that its user has given them.

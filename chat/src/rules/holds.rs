@@ -62,22 +62,28 @@ pub(crate) fn require_copies(
     }
 }
 
-/// The messages of these entries that a hold covers, unless they are recalled already.
-fn held_messages(
-    group: &mut Group,
-    check: &HoldCheck,
-    seqs: &[u64],
-) -> Result<Vec<u64>, ApplyError> {
-    let (mut held, mut is_whole) = (Vec::new(), check.whole_group);
-    if !is_whole && check.users.is_empty() {
-        return Ok(held);
-    }
+/// Whether a hold names the group, or one of its present or former members.
+pub(super) fn covers_group(group: &mut Group, check: &HoldCheck) -> Result<bool, ApplyError> {
+    let mut is_whole = check.whole_group;
     for user in check
         .users
         .iter()
         .filter_map(|id| UserId::from_slice(id).ok())
     {
         is_whole = is_whole || group.raw_row(RowKey::Member(user))?.is_some();
+    }
+    Ok(is_whole)
+}
+
+/// The messages of these entries that a hold covers, unless they are recalled already.
+fn held_messages(
+    group: &mut Group,
+    check: &HoldCheck,
+    seqs: &[u64],
+) -> Result<Vec<u64>, ApplyError> {
+    let (mut held, is_whole) = (Vec::new(), covers_group(group, check)?);
+    if !is_whole && check.users.is_empty() {
+        return Ok(held);
     }
     for seq in seqs {
         if let Some(header) = group.header(*seq)?

@@ -193,9 +193,17 @@ pub(super) fn end_all_by(
     user: UserId,
     value: &GroupValue,
 ) -> Result<(), ApplyError> {
+    end_where(group, value, |invite| invite.by[..] == user.as_bytes()[..])
+}
+
+/// Ends the invitations for which `ends` holds.
+pub(super) fn end_where(
+    group: &mut Group,
+    value: &GroupValue,
+    ends: impl Fn(&Invite) -> bool,
+) -> Result<(), ApplyError> {
     let mut all: InvitesValue = group.row_or_default(RowKey::Invites)?;
-    let is_by_user = |invite: &mut Invite| invite.by[..] == user.as_bytes()[..];
-    let ended: Vec<Invite> = all.invites.extract_if(.., is_by_user).collect();
+    let ended: Vec<Invite> = all.invites.extract_if(.., |invite| ends(invite)).collect();
     if ended.is_empty() {
         return Ok(());
     }

@@ -10,7 +10,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, UserId, limits, version};
 
 use super::{features, posting};
-use crate::answer::{Answer, Checked, done, invalid, refuse};
+use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::order::Age;
 
@@ -189,27 +189,49 @@ fn make_room(group: &mut Group) -> Checked<()> {
     Ok(())
 }
 
-/// Deletes the text and the versions of a note. Its row stays, so that open editors learn of it.
+/// Deletes a note for a member.
 pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
     let user = UserId::from_slice(&remove.user).map_err(invalid)?;
-    let member = posting::require_writer(group, user)?;
+    let removes_all = posting::require_remover(group, user)?;
     let key = RowKey::Note(remove.id);
     let Some(value) = group.row::<NoteValue>(key)?.filter(|value| !value.deleted) else {
         return done();
     };
-    if value.creator != remove.user && !member.is_admin() {
+    if value.creator != remove.user && !removes_all {
         let detail = "only its creator and admins can delete a note";
         return refuse(Code::Forbidden, detail);
     }
+    delete(group, remove.id, &value)?;
+    done()
+}
+
+/// Deletes the notes for which `goes` holds. It gets the id and the row.
+pub(super) fn delete_where(
+    group: &mut Group,
+    goes: impl Fn(u64, &NoteValue) -> bool,
+) -> Result<(), ApplyError> {
+    for key in group.row_keys(&[RowKind::Note as u8], 3 * limits::NOTES)? {
+        let value: NoteValue = group.row_or_default(key)?;
+        if let RowKey::Note(id) = key
+            && !value.deleted
+            && goes(id, &value)
+        {
+            delete(group, id, &value)?;
+        }
+    }
+    Ok(())
+}
+
+/// Deletes the text and the versions of a note. Its row stays, so that open editors learn of it.
+fn delete(group: &mut Group, id: u64, value: &NoteValue) -> Result<(), ApplyError> {
     let deleted = NoteValue {
         change: value.change + 1,
         deleted: true,
         changed_ms: group.now()?.millis(),
         ..NoteValue::default()
     };
-    group.put(key, deleted)?;
-    versions::erase(group, remove.id)?;
-    done()
+    group.put(RowKey::Note(id), deleted)?;
+    versions::erase(group, id)
 }
 
 fn refusal(error: NoteError) -> Fault {

@@ -90,6 +90,17 @@ pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberS
     Ok(member)
 }
 
+/// Requires a member who may delete notes and stickers. Returns whether those of others too.
+pub(super) fn require_remover(group: &mut Group, user: UserId) -> Checked<bool> {
+    if !group.id().is_direct() || !group.supports(version::APPLY_RECOVERY) {
+        return Ok(require_writer(group, user)?.is_admin());
+    }
+    // A direct chat has no admin, and is read-only after the erasure of one side. A block mutes.
+    let member = group.active_member(user)?;
+    member.require_unmuted(group.now()?)?;
+    Ok(true)
+}
+
 /// Refuses a message of a member in a frozen group, and in one where only admins post unless it
 /// answers in a thread.
 pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) -> Checked<()> {

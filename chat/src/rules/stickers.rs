@@ -2,25 +2,30 @@
 
 use folkmoot_wire::proto::{GroupFeature, SetSticker, Sticker, StickersValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, UserId, limits};
+use folkmoot_wire::{Code, UserId, limits, version};
 
 use super::{features, posting};
-use crate::answer::{Answer, done, invalid, refuse};
+use crate::answer::{Answer, ApplyError, done, invalid, refuse};
 use crate::state::group::Group;
 
 /// Adds a sticker, or removes it. A repeated command changes nothing.
 pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
     let user = UserId::from_slice(&set.user).map_err(invalid)?;
-    let member = posting::require_writer(group, user)?;
+    let removes_all = set.removed && posting::require_remover(group, user)?;
     if !set.removed {
+        posting::require_writer(group, user)?;
         features::require(group, GroupFeature::Stickers)?;
     }
+    let added_ms = match group.supports(version::APPLY_RECOVERY) {
+        true => group.now()?.millis(),
+        false => 0,
+    };
     let sticker = set.sticker.unwrap_or_default();
     let mut value: StickersValue = group.row_or_default(RowKey::Stickers)?;
     let held = value.stickers.iter().find(|held| held.name == sticker.name);
     match (held, set.removed) {
         (None, true) => return done(),
-        (Some(held), true) if held.by != set.user && !member.is_admin() => {
+        (Some(held), true) if held.by != set.user && !removes_all => {
             let detail = "only admins can remove the stickers of other members";
             return refuse(Code::Forbidden, detail);
         }
@@ -37,12 +42,28 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
         }
         (None, false) => value.stickers.push(Sticker {
             by: set.user,
+            added_ms,
             ..sticker
         }),
     }
     value.change += 1;
     group.put(RowKey::Stickers, value)?;
     done()
+}
+
+/// Deletes the stickers and emoji for which `goes` holds.
+pub(super) fn delete_where(
+    group: &mut Group,
+    goes: impl Fn(&Sticker) -> bool,
+) -> Result<(), ApplyError> {
+    let mut value: StickersValue = group.row_or_default(RowKey::Stickers)?;
+    let before = value.stickers.len();
+    value.stickers.retain(|sticker| !goes(sticker));
+    if value.stickers.len() == before {
+        return Ok(());
+    }
+    value.change += 1;
+    group.put(RowKey::Stickers, value)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! An append with a valid form, and the header of its entry.
 
+use bytes::Bytes;
 use folkmoot_storage::keys;
 use folkmoot_wire::entry::{self, SALT_LEN};
 use folkmoot_wire::proto::{Append, Cipher, EntryHeader, Kind, PollRules};
@@ -26,6 +27,8 @@ pub(crate) enum Source {
 pub(crate) struct Writer {
     pub(crate) key_name: String,
     pub(crate) webhook_name: String,
+    /// The user who created the webhook.
+    pub(crate) webhook_by: Bytes,
 }
 
 /// An append with a valid form.

@@ -1,6 +1,7 @@
 //! Files reports in the record of this node's region, so that a region that is cut off takes them.
 
 pub mod awaited_files;
+mod items;
 
 use bytes::Bytes;
 use folkmoot_chat::{check_room, needs_evidence};
@@ -233,12 +234,18 @@ impl Filing<'_> {
         Ok(())
     }
 
-    async fn read_group(&mut self, value: GroupValue) -> Result<(), Fault> {
-        if let Ok(owner) = folkmoot_wire::UserId::from_slice(&value.owner)
-            && let Some(row::Value::Member(member)) = self.row(RowKey::Member(owner)).await?
+    /// Names the author by their nick in the group, if they have one.
+    async fn read_nick(&mut self, author: &[u8]) -> Result<(), Fault> {
+        if let Ok(author) = folkmoot_wire::UserId::from_slice(author)
+            && let Some(row::Value::Member(member)) = self.row(RowKey::Member(author)).await?
         {
             self.op.author_name = member.self_.unwrap_or_default().nick;
         }
+        Ok(())
+    }
+
+    async fn read_group(&mut self, value: GroupValue) -> Result<(), Fault> {
+        self.read_nick(&value.owner).await?;
         let mut texts = String::new();
         if self.new.with_context
             && let Some(row::Value::Profile(document)) = self.row(RowKey::Profile).await?
@@ -286,10 +293,11 @@ impl Filing<'_> {
                 self.evidence.proof.clone_from(&self.new.proof);
             }
         }
-        (self.op.author, self.op.author_name) = (header.sender, header.nick);
+        self.op.author = Bytes::copy_from_slice(header.author());
+        self.op.author_name = header.nick;
         self.op.edit = shown.edited_message().map_or(0, |_| seq_of(shown));
         self.evidence.versions = versions;
-        Ok(())
+        self.read_nick(&header.webhook_by).await
     }
 
     /// Also refuses a report for a full queue, before it copies anything.
@@ -322,6 +330,10 @@ impl Filing<'_> {
                 .position(|version| !needed.contains(version));
             // Of a message, a judged edit and a later one, the message goes.
             versions.remove(optional.unwrap_or(0));
+        }
+        let items = items::shown_by(self.port, self.new.group, &self.evidence);
+        if let Ok(Ok(items)) = timeout_at(deadline, items).await {
+            self.evidence.items = items;
         }
         let context = timeout_at(deadline, self.context()).await;
         self.evidence.context = context.ok().and_then(Result::ok).unwrap_or_default();

@@ -164,8 +164,10 @@ pub(crate) async fn page_of_edits(
 /// The files of what was copied, without those of the neighbours.
 #[must_use]
 pub fn original_files(evidence: &Evidence) -> BTreeSet<ObjectId> {
-    let pictures = evidence.profile.iter();
-    let pictures = pictures.filter_map(|profile| ObjectId::from_slice(&profile.picture).ok());
+    let stickers = evidence.items.iter().flat_map(|item| &item.sticker);
+    let pictures = (evidence.profile.iter().map(|profile| &profile.picture))
+        .chain(stickers.map(|sticker| &sticker.object))
+        .filter_map(|picture| ObjectId::from_slice(picture).ok());
     evidence
         .versions
         .iter()

@@ -11,7 +11,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::{self, ModerationService};
 use folkmoot_wire::entry::SALT_LEN;
-use folkmoot_wire::proto::{Append, Committed, ForApplication, command, outcome};
+use folkmoot_wire::proto::{Append, Committed, ForApplication, IncomingWebhook, command, outcome};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
 
 use crate::{Api, Application, Failure};
@@ -130,7 +130,7 @@ impl Api {
             append: Some(append),
             earlier_id: earlier.map(|id| id.to_bytes()).unwrap_or_default(),
             key_name: attempt.application.name.clone(),
-            webhook_name: String::new(),
+            ..ForApplication::default()
         }))
     }
 
@@ -149,14 +149,14 @@ impl Api {
     }
 }
 
-/// Posts a message of a webhook or a bot, which has a name and no sender. For a bot,
-/// `webhook_name` is empty.
+/// Posts a message of a webhook or a bot, which has a name and no sender. For a bot, `webhook`
+/// is the default.
 pub(crate) async fn post(
     cluster_port: &dyn ClusterPort,
     service: Option<&Arc<dyn ModerationService>>,
     group: GroupId,
     message: Append,
-    webhook_name: String,
+    webhook: IncomingWebhook,
 ) -> Result<(), Fault> {
     let (length, most) = (message.body.len(), limits::BODY_MAX);
     if length > most {
@@ -165,7 +165,8 @@ pub(crate) async fn post(
     }
     let post = command::Op::ForApplication(ForApplication {
         append: Some(identified(cluster_port, message)?),
-        webhook_name,
+        webhook_name: webhook.name,
+        webhook_by: webhook.by,
         ..ForApplication::default()
     });
     moderation::propose(cluster_port, service, group, "", post)

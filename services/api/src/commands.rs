@@ -9,7 +9,7 @@ use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::bots::{CommandCall, CommandService};
 use folkmoot_ports::call_log::{CallLog, LastCalls};
-use folkmoot_wire::proto::{Append, BotRecord, Tell, command};
+use folkmoot_wire::proto::{Append, BotRecord, IncomingWebhook, Tell, command};
 use folkmoot_wire::{Code, Fault, limits};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -236,7 +236,7 @@ async fn show(
                 call.moderation.as_ref(),
                 call.group,
                 message,
-                String::new(),
+                IncomingWebhook::default(),
             )
             .await
         }

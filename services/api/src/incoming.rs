@@ -82,7 +82,7 @@ async fn receive(
         Some(&incoming.moderation),
         group,
         message(append, &posted.text),
-        webhook.name,
+        webhook,
     )
     .await?;
     Ok("ok")
@@ -102,8 +102,8 @@ async fn find(
     Ok(webhooks.find(|webhook| webhook.hash == hash))
 }
 
-/// Refuses a webhook whose creator is disabled, or lost the role of an admin before the cluster
-/// began to end the webhooks of such users.
+/// Refuses a webhook whose creator is disabled or muted, or lost the role of an admin before the
+/// cluster began to end the webhooks of such users.
 async fn check_creator(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
@@ -121,6 +121,9 @@ async fn check_creator(
     let authority = member_of(member?).ok().and_then(|member| member.authority);
     if authority.is_none_or(|authority| authority.role < Role::Admin as i32) {
         return Err(ToolError::UNKNOWN);
+    }
+    if authority.is_some_and(|authority| authority.muted_until_ms > cluster_port.wall_ms()) {
+        return Err(ToolError::PROHIBITED);
     }
     // Alerts must arrive while the home of the creator is unreachable. Users can connect then too.
     let person = person.ok().and_then(Result::ok).flatten();

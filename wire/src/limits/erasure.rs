@@ -4,6 +4,8 @@
 pub const RECALLS: usize = 64;
 /// Number of rows of a self group that one command deletes. The leader repeats it.
 pub const DELETED_ROWS: usize = 500;
+/// Number of members that one `TakeDown` removes. The proposer repeats it.
+pub const REMOVED_MEMBERS: usize = 200;
 /// Number of entries of the directory that one command reads. The leader repeats it.
 pub const SUBJECTS: usize = 4_000;
 /// A self group with this many rows no longer notes where its user has asked to join, or has sent a

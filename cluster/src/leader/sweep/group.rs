@@ -12,7 +12,7 @@ use folkmoot_wire::limits::erasure::RECALLS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     EntryHeader, ForgetUser, Head, Kind, Outcome, RecallAll, Role, SealedEntry, SweepProgress,
-    Swept, outcome,
+    Swept, SweptTimes, outcome,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -32,6 +32,8 @@ pub(super) struct Scope<'a> {
     pub(super) erases: bool,
     /// Of the messages, in milliseconds since 1970.
     pub(super) times: RangeInclusive<u64>,
+    /// Of notes, stickers and the like. `None`: no moderator has asked for a sweep.
+    pub(super) items: Option<SweptTimes>,
     pub(super) progress: Mutex<SweepProgress>,
 }
 
@@ -91,6 +93,8 @@ impl Scope<'_> {
 
     /// Returns the last entry that can be the person's.
     async fn enter(&self, group: GroupId, place: &Place) -> Result<u64, Fault> {
+        // First, so that no scheduled message follows the head below.
+        self.sweep_items(group).await?;
         if self.erases && self.forget(group, place, None).await?.needs_heir {
             let heir = self.heir(group).await?.map(|heir| heir.to_bytes());
             let heir = Some(heir.unwrap_or_default());
@@ -103,6 +107,22 @@ impl Scope<'_> {
         }
         let head = self.node.port.confirmed_head(group).await?;
         Ok(head.map_or(0, |head| head.seq))
+    }
+
+    /// Removes what the person has made outside the log.
+    async fn sweep_items(&self, group: GroupId) -> Result<(), Fault> {
+        if self.items.is_none() || group.self_user().is_some() {
+            return Ok(());
+        }
+        let sweep = Op::RecallAll(RecallAll {
+            user: self.user.to_bytes(),
+            items: self.items,
+            ..RecallAll::default()
+        });
+        match self.node.port.propose(group, sweep).await {
+            Err(fault) if fault.code == Code::NotFound => Ok(()),
+            outcome => outcome.map(drop),
+        }
     }
 
     async fn forget(
@@ -249,7 +269,7 @@ impl Scope<'_> {
             seqs,
             forgets: self.erases,
             meta_version: self.meta_version()?,
-            hold_check: None,
+            ..RecallAll::default()
         });
         let swept = swept(self.node.port.propose(group, recall).await?)?;
         self.progress.lock().recalled += u64::from(swept.recalled);

@@ -14,7 +14,7 @@ use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     AdvanceSweep, Command, ForgetSubjects, Outcome, SetRole, SweepProgress, SweepValue, SweepWait,
-    Swept, meta_command,
+    Swept, SweptTimes, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry, safeguard};
@@ -220,6 +220,10 @@ impl<'a> Run<'a> {
                 user,
                 erases,
                 times,
+                items: (sweep.since_ms != u64::MAX).then_some(SweptTimes {
+                    since_ms: sweep.since_ms,
+                    until_ms,
+                }),
                 progress,
             },
             left,

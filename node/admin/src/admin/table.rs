@@ -109,7 +109,7 @@ fn of_groups() -> Vec<Route> {
         Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
         Route::read("/groups/{group}/members", Right::SeeGroups, "Lists the members of a group", console::groups::members).query(&["search", "page"]),
         Route::change("/groups/{group}/owner", Right::Moderate, "group.owner", "Makes a member the owner of a group", console::groups::set_owner).body(&["user"]).hiding(&["user"]),
-        Route::change("/groups/{group}/dissolve", Right::Moderate, "group.dissolve", "Dissolves a group", console::groups::dissolve),
+        Route::change("/groups/{group}/dissolve", Right::Moderate, "group.dissolve", "Dissolves a group, clears its profile and removes its members", console::groups::dissolve),
         Route::audited_read("/groups/{group}/log", Right::ReadGroups, "group.read", "Reads the log of a group after the seq `after`: one entry, unless you set `limit`. With `node`, it reads the copy of that node", groups::log).query(&["after", "limit", "node", "reason"]),
         Route::audited_read("/groups/{group}/export", Right::ReadGroups, "group.export", "Writes a group as a pack", packs::export_group).query(&["reason"]),
         Route::audited_read("/people/{user}/export", Right::ReadGroups, "person.export", "Writes the data of a person as a ZIP archive. Only on the machine of a node", packs::export_person).query(&["conversations", "all_groups", "reason"]),
@@ -161,7 +161,7 @@ fn of_cases() -> Vec<Route> {
         Route::read("/cases", Right::Moderate, "Lists the open cases of all regions, the oldest first: pass `next` as `page`. With `author`, it lists the last 20 decided cases of that person", console::cases::list).query(&["page", "author"]),
         Route::audited_read("/cases/{group}/{seq}", Right::Moderate, "case.read", "Shows a case with its evidence, the paths of its files, and the possible decisions in `allowed`", console::cases::show),
         Route::audited_read("/cases/{group}/{seq}/files/{file}", Right::Moderate, "case.file", "Reads a file of a case", console::cases::file),
-        Route::change("/cases/{group}/{seq}/decide", Right::Moderate, "case.decide", "Carries out a decision, and tells the author and the reporters. Only `decision` is required. With the `version` that you have read, it answers 409 if the case has a newer decision, answer or copy", console::cases::decide).body(&["decision", "reason", "seconds", "disable", "version"]).hiding(&["version"]),
+        Route::change("/cases/{group}/{seq}/decide", Right::Moderate, "case.decide", "Carries out a decision, and tells the author and the reporters. Only `decision` is required. With the `version` that you have read, it answers 409 if the case has a newer decision, answer or copy", console::cases::decide).body(&["decision", "reason", "seconds", "disable", "dissolve", "items", "version"]).hiding(&["version"]),
     ]
 }
 

@@ -137,6 +137,19 @@ pub(super) fn group(page: &mut dyn Write, about: &Value) -> io::Result<()> {
             "<article><small>Scheduled for {at}</small><p>{text}</p></article>"
         )?;
     }
+    for note in list(&about["notes"]) {
+        let text = escaped(text(&note["text"]));
+        writeln!(
+            page,
+            r#"<article><small>Note</small><p dir="auto">{text}</p></article>"#
+        )?;
+    }
+    for (label, field) in [("Sticker", "stickers"), ("Emoji", "emoji")] {
+        for picture in list(&about[field]) {
+            let link = link(text(&picture["file"]["path"]), text(&picture["name"]));
+            writeln!(page, "<p><small>{label}:</small> {link}</p>")?;
+        }
+    }
     match text(&about["draft"]) {
         "" => Ok(()),
         draft => writeln!(

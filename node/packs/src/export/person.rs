@@ -6,8 +6,10 @@ use std::io::{BufWriter, Write};
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_crdt::note::Note;
 use folkmoot_ports::member_of;
 use folkmoot_wire::id::Class;
+use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::{Content, Kind, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId};
@@ -17,6 +19,7 @@ use serde_json::{Value, json};
 use super::messages::{Exporter, response};
 use super::page;
 use crate::format::Message;
+use crate::json::list;
 use crate::services::{Lost, Services};
 use crate::zip_output::ZipOutput;
 
@@ -214,22 +217,20 @@ impl Writer<'_, '_> {
             (_, Some(known)) if member.is_none() => known.name.clone(),
             _ => value.name,
         };
-        let scheduled = self.scheduled(id)?;
-        let has_scheduled = !scheduled.is_empty();
-        let mut about = Some(json!({
+        let is_member = member.is_some();
+        let mut about = json!({
             "id": id.to_string(),
             "name": name,
             "direct": id.is_direct(),
             "encrypted": id.is_encrypted(),
-            "member": member.is_some(),
+            "member": is_member,
             "nick": member.and_then(|member| member.self_).map(|own| own.nick),
             "left_ms": known.and_then(|known| known.left_ms).filter(|_| authority.is_none()),
             "draft": known.map(|known| &known.draft),
-            "scheduled": scheduled,
-        }));
-        if has_scheduled
-            || known.is_some_and(|known| authority.is_some() || known.left_ms.is_some())
-        {
+        });
+        let has_items = self.add_items(id, is_member, &mut about)?;
+        let mut about = Some(about);
+        if has_items || known.is_some_and(|known| authority.is_some() || known.left_ms.is_some()) {
             self.begin_group(&mut about)?;
         }
         let others_from = authority.filter(|_| self.options.conversations);
@@ -272,6 +273,64 @@ impl Writer<'_, '_> {
             )?;
         }
         Ok(())
+    }
+
+    /// Adds what the person has made outside the log to `about`. Returns whether there is anything.
+    fn add_items(
+        &mut self,
+        id: GroupId,
+        is_member: bool,
+        about: &mut Value,
+    ) -> anyhow::Result<bool> {
+        let mut has_items = false;
+        for made in Made::ALL {
+            let (field, items) = match made {
+                // The log has the first, and `about` the name. Other systems write the last.
+                Made::Message | Made::GroupProfile | Made::WebhookPost => continue,
+                Made::Scheduled => ("scheduled", json!(self.scheduled(id)?)),
+                Made::Note => ("notes", self.notes(id, is_member)?.into()),
+                Made::Sticker => ("stickers", self.pictures(id, *made)?.into()),
+                Made::Emoji => ("emoji", self.pictures(id, *made)?.into()),
+            };
+            has_items |= !list(&items).is_empty();
+            about[field] = items;
+        }
+        Ok(has_items)
+    }
+
+    /// The notes in which the person has written. A former member gets no text of others.
+    fn notes(&mut self, id: GroupId, is_member: bool) -> anyhow::Result<Vec<Value>> {
+        let (services, own) = (self.exporter.services, self.user.to_bytes());
+        let mut notes = Vec::new();
+        for row in services.rows(id, RowKind::Note) {
+            let (_, row::Value::Note(note)) = row? else {
+                continue;
+            };
+            if note.is_only_by(&own) || (is_member && note.is_also_by(&own)) {
+                let text = Note::load(&note.changes)?.text();
+                notes.push(json!({ "text": text, "changed_ms": note.changed_ms }));
+            } else if note.is_also_by(&own) {
+                let reason = "shared note of a group that you have left";
+                self.exporter.skipped.add(reason, "");
+            }
+        }
+        Ok(notes)
+    }
+
+    /// The stickers, or the emoji, that the person has added.
+    fn pictures(&mut self, id: GroupId, made: Made) -> anyhow::Result<Vec<Value>> {
+        let row = self.exporter.services.row(id, RowKey::Stickers)?;
+        let Some(row::Value::Stickers(value)) = row else {
+            return Ok(Vec::new());
+        };
+        let mut pictures = Vec::new();
+        for sticker in value.stickers {
+            if sticker.by == self.user.to_bytes() && Made::of_sticker(&sticker) == made {
+                let file = self.exporter.file(id, &sticker.object)?;
+                pictures.push(json!({ "name": sticker.name, "file": file }));
+            }
+        }
+        Ok(pictures)
     }
 
     /// The messages and reminders that wait for their time.

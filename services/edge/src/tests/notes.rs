@@ -27,7 +27,7 @@ async fn read(client: &mut Client, group: GroupId) -> NoteState {
 }
 
 /// Replaces the whole text. The texts of a test differ in their lengths.
-async fn write(client: &mut Client, group: GroupId, held: NoteValue, text: &str) {
+pub(super) async fn write(client: &mut Client, group: GroupId, held: NoteValue, text: &str) {
     let mut note = Note::load(&held.changes).unwrap();
     let change = note.splice(&text.len().to_be_bytes(), (0, note.text().len()), text);
     let request = WriteNote {

@@ -5,10 +5,12 @@ use folkmoot_ports::{ClusterPort, all_messages, cases, evidence};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerNotice, CaseDecision, CaseId, CaseVerdict, DecideCase, Evidence, GetOwn, Kind,
-    OpenDirect, PrivateNotice, ReportReason, SealedEntry, SendReport, command,
+    AnswerNotice, CaseDecision, CaseId, CaseVerdict, Content, DecideCase, Evidence, GetOwn, Kind,
+    NoteValue, OpenDirect, PrivateNotice, ReportReason, SealedEntry, SendReport, SetSticker,
+    Sticker, command,
 };
 use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, limits};
+use prost::Message;
 
 use super::client::{Client, error, said, text};
 use super::responses::chatting;
@@ -93,6 +95,42 @@ async fn the_copy_has_all_edits_and_only_what_the_reporter_sees() {
     assert_eq!(texts(&copies[0].versions), ["hi", "an insult", "hi!"]);
     assert_eq!(texts(&copies[0].context), ["what?"]);
     assert_eq!((copies.len(), copies[0].quote.as_str()), (1, ""));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_copy_has_the_note_and_the_emoji_that_the_message_shows() {
+    let (world, mut ann, mut bob, _, _) = chatting().await;
+    let group = ann.create("new", |_| {}).await;
+    bob.join(group, "bob").await;
+    super::notes::write(&mut ann, group, NoteValue::default(), "Read\na threat").await;
+    for name in ["rude", "unused"] {
+        let add = command::Op::SetSticker(SetSticker {
+            user: ann.user(),
+            sticker: Some(Sticker {
+                name: name.into(),
+                emoji: true,
+                ..Sticker::default()
+            }),
+            removed: false,
+        });
+        world.propose(group, add).await.unwrap();
+    }
+    let card = Content {
+        text: "Read :rude:".into(),
+        kind: "folkmoot.note".into(),
+        data: r#"{"note":"0000000000000007"}"#.into(),
+        ..Content::default()
+    };
+    let card = ann.entry(group, Kind::Message, card.encode_to_vec().into());
+    let seq = ann.send(card).await.seq;
+
+    report(&mut bob, spam(group, seq)).await.unwrap();
+    let items = copies(&world, record()).await.remove(0).items;
+    let shown = items.iter().map(|item| match &item.sticker {
+        Some(sticker) => sticker.name.as_str(),
+        None => item.text.as_str(),
+    });
+    assert_eq!(shown.collect::<Vec<_>>(), ["Read\na threat", "rude"]);
 }
 
 #[tokio::test(start_paused = true)]

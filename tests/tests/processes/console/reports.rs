@@ -272,10 +272,12 @@ fn each_decision_takes_effect() {
     remain(49);
 
     report(&runtime, bob, &Report::group(id, Spam));
-    for (decision, code) in [("freeze", Code::Forbidden), ("dissolve", Code::Dissolved)] {
-        decide(0, decision);
-        assert_eq!(say(bob), Err(Some(code)));
-    }
+    decide(0, "freeze");
+    assert_eq!(say(bob), Err(Some(Code::Forbidden)));
+    decide(0, "dissolve");
+    page(&node, &format!("/v1/groups/{id}/details"), |group| {
+        group["dissolved"] == true && group["members"] == 0 && group["name"] == ""
+    });
     assert_eq!(status(seqs[4], json!({ "decision": "ban" })), 400);
     decide(seqs[4], "remove");
     remain(48);

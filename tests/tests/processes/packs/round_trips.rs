@@ -182,6 +182,9 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
         let now_ms = arrived[0]["time_ms"].as_u64().expect("a time");
         let reminder = anns.schedule(Post::text("water the plants"), now_ms + 3_600_000);
         reminder.await.expect("scheduled");
+        let mut note = anns.new_note();
+        note.set_text("Seeds\n<basil>").expect("edited");
+        note.sync().await.expect("saved");
         let own = App::with_key(&old, &old.at.token("ann"));
         let page = unzip(&download(&own, "/v1/media/export").await).remove("index.html");
         let page = String::from_utf8(page.expect("a page")).expect("UTF-8");
@@ -190,6 +193,7 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
             "{page}"
         );
         assert!(page.contains("water the plants"), "{page}");
+        assert!(page.contains("Seeds\n&lt;basil&gt;"), "{page}");
         let key = own
             .request(Method::POST, "/v1/media/key")
             .send()

@@ -4,6 +4,7 @@ mod decisions;
 mod found;
 mod profile;
 mod queue;
+mod removals;
 mod shown;
 
 use std::collections::BTreeSet;

@@ -9,7 +9,7 @@ use folkmoot_node_core::audit::Notes;
 use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of, team};
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row,
-    command, row,
+    TakeDown, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -214,12 +214,34 @@ pub(in crate::admin) async fn dissolve(
     Path(group): Path<String>,
 ) -> Result<Json<Value>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
-    if !lookup.group(group).await?.dissolved {
-        act(&lookup, group, commands::dissolve()).await?;
-    }
+    lookup.group(group).await?;
+    take_down(&lookup, group).await?;
     Ok(Json(
         json!({ "group": group.to_string(), "dissolved": true }),
     ))
+}
+
+/// Dissolves a group, and takes it away from its members. It can be repeated after a failure.
+pub(super) async fn take_down(lookup: &Lookup<'_>, group: GroupId) -> Result<(), Fault> {
+    match act(lookup, group, commands::dissolve()).await {
+        Err(fault) if fault.code == Code::Dissolved => {}
+        dissolved => dissolved?,
+    }
+    let mut step = TakeDown::default();
+    loop {
+        let op = command::Op::TakeDown(step);
+        let outcome = match lookup.cluster.cluster_port.propose(group, op).await {
+            // During an upgrade, the members keep the group.
+            Err(fault) if fault.code == Code::UnknownRequest => return Ok(()),
+            outcome => outcome?,
+        };
+        match outcome.result {
+            Some(outcome::Result::Swept(swept)) if !swept.next.is_empty() => {
+                step = TakeDown { from: swept.next };
+            }
+            _ => return Ok(()),
+        }
+    }
 }
 
 #[derive(Deserialize)]

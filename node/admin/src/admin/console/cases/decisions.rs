@@ -9,7 +9,7 @@ use axum::extract::{Extension, Path, State};
 use folkmoot_ports::access::{self, Change};
 use folkmoot_ports::evidence::one_message;
 use folkmoot_ports::media::files_of_message;
-use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
+use folkmoot_ports::{ClusterPort, MediaService, erasure};
 use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
 use folkmoot_wire::limits::retention::KEEP_MS;
 use folkmoot_wire::proto::command::Op;
@@ -28,9 +28,9 @@ use tokio::time::timeout;
 
 use super::found::{Case, Current, Subject};
 use super::shown::decision_name;
-use super::{profile, queue};
+use super::{profile, queue, removals};
 use crate::access::{Caller, Right};
-use crate::admin::console::groups::act;
+use crate::admin::console::groups::{act, take_down};
 use crate::admin::console::lookup::Lookup;
 use crate::admin::state::{Admin, Refusal};
 
@@ -48,6 +48,12 @@ pub(in crate::admin) struct Wanted {
     /// With `remove_all`: also disables the author.
     #[serde(default)]
     disable: bool,
+    /// With `remove_all`: also dissolves the groups that the author owns.
+    #[serde(default)]
+    dissolve: bool,
+    /// With a decision that removes a message: also deletes the note, sticker and emoji that it shows.
+    #[serde(default)]
+    items: bool,
     /// Of the case that the moderator has seen.
     version: Option<u64>,
 }
@@ -140,6 +146,12 @@ impl Wanted {
         if self.disable && decision != Decision::RemoveAll {
             return invalid("disable: is for remove_all");
         }
+        if self.dissolve && decision != Decision::RemoveAll {
+            return invalid("dissolve: is for remove_all");
+        }
+        if self.items && matches!(decision, Decision::Dismiss | Decision::Lift) {
+            return invalid("items: is for decisions that remove the message");
+        }
         Ok((decision, ms))
     }
 }
@@ -184,6 +196,12 @@ pub(in crate::admin) async fn decide(
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
     Box::pin(measures.take(&verdict, since_ms)).await?;
+    if wanted.items {
+        Box::pin(removals::remove_items(&lookup, &case)).await?;
+    }
+    if wanted.dissolve {
+        Box::pin(removals::dissolve_groups(&lookup, measures.author()?)).await?;
+    }
     if decision == Decision::RemoveAll {
         // These come first, so that they do not push this case out of the author's history.
         let swept = Swept {
@@ -375,12 +393,7 @@ impl Measures<'_> {
             }
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,
-            Decision::Dissolve => {
-                unless(
-                    &[Code::Dissolved],
-                    act(self.lookup, group, commands::dissolve()).await,
-                )?;
-            }
+            Decision::Dissolve => take_down(self.lookup, group).await?,
             Decision::Lift => return self.lift().await,
             Decision::Dismiss | Decision::Acted | Decision::Unspecified => return Ok(()),
         }

@@ -9,7 +9,7 @@ use folkmoot_ports::evidence::copy_of;
 use folkmoot_wire::proto::{
     Attachment, CaseDecision, CaseVerdict, Content, Evidence, ReportReason, SealedEntry,
 };
-use folkmoot_wire::{GroupId, ObjectId, UserId};
+use folkmoot_wire::{GroupId, ObjectId, UserId, stickers};
 use prost::Message;
 use serde_json::{Value, json};
 
@@ -139,6 +139,14 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
         let picture = (!picture.object.is_empty()).then(|| file(&picture));
         json!({ "name": profile.name, "text": profile.text, "picture": picture })
     });
+    let mut items = Vec::new();
+    for item in all().flat_map(|evidence| &evidence.items) {
+        let picture = item.sticker.as_ref().map(stickers::attachment);
+        let item = json!({ "text": item.text, "picture": picture.as_ref().map(file) });
+        if !items.contains(&item) {
+            items.push(item);
+        }
+    }
     // Any reporter may lie, so none replaces the quote of another.
     let (mut quotes, mut proofs) = (Vec::new(), Vec::new());
     for evidence in all() {
@@ -156,6 +164,7 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Valu
         "quote": (!quotes.is_empty()).then(|| quotes.join("\n\n")),
         "proofs": proofs,
         "profile": profile,
+        "items": items,
     })
 }
 

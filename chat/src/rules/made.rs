@@ -1,0 +1,105 @@
+//! What a sweep, an erasure and a moderator do with each kind of thing that people make.
+
+use std::ops::RangeInclusive;
+
+use bytes::Bytes;
+use folkmoot_wire::limits::erasure::DELETED_ROWS;
+use folkmoot_wire::made::Made;
+use folkmoot_wire::proto::{GroupKind, GroupValue, RemoveItems};
+use folkmoot_wire::row::RowKind;
+use folkmoot_wire::{Code, UserId};
+
+use super::{invites, notes, scheduled, stickers};
+use crate::answer::{Answer, ApplyError, done};
+use crate::state::group::Group;
+
+/// Removes what a user has made at these times, in milliseconds since 1970. A hold copies only
+/// messages, so notes and stickers stay in a group that `is_held`.
+pub(super) fn sweep(
+    group: &mut Group,
+    user: UserId,
+    times: &RangeInclusive<u64>,
+    is_held: bool,
+) -> Result<(), ApplyError> {
+    let value = group.value()?.unwrap_or_default();
+    if is_personal(group, user, &value)? {
+        return Ok(());
+    }
+    let id = user.to_bytes();
+    for made in Made::ALL {
+        match made {
+            // The leader finds them in the log, and recalls them.
+            Made::Message | Made::WebhookPost => {}
+            Made::Scheduled => scheduled::cancel_all(group, user)?,
+            Made::Note | Made::Sticker | Made::Emoji if is_held => {}
+            Made::Note => notes::delete_where(group, |_, note| {
+                note.is_only_by(&id) && times.contains(&note.changed_ms)
+            })?,
+            Made::Sticker | Made::Emoji => stickers::delete_where(group, |sticker| {
+                Made::of_sticker(sticker) == *made
+                    && sticker.by == id
+                    && times.contains(&sticker.added_ms)
+            })?,
+            // Invitations show it to outsiders. Members keep it until a moderator dissolves the group.
+            Made::GroupProfile => invites::end_where(group, &value, |invite| {
+                invite.by == id && times.contains(&invite.made_ms)
+            })?,
+        }
+    }
+    Ok(())
+}
+
+/// Whether the group has room only for this user, like their saved messages.
+pub(super) fn is_personal(
+    group: &mut Group,
+    user: UserId,
+    value: &GroupValue,
+) -> Result<bool, ApplyError> {
+    let is_for_one = match value.kind() {
+        GroupKind::Group => value.member_cap == 1,
+        _ => group.id().is_direct_of(&user, &user),
+    };
+    Ok(is_for_one
+        && value.owner == user.to_bytes()
+        && value.member_count == u32::from(group.member(user)?.is_member()))
+}
+
+/// The rows that an erasure deletes in a personal group. A group with other members keeps them.
+fn erased_rows(made: Made) -> &'static [RowKind] {
+    match made {
+        // An erasure recalls and cancels the user's messages in all groups, and spares these posts.
+        Made::Message | Made::Scheduled | Made::WebhookPost => &[],
+        Made::Note => &[RowKind::Note, RowKind::NoteVersions],
+        Made::Sticker | Made::Emoji => &[RowKind::Stickers],
+        Made::GroupProfile => &[RowKind::Profile],
+    }
+}
+
+/// Deletes what an erased user has made in a personal group, apart from its log.
+pub(super) fn empty_personal(group: &mut Group, value: &mut GroupValue) -> Result<(), ApplyError> {
+    for kind in Made::ALL.iter().flat_map(|made| erased_rows(*made)) {
+        for key in group.row_keys(&[*kind as u8], DELETED_ROWS)? {
+            group.delete(key)?;
+        }
+    }
+    clear_value(group, value)
+}
+
+/// Stores the row of the group without its name, data and picture.
+pub(super) fn clear_value(group: &mut Group, value: &mut GroupValue) -> Result<(), ApplyError> {
+    (value.name, value.data, value.picture) = (String::new(), String::new(), Bytes::new());
+    let age = group.next_age(value)?;
+    (value.seq, value.quiet) = (age.seq, age.quiet);
+    group.put_value(age, value.clone())
+}
+
+/// Deletes notes and stickers for a moderator, also in a frozen or dissolved group.
+pub(crate) fn remove_items(group: &mut Group, remove: RemoveItems) -> Answer {
+    group.shared_value()?.ok_or(Code::NotFound)?;
+    notes::delete_where(group, |id, _| remove.notes.contains(&id))?;
+    stickers::delete_where(group, |sticker| remove.stickers.contains(&sticker.object))?;
+    done()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,239 @@
+use bytes::Bytes;
+use folkmoot_crdt::note::Note;
+use folkmoot_storage::log;
+use folkmoot_wire::limits::erasure::REMOVED_MEMBERS;
+use folkmoot_wire::made::Made;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{
+    AddScheduled, Append, CreateBody, EditNote, ForApplication, ForgetUser, GroupKind, HoldCheck,
+    Invite, Kind, RecallAll, RemoveItems, RemoveNote, ScheduledMessage, SetInvite, SetSticker,
+    Sticker, SweptTimes, TakeDown, WriteNote, outcome, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, GroupId, UserId, version};
+
+use crate::testing::{Got, Home, START_MS, check_laws, got, group, user};
+
+const LATER_MS: u64 = START_MS + 3_600_000;
+
+fn ann() -> UserId {
+    user(1)
+}
+
+/// Ann owns a group with one other member.
+fn home(apply_version: u32) -> Home {
+    let mut home = Home::new();
+    home.raise(apply_version);
+    home.open_group(group(1), ann(), &[user(2)]);
+    home
+}
+
+fn run(home: &mut Home, id: GroupId, op: Op) -> Got {
+    let outcome = home.quiet(Some(id), op);
+    check_laws(&*home.store);
+    got(&outcome)
+}
+
+fn write_note(home: &Home, id: GroupId, by: UserId) -> Op {
+    let changes = match home.row(id, RowKey::Note(7)) {
+        Some(row::Value::Note(note)) => note.changes,
+        _ => Vec::new(),
+    };
+    let mut note = Note::load(&changes).unwrap();
+    let change = note.splice(&home.index.to_be_bytes(), (0, 0), "spam");
+    Op::EditNote(EditNote {
+        user: by.to_bytes(),
+        write: Some(WriteNote {
+            id: 7,
+            generation: u64::from(!changes.is_empty()),
+            changes: vec![change.unwrap().unwrap().into()],
+            write: home.index,
+            ..WriteNote::default()
+        }),
+    })
+}
+
+fn set_sticker(by: UserId, emoji: bool, removed: bool) -> Op {
+    Op::SetSticker(SetSticker {
+        user: by.to_bytes(),
+        sticker: Some(Sticker {
+            name: "spam".into(),
+            object: Bytes::from_static(b"picture"),
+            emoji,
+            ..Sticker::default()
+        }),
+        removed,
+    })
+}
+
+/// Ann makes one thing. A message gets the seq 3.
+fn make(home: &mut Home, id: GroupId, made: Made) {
+    let op = match made {
+        Made::Message => Op::Append(home.fresh(ann(), Kind::Message)),
+        Made::WebhookPost => Op::ForApplication(ForApplication {
+            append: Some(Append {
+                sender: Bytes::new(),
+                ..home.fresh(ann(), Kind::Message)
+            }),
+            webhook_name: "build".into(),
+            webhook_by: ann().to_bytes(),
+            ..ForApplication::default()
+        }),
+        Made::Scheduled => Op::AddScheduled(AddScheduled {
+            user: ann().to_bytes(),
+            message: Some(ScheduledMessage {
+                id: 1,
+                at_ms: LATER_MS,
+                ..ScheduledMessage::default()
+            }),
+        }),
+        Made::Note => write_note(home, id, ann()),
+        Made::Sticker | Made::Emoji => set_sticker(ann(), made == Made::Emoji, false),
+        Made::GroupProfile => Op::SetInvite(SetInvite {
+            user: ann().to_bytes(),
+            invite: Some(Invite {
+                user: user(3).to_bytes(),
+                until_ms: LATER_MS,
+                ..Invite::default()
+            }),
+            ..SetInvite::default()
+        }),
+    };
+    run(home, id, op);
+    assert!(is_there(home, id, made), "{made:?}");
+}
+
+fn is_there(home: &Home, id: GroupId, made: Made) -> bool {
+    let key = match made {
+        Made::Message | Made::WebhookPost => {
+            let entry = log::read_entry(&*home.store, &id, 3).unwrap();
+            return entry.is_some() && home.head(id).seq == 3;
+        }
+        Made::Scheduled => RowKey::Scheduled(ann()),
+        Made::Note => RowKey::Note(7),
+        Made::Sticker | Made::Emoji => RowKey::Stickers,
+        Made::GroupProfile => RowKey::Invites,
+    };
+    match home.row(id, key) {
+        Some(row::Value::Scheduled(value)) => !value.messages.is_empty(),
+        Some(row::Value::Note(value)) => !value.deleted,
+        Some(row::Value::Stickers(value)) => !value.stickers.is_empty(),
+        Some(row::Value::Invites(value)) => !value.invites.is_empty(),
+        _ => false,
+    }
+}
+
+fn sweep(home: &mut Home, of: UserId, since_ms: u64, is_held: bool) {
+    let op = Op::RecallAll(RecallAll {
+        user: of.to_bytes(),
+        seqs: vec![3],
+        items: Some(SweptTimes {
+            since_ms,
+            until_ms: u64::MAX,
+        }),
+        hold_check: Some(HoldCheck {
+            whole_group: is_held,
+            ..HoldCheck::default()
+        }),
+        ..RecallAll::default()
+    });
+    assert_eq!(run(home, group(1), op), Got::Done);
+}
+
+#[test]
+fn a_sweep_removes_each_kind_of_its_user_from_its_apply_version_on() {
+    for apply_version in [version::APPLY_MODERATION, version::APPLY_RECOVERY] {
+        for &made in Made::ALL {
+            let mut home = home(apply_version);
+            make(&mut home, group(1), made);
+            sweep(&mut home, user(2), 0, false);
+            assert!(is_there(&home, group(1), made), "{made:?}");
+            sweep(&mut home, ann(), 0, false);
+            let stays = apply_version < version::APPLY_RECOVERY && made != Made::Message;
+            assert_eq!(is_there(&home, group(1), made), stays, "{made:?}");
+        }
+    }
+}
+
+#[test]
+fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
+    let mut home = home(version::APPLY_RECOVERY);
+    let kinds = [Made::Note, Made::Emoji];
+    let left = |home: &Home| kinds.map(|made| is_there(home, group(1), made));
+    for made in kinds {
+        make(&mut home, group(1), made);
+    }
+    sweep(&mut home, ann(), LATER_MS, false);
+    sweep(&mut home, ann(), 0, true);
+    assert_eq!(left(&home), [true, true]);
+
+    let shared = write_note(&home, group(1), user(2));
+    assert_eq!(run(&mut home, group(1), shared), Got::Done);
+    sweep(&mut home, ann(), 0, false);
+    assert_eq!(left(&home), [true, false]);
+
+    make(&mut home, group(1), Made::Emoji);
+    let remove = Op::RemoveItems(RemoveItems {
+        notes: vec![7],
+        stickers: vec![Bytes::from_static(b"picture")],
+    });
+    assert_eq!(run(&mut home, group(1), remove), Got::Done);
+    assert_eq!(left(&home), [false, false]);
+}
+
+#[test]
+fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
+    let (mut home, id) = (
+        home(version::APPLY_RECOVERY),
+        GroupId::direct(&ann(), &user(2)),
+    );
+    let body = CreateBody {
+        kind: GroupKind::Direct as i32,
+        ..CreateBody::default()
+    };
+    let created = home.act(id, Kind::Create, ann(), user(2), &body);
+    assert_eq!(created, Got::Seq(1));
+    make(&mut home, id, Made::Note);
+    make(&mut home, id, Made::Sticker);
+    let forget = Op::ForgetUser(ForgetUser {
+        user: ann().to_bytes(),
+        ..ForgetUser::default()
+    });
+    assert_eq!(run(&mut home, id, forget), Got::Done);
+    let remove_note = Op::RemoveNote(RemoveNote {
+        user: user(2).to_bytes(),
+        id: 7,
+    });
+    for (made, op) in [
+        (Made::Note, remove_note),
+        (Made::Sticker, set_sticker(user(2), false, true)),
+    ] {
+        assert_eq!(run(&mut home, id, op), Got::Done);
+        assert!(!is_there(&home, id, made), "{made:?}");
+    }
+}
+
+#[test]
+fn a_takedown_removes_the_name_and_all_members_in_steps() {
+    let mut home = home(version::APPLY_RECOVERY);
+    for number in 0..REMOVED_MEMBERS {
+        home.join(group(1), user(3 + number as u8));
+    }
+    let early = run(&mut home, group(1), Op::TakeDown(TakeDown::default()));
+    assert_eq!(early, Got::No(Code::Invalid));
+    let dissolved = home.on(group(1), Kind::Dissolve, ann(), 0);
+    assert!(matches!(dissolved, Got::Seq(_)));
+
+    let mut from = Bytes::new();
+    for is_last in [false, true] {
+        let step = Op::TakeDown(TakeDown { from });
+        let Some(outcome::Result::Swept(swept)) = home.quiet(Some(group(1)), step).result else {
+            panic!("refused");
+        };
+        from = swept.next;
+        assert_eq!(from.is_empty(), is_last);
+    }
+    let value = home.group_value(group(1));
+    assert_eq!((value.name.as_str(), value.member_count), ("", 0));
+    check_laws(&*home.store);
+}

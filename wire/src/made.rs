@@ -1,0 +1,95 @@
+//! What people make in a group, and what is owed for each kind.
+//!
+//! Each duty is a `match` on [`Made`] without a default arm, so the compiler asks about a new kind in
+//! all of these places:
+//!
+//! | duty | where |
+//! |---|---|
+//! | author | [`EntryHeader::author`] |
+//! | report | `cluster/ports/src/cases/items.rs` |
+//! | word list | `services/edge/src/requests/screening.rs` |
+//! | sweep, erasure | `chat/src/rules/made.rs` |
+//! | export | `node/packs/src/export/person.rs` |
+
+use crate::proto::{EntryHeader, NoteValue, Sticker};
+
+/// Writes the enum with the list of its values, so that the list cannot lack one.
+macro_rules! made {
+    ($($(#[$doc:meta])* $kind:ident,)+) => {
+        /// A kind of thing that a person makes.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum Made {
+            $($(#[$doc])* $kind,)+
+        }
+
+        impl Made {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$kind,)+];
+        }
+    };
+}
+
+made! {
+    /// A message, with its edits and files.
+    Message,
+    /// A message that another system has posted through a webhook.
+    WebhookPost,
+    /// A message that waits for its time.
+    Scheduled,
+    /// A page that members write together.
+    Note,
+    /// A picture of the group that is sent alone.
+    Sticker,
+    /// A picture of the group that stands in texts and reactions.
+    Emoji,
+    /// The name, picture, topic and announcement of a group.
+    GroupProfile,
+}
+
+impl Made {
+    /// The kind of a picture in the collection of a group.
+    #[must_use]
+    pub fn of_sticker(sticker: &Sticker) -> Self {
+        match sticker.emoji {
+            true => Self::Emoji,
+            false => Self::Sticker,
+        }
+    }
+
+    /// The kind of a message or an edit.
+    #[must_use]
+    pub fn of_message(header: &EntryHeader) -> Self {
+        match (header.webhook_name.is_empty(), header.scheduled) {
+            (false, _) => Self::WebhookPost,
+            (true, true) => Self::Scheduled,
+            (true, false) => Self::Message,
+        }
+    }
+}
+
+impl EntryHeader {
+    /// The user who is responsible for a message. Empty: an application, or a bot.
+    #[must_use]
+    pub fn author(&self) -> &[u8] {
+        match Made::of_message(self) {
+            Made::Message | Made::Scheduled => &self.sender,
+            Made::WebhookPost => &self.webhook_by,
+            // Their rows name the author: `creator`, `by` and `owner`.
+            Made::Note | Made::Sticker | Made::Emoji | Made::GroupProfile => &[],
+        }
+    }
+}
+
+impl NoteValue {
+    /// Whether this user has created the note, and nobody else has written in it.
+    #[must_use]
+    pub fn is_only_by(&self, user: &[u8]) -> bool {
+        self.creator == user && self.writers.iter().all(|writer| writer.user == user)
+    }
+
+    /// Whether this user has created the note, or is among its last writers.
+    #[must_use]
+    pub fn is_also_by(&self, user: &[u8]) -> bool {
+        self.creator == user || self.writers.iter().any(|writer| writer.user == user)
+    }
+}
