@@ -13,7 +13,7 @@ import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { anchorOf, Confirm, copy, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { Code, Role, type Group } from "../sdk.ts";
+import { Code, isDirect, Role, type Group } from "../sdk.ts";
 import type { Note } from "../sdk_extras.ts";
 import { replacement } from "./binding.ts";
 import { toggleChecklist, toggleTask } from "./commands.ts";
@@ -77,7 +77,7 @@ function OpenNote({ group, note }: { group: Group; note: Note }) {
   const creator = notebook.list(group.id).find(({ id }) => id === note.id)?.creator;
   const { status, error } = note;
   const isDeleted = error?.code === Code.TargetNotFound;
-  const mayDelete = (useRole(group) >= Role.ADMIN || creator === me) && mayWrite && !isDeleted;
+  const mayDelete = (((useRole(group) >= Role.ADMIN || creator === me) && mayWrite) || isDirect(group.id)) && !isDeleted;
   const isTooLong = error?.code === Code.TooLarge && new TextEncoder().encode(note.text).length > TEXT_MOST;
   const isReadOnly = isDeleted || (note.isSaved && (error !== undefined || !mayWrite));
   const isReading = wantsReading || (!mayWrite && note.isSaved);

@@ -8,7 +8,7 @@ import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { Confirm, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { Role, type Group, type Post } from "../sdk.ts";
+import { isDirect, Role, type Group, type Post } from "../sdk.ts";
 import { copySticker, stickerPost, type Sticker } from "../sdk_extras.ts";
 import { AddSticker } from "./add.tsx";
 import { stickersOf, type KnownStickers } from "./known.ts";
@@ -43,7 +43,7 @@ export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
   const ofGroup = own === here ? [] : (here.all ?? []).filter(isOffered);
   // In a text, a name means the group's emoji.
   const ofUser = (own?.all ?? []).filter((one) => isOffered(one) && (isRemoving || !one.isEmoji || !ofGroup.some(({ name }) => name === one.name)));
-  const mayRemove = (from: KnownStickers, { by }: Sticker): boolean => from === own || (mayWrite && (by === me || role >= Role.ADMIN));
+  const mayRemove = (from: KnownStickers, { by }: Sticker): boolean => from === own || isDirect(group.id) || (mayWrite && (by === me || role >= Role.ADMIN));
   const use = async (from: KnownStickers, sticker: Sticker): Promise<void> => {
     if (!sticker.isEmoji) return onSticker?.(stickerPost(from === here ? sticker : await copySticker(sticker, from.group, group)));
     if (!isForText && from !== here) await shareEmoji(from, here, [sticker.name]);

@@ -62,6 +62,8 @@ export interface Case extends CaseSummary, Gathered {
   context: Line[];
   quote: string | null;
   profile: { name: string; text: string; picture: CaseFile | null } | null;
+  /** What the message shows: a note, which has a text, and stickers and emoji. */
+  items: { text: string; picture: CaseFile | null }[];
   answer: { text: string; at_ms: number } | null;
   decisions: Decided[];
   earlier: (Decided & Named)[];

@@ -132,7 +132,9 @@ export function CasePage({ id }: { id: string }) {
               <History decisions={shown.earlier} />
             </Card>
           )}
-          {!shown.author.erased && <TermsCard allowed={allowed} terms={terms} onTerms={setTerms} />}
+          {(!shown.author.erased || shown.items.length > 0) && (
+            <TermsCard allowed={allowed} hasItems={shown.items.length > 0} terms={terms} onTerms={setTerms} />
+          )}
         </div>
       </div>
       <Decisions of={{ ...shown, allowed }} terms={terms} onTerms={setTerms} />

@@ -79,7 +79,7 @@ function Message({ line, tag, isMarked = false }: { line: Line; tag?: string | u
   );
 }
 
-export function Evidence({ of: { versions, profile, quote } }: { of: Case }) {
+export function Evidence({ of: { versions, items, profile, quote } }: { of: Case }) {
   // The newest comes first: an edit may be why the case is open again.
   const newestFirst = versions
     .map((line, at) => <Message key={line.seq} line={line} tag={versions.length > 1 ? words.version(at) : undefined} />)
@@ -87,6 +87,13 @@ export function Evidence({ of: { versions, profile, quote } }: { of: Case }) {
   return (
     <section className="card evidence" aria-label={words.reported}>
       {versions.length > 0 && <ol className="case-lines">{newestFirst}</ol>}
+      {items.map(({ text, picture }) => (
+        <div key={picture?.path ?? text}>
+          <Tag>{picture === null ? words.note : words.sticker}</Tag>
+          <Said text={text} />
+          {picture && <Attachment file={picture} />}
+        </div>
+      ))}
       {profile !== null && (
         <div>
           <strong>

@@ -15,8 +15,18 @@ export interface Terms {
   seconds: Partial<Record<Decision, number>>;
   /** "Remove everything" also disables the author. */
   disable: boolean;
+  /** It also dissolves the groups that the author owns. */
+  dissolve: boolean;
+  /** The note, sticker and emoji that the message shows go with it. */
+  items: boolean;
 }
-export const USUAL_TERMS: Terms = { reason: "", seconds: { mute: DAY, ban: 0, remove_all: DAY }, disable: false };
+export const USUAL_TERMS: Terms = {
+  reason: "",
+  seconds: { mute: DAY, ban: 0, remove_all: DAY },
+  disable: false,
+  dissolve: false,
+  items: false,
+};
 
 type Spans = readonly (readonly [string, string])[];
 const LASTING: Spans = [HOUR, DAY, WEEK, 30 * DAY].map((seconds) => [String(seconds), duration(seconds * 1_000)]);
@@ -36,11 +46,13 @@ const SPANS: Partial<Record<Decision, Spans>> = {
 export const spanOf = (decision: Decision, terms: Terms): string | undefined =>
   SPANS[decision]?.find(([seconds]) => Number(seconds) === terms.seconds[decision])?.[1];
 
-export const requestOf = (decision: Decision, { reason, seconds, disable }: Terms) => ({
+export const requestOf = (decision: Decision, { reason, seconds, disable, dissolve, items }: Terms) => ({
   decision,
   reason: reason.trim() || undefined,
   seconds: seconds[decision] || undefined,
   disable: decision === "remove_all" && disable ? true : undefined,
+  dissolve: decision === "remove_all" && dissolve ? true : undefined,
+  items: decision !== "dismiss" && decision !== "lift" && items ? true : undefined,
 });
 
 export interface TermsProps {
@@ -82,11 +94,22 @@ export function SweepTerms({ terms, onTerms }: TermsProps) {
         checked={terms.disable}
         onChange={(event) => onTerms({ ...terms, disable: event.target.checked })}
       />
+      <Choice
+        type="checkbox"
+        label={words.alsoDissolve}
+        checked={terms.dissolve}
+        onChange={(event) => onTerms({ ...terms, dissolve: event.target.checked })}
+      />
     </>
   );
 }
 
-export function TermsCard({ allowed, ...props }: TermsProps & { allowed: readonly Decision[] }) {
+interface TermsCardProps extends TermsProps {
+  allowed: readonly Decision[];
+  hasItems: boolean;
+}
+
+export function TermsCard({ allowed, hasItems, ...props }: TermsCardProps) {
   const { terms, onTerms } = props;
   return (
     <Card title={words.terms}>
@@ -106,6 +129,14 @@ export function TermsCard({ allowed, ...props }: TermsProps & { allowed: readonl
         {allowed.includes("ban") && <Span label={words.banFor} decision="ban" {...props} />}
       </div>
       {allowed.includes("remove_all") && <SweepTerms {...props} />}
+      {hasItems && (
+        <Choice
+          type="checkbox"
+          label={words.alsoItems}
+          checked={terms.items}
+          onChange={(event) => onTerms({ ...terms, items: event.target.checked })}
+        />
+      )}
     </Card>
   );
 }

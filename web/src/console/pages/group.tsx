@@ -47,7 +47,7 @@ function Actions({ group }: { group: GroupDetails }) {
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
-      {may("moderate") && <Freeze group={group} />}
+      {may("moderate") && group.dissolved !== true && <Freeze group={group} />}
       {may("moderate") && (
         <FormButton label={words.dissolve} look="risky" title={words.dissolveTitle(nameOf(group))} help={words.dissolveHelp} submit={dissolve}>
           <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
@@ -125,7 +125,7 @@ export function GroupPage({ id }: { id: string }) {
   return (
     <Page
       title={nameOf(group)} help={<code>{group.id}</code>} above={[GROUPS]} mark={<Avatar of={group} size={52} isGroup />}
-      tags={<><GroupTag group={group} />{group.moving && <Tag tone="warning">{words.moving}</Tag>}</>} actions={group.dissolved !== true && <Actions group={group} />}
+      tags={<><GroupTag group={group} />{group.moving && <Tag tone="warning">{words.moving}</Tag>}</>} actions={(group.dissolved !== true || group.members !== 0) && <Actions group={group} />}
     >
       <Loaded answer={answer}>{() => <><NotReached answer={group} /><div className="columns"><Members group={group} /><About group={group} /></div></>}</Loaded>
     </Page>

@@ -9,8 +9,8 @@ export const erasure = {
     (name) => `移除 ${name} 发送的消息？`,
   ),
   sweepHelp: text(
-    "The person's messages and files disappear from all groups and direct chats. Their reactions and votes stay. You cannot undo this.",
-    "该用户的消息和文件将从所有群组和私聊中消失，其表情回应和投票仍会保留。此操作无法撤销。",
+    "The person's messages, files, notes and stickers disappear from all groups and direct chats. Their reactions and votes stay. You cannot undo this.",
+    "该用户的消息、文件、笔记和贴纸将从所有群组和私聊中消失，其表情回应和投票仍会保留。此操作无法撤销。",
   ),
   sweepSpan: text("Remove everything from", "移除全部消息的范围"),
   lastHour: text("the last hour", "最近一小时"),

@@ -102,6 +102,6 @@ export const groups = {
   isUnfrozen: text("Members can write again.", "成员可以重新发言了。"),
   dissolve: text("Dissolve", "解散"),
   dissolveTitle: text((group: string) => `Dissolve ${group}?`, (group) => `解散 ${group}？`),
-  dissolveHelp: text("The group ends for all members. You cannot undo this.", "该群组将对所有成员关闭。此操作无法撤销。"),
+  dissolveHelp: text("The group loses its name and its members, who can no longer read it. You cannot undo this.", "该群组的名称将被清除，所有成员将被移出且无法再查看内容。此操作无法撤销。"),
   isDissolved: text("The group is dissolved.", "群组已解散。"),
 };

@@ -55,6 +55,8 @@ export const reports = {
   deleted: text("Deleted", "已删除"),
   encrypted: text("Encrypted", "已加密"),
   quote: text("From the reporter: nothing proves that the author wrote this", "由举报人提供：无法证实出自作者"),
+  note: text("Note", "笔记"),
+  sticker: text("Sticker or emoji of the group", "群组的贴纸或表情"),
   noCopy: text("The copy is not available.", "无法获取副本。"),
   picture: text("The reported picture", "被举报的图片"),
   preview: text("Its preview in the chat", "聊天中显示的预览"),
@@ -98,6 +100,14 @@ export const reports = {
   alsoDisable: text(
     "Also disable the author when removing everything, and delete their picture and status",
     "移除全部消息时同时停用作者，并删除其头像和状态",
+  ),
+  alsoDissolve: text(
+    "Also dissolve all groups that the author owns when removing everything",
+    "移除全部消息时同时解散作者拥有的所有群组",
+  ),
+  alsoItems: text(
+    "With the message, delete its note, sticker or emoji from the group",
+    "移除消息时，同时从群组中删除其中的笔记、贴纸或表情",
   ),
   decide: text("Decide", "处理"),
   decisions: {
