@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, version};
 
 use crate::answer::{Answer, done, refuse};
 use crate::deliveries;
+use crate::rules::blocks;
 use crate::rules::{
     access, applicants, application, archive, balances, bots, contacts, create, credentials, cut,
     history, invites, joins, members, messages, packets, person, polls, private, push, reactions,
@@ -46,6 +47,7 @@ macro_rules! commands {
     ) => {
         /// Applies one command.
         pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
+            let actor = command.op.as_ref().and_then(blocks::actor_of);
             match command.op {
                 $(Some(Op::$group_op(op)) => {
                     let id = group_id(state, &command.group)?;
@@ -53,7 +55,9 @@ macro_rules! commands {
                         return Ok(redirect);
                     }
                     require_version!(state, $group_first $(, $group_refusal)?);
-                    $group_rule(&mut Group::new(id, step, state), op)
+                    let mut group = Group::new(id, step, state);
+                    blocks::check(&mut group, actor)?;
+                    $group_rule(&mut group, op)
                 })*
                 $(Some(Op::$move_op(op)) => {
                     let id = group_id(state, &command.group)?;
@@ -179,6 +183,7 @@ fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
 fn judge(group: &mut Group, request: &Request) -> Answer {
     erasure::check_append(group, request)?;
     freeze::check_change(group, request)?;
+    blocks::check_entry(group, request)?;
     match request.kind {
         Kind::Message | Kind::Action => messages::post(group, request),
         Kind::Notice => messages::notice(group, request),

@@ -11,6 +11,7 @@ pub(crate) mod application;
 pub(crate) mod archive;
 pub(crate) mod awaited_files;
 pub(crate) mod balances;
+pub(crate) mod blocks;
 pub(crate) mod bots;
 pub(crate) mod calls;
 pub(crate) mod case_notices;

@@ -3,8 +3,8 @@
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    Command, ContactHalf, ContactValue, CreateBody, CreateSelf, GroupKind, Kind, OutboxAck,
-    OutboxDelivery, SetContact, command, row,
+    ClosePoll, Command, ContactHalf, ContactValue, CreateBody, CreateSelf, GroupKind, Kind,
+    OutboxAck, OutboxDelivery, RenameBody, SetContact, SettingsChange, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits, version};
@@ -12,6 +12,7 @@ use proptest::prelude::{any, prop_assert_eq, proptest};
 use prost::Message;
 
 use crate::pending;
+use crate::rules::settings::tests::set_in;
 use crate::testing::{Got, Home, SHARD, check_laws, got, open_body, user};
 
 /// A home with the self groups of users 1 and 2.
@@ -229,6 +230,55 @@ fn a_blocked_user_cannot_write_in_the_direct_group() {
     assert_eq!(after.answered, after.theirs.expect("a request").hlc);
     assert!(matches!(home.say(group, user(2)), Got::Seq(_)));
     check_laws(&*home.store);
+}
+
+#[test]
+fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
+    let mut home = home();
+    home.raise(version::APPLY_RECOVERY - 1);
+    let group = open_direct(&mut home, user(1), user(2));
+    let Got::Seq(seq) = home.say(group, user(2)) else {
+        panic!("the message was refused");
+    };
+    set(&mut home, 1, 2, blocks(true));
+    deliver(&mut home, None);
+    let keep = |hours: u64| SettingsChange {
+        keep_ms: Some(hours * 3_600_000),
+        ..SettingsChange::default()
+    };
+    let before = set_in(&mut home, group, user(2), keep(48));
+    assert!(matches!(before, Got::Seq(_)), "as older nodes decide");
+
+    home.raise(version::APPLY_RECOVERY);
+    let pin = SettingsChange {
+        pin: seq,
+        ..SettingsChange::default()
+    };
+    let rename = RenameBody {
+        to: "a threat".into(),
+        ..RenameBody::default()
+    };
+    let close = command::Op::ClosePoll(ClosePoll {
+        user: user(2).to_bytes(),
+        seq,
+        ..ClosePoll::default()
+    });
+    for answer in [
+        set_in(&mut home, group, user(2), keep(1)),
+        set_in(&mut home, group, user(2), pin),
+        home.act(group, Kind::Rename, user(2), user(2), &rename),
+        got(&home.quiet(Some(group), close)),
+    ] {
+        assert_eq!(answer, Got::No(Code::Muted));
+    }
+    assert!(matches!(
+        set_in(&mut home, group, user(1), keep(24)),
+        Got::Seq(_)
+    ));
+    assert!(matches!(
+        home.on(group, Kind::Recall, user(2), seq),
+        Got::Seq(_)
+    ));
 }
 
 #[test]

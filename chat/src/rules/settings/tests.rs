@@ -28,7 +28,7 @@ pub(crate) fn set(home: &mut Home, who: u8, change: SettingsChange) -> Got {
     set_in(home, group(1), user(who), change)
 }
 
-fn set_in(home: &mut Home, group: GroupId, who: UserId, change: SettingsChange) -> Got {
+pub(crate) fn set_in(home: &mut Home, group: GroupId, who: UserId, change: SettingsChange) -> Got {
     let body = ProfileBody {
         settings: Some(change),
         ..ProfileBody::default()

@@ -1,0 +1,90 @@
+//! What a block prevents in the direct group of the two users: whatever adds to it or changes it for
+//! the other one. The blocked user still reads, and recalls their own messages.
+//!
+//! The block is stored as a mute. No `match` here has a default arm, so the compiler asks about each
+//! new command and kind of entry.
+
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{Kind, RekeyBody};
+use folkmoot_wire::{UserId, version};
+
+use crate::answer::Checked;
+use crate::state::group::Group;
+use crate::state::request::Request;
+
+/// The user who must not be blocked for this command.
+#[rustfmt::skip]
+pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
+    let user = match op {
+        Op::ClosePoll(op) => &op.user,
+        Op::RemoveNote(op) => &op.user,
+        Op::SetSticker(op) => &op.user,
+        Op::AddScheduled(op) => &op.user,
+        Op::ReplaceScheduled(op) => &op.user,
+        // They make entries: see `check_entry`.
+        Op::Append(_) | Op::Reported(_) | Op::ForApplication(_)
+        | Op::SendScheduled(_) => return None,
+        // Their rules refuse each muted member.
+        Op::React(_) | Op::Vote(_) | Op::EditNote(_) | Op::Tell(_)
+        | Op::ChangeCall(_) => return None,
+        // They take nothing from the other user, and show no text.
+        Op::Cursors(_) | Op::SelfRows(_) | Op::SetThread(_) | Op::Take(_) | Op::MoveScheduled(_)
+        | Op::RestartNote(_) | Op::EndLeaves(_) => return None,
+        // No member of a direct group runs these there.
+        Op::Collect(_) | Op::CutLog(_) | Op::DropCopies(_) | Op::AddPart(_) | Op::ReplacePart(_)
+        | Op::Delivery(_) | Op::TurnDown(_) | Op::NewDelivery(_) | Op::SettlePacket(_)
+        | Op::ChangeAccount(_) | Op::SetInvite(_) | Op::AskToJoin(_) | Op::SetPerson(_)
+        | Op::SetDetails(_) | Op::SetContact(_) | Op::SetOwn(_) | Op::ChangePush(_)
+        | Op::ChangePushWithKey(_) | Op::ChangePushWithCall(_) | Op::ChangeBots(_)
+        | Op::ChangeSignIn(_) | Op::SetAccountInvite(_) | Op::SetGuestInvite(_) | Op::SetKind(_)
+        | Op::SetQuietTime(_) | Op::SetOff(_) | Op::Refuse(_) | Op::SettleFiles(_) | Op::Freeze(_)
+        | Op::SetAccess(_) | Op::BeginSweep(_) | Op::EraseUser(_) | Op::AdvanceSweep(_)
+        | Op::ForgetUser(_) | Op::RecallAll(_) | Op::AddHistory(_) | Op::AppendRecord(_)
+        | Op::FileReport(_) | Op::DecideCase(_) | Op::AnswerCase(_) | Op::MarkNotice(_)
+        | Op::KeepEvidence(_) | Op::ChangeDevices(_) | Op::BeginMove(_) | Op::FenceGroup(_)
+        | Op::EndMove(_) | Op::AbortMove(_) | Op::SetRedirect(_) | Op::DropGroup(_)
+        | Op::ImportGroup(_) | Op::ActivateGroup(_) | Op::CancelImport(_) | Op::SetApplyVersion(_)
+        | Op::ResolveUser(_) | Op::SplitOff(_) | Op::BeginOutbox(_) | Op::OutboxAck(_)
+        | Op::DueDone(_) | Op::KeepPositions(_) | Op::FenceCuts(_) | Op::FenceRecalls(_)
+        | Op::ForgetSubjects(_) | Op::ClaimPushToken(_) => return None,
+    };
+    UserId::from_slice(user).ok()
+}
+
+/// Refuses an entry that a block prevents.
+pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
+    let is_prevented = match request.kind {
+        Kind::Profile | Kind::Rename => true,
+        // A restart ends the keys of the other user. Other rekeys let new devices read.
+        Kind::Rekey => {
+            (request.body::<RekeyBody>()).is_ok_and(|body| body.restart && body.number > 1)
+        }
+        // Their rules refuse each muted member.
+        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => false,
+        Kind::Recall | Kind::Create => false,
+        // No member of a direct group may send these.
+        Kind::Dissolve
+        | Kind::Join
+        | Kind::Leave
+        | Kind::Ban
+        | Kind::Unban
+        | Kind::Role
+        | Kind::Mute
+        | Kind::Slow
+        | Kind::Listed
+        | Kind::Unspecified => false,
+    };
+    let is_checked = is_prevented && !request.by_application;
+    check(group, is_checked.then_some(request.sender))
+}
+
+/// Refuses a user whom the other member has blocked, in the same way as their messages.
+pub(crate) fn check(group: &mut Group, user: Option<UserId>) -> Checked<()> {
+    if let Some(user) = user
+        && group.id().is_direct()
+        && group.supports(version::APPLY_RECOVERY)
+    {
+        group.member(user)?.require_unmuted(group.now()?)?;
+    }
+    Ok(())
+}
