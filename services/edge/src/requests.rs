@@ -5,6 +5,7 @@ mod answer;
 mod applicants;
 mod arguments;
 mod bans;
+mod blocks;
 mod bots;
 mod calls;
 mod changed_since;

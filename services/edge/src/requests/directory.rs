@@ -15,6 +15,7 @@ use prost::Message;
 use tokio::time::{sleep, timeout};
 
 use super::arguments::invalid;
+use super::blocks::shown_status;
 use crate::directory::Item;
 use crate::session::Session;
 
@@ -58,6 +59,9 @@ pub(super) async fn get(
     if request.groups {
         let reads = stream::iter(entries).map(|entry| with_topic(session, entry));
         entries = reads.buffered(TOPICS.0).collect().await;
+    } else {
+        let reads = stream::iter(entries).map(|entry| with_shown_status(session, entry));
+        entries = reads.buffered(TOPICS.0).collect().await;
     }
     let mut bytes = 0;
     entries.retain(|entry| {
@@ -92,6 +96,13 @@ async fn with_topic(session: &Session, mut entry: DirectoryEntry) -> DirectoryEn
         && let Some(profile) = profile_content(&group, &row)
     {
         text::cut(&profile.topic, TOPIC_MAX).clone_into(&mut entry.topic);
+    }
+    entry
+}
+
+async fn with_shown_status(session: &Session, mut entry: DirectoryEntry) -> DirectoryEntry {
+    if let Ok(user) = UserId::from_slice(&entry.id) {
+        entry.status = shown_status(session, user, entry.status).await;
     }
     entry
 }

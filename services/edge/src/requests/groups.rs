@@ -17,6 +17,7 @@ use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
 use tokio::time::{sleep, timeout};
 
 use super::arguments::{group_id, invalid};
+use super::blocks::hide_mentions;
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use super::private::hidden_in_groups;
@@ -159,6 +160,11 @@ async fn with_standings(
         }
     };
     let mut groups: Vec<ListedGroup> = groups.into_iter().map(with_standing).collect();
+    let states = groups
+        .iter_mut()
+        .map(|one| (one.group, &mut one.standing))
+        .collect();
+    Box::pin(hide_mentions(session, states)).await;
     let has_edits = |state: &ReadState| state.inbox.iter().any(|of| !of.unread_edits.is_empty());
     let unread = groups
         .iter()

@@ -21,6 +21,7 @@ use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, too_many, user_id};
+use super::blocks::shown_status;
 use super::files::check_form;
 use super::ok_or_refusal;
 use crate::session::Session;
@@ -115,7 +116,7 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
             return Some(face);
         }
         Some(Person {
-            status: value.status,
+            status: shown_status(session, user, value.status).await,
             data: value.data,
             disabled: value.disabled,
             kind: kind.unwrap_or_default(),

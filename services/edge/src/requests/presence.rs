@@ -10,6 +10,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::time::sleep;
 
 use super::arguments::{group_id, invalid, user_id};
+use super::blocks::is_blocked_by;
 use crate::session::{PendingRequest, Session};
 use crate::state::Core;
 
@@ -76,7 +77,7 @@ pub(super) async fn watch(
     }))
 }
 
-/// Hides the users whom the session may no longer see. No push tells of a block by a colleague or of
+/// Hides the users whom the session may no longer see. No push tells of a block or of
 /// a lost right, and the edge can miss the push about a member who leaves.
 async fn check_watches(session: Arc<Session>) {
     let mut pause = limits::room::WATCH_CHECK;
@@ -125,7 +126,11 @@ async fn members_among(
             let is_reached = is_colleague && session.reaches(user).await == Ok(true);
             let colleague = is_reached.then_some(session.user);
             let shows = session.core.shows_presence(group, user, colleague).await?;
-            Ok::<_, Fault>(shows.map(|shows| (user, shows)))
+            // For friends and colleagues, that answer includes the block.
+            let is_blocked = shows == Some(true)
+                && group.self_user().is_none()
+                && is_blocked_by(session, user).await;
+            Ok::<_, Fault>(shows.map(|shows| (user, shows && !is_blocked)))
         })
         .buffer_unordered(AT_ONCE)
         .try_collect()

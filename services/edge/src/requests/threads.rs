@@ -6,6 +6,7 @@ use folkmoot_wire::{Code, Fault, GroupId, hiding, limits};
 use prost::Message;
 
 use super::arguments::{group_id, invalid};
+use super::blocks::hide_mentions;
 use super::groups::newest;
 use super::ok_or_refusal;
 use super::private::hidden_in_groups;
@@ -51,11 +52,19 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
     let states = session.core.cluster_port.inboxes(session.user, &groups);
     let hidden = hidden_in_groups(session, &groups).await;
     let (mut answer, mut bytes) = (Inbox::default(), 0);
+    let mut known = Vec::new();
     for (group, state) in groups.iter().zip(states.await) {
-        let Some(state) = state.map(|state| newest(session, group, state)) else {
-            answer.unknown.push(group.to_bytes());
-            continue;
-        };
+        match state {
+            Some(state) => known.push((group, newest(session, group, state))),
+            None => answer.unknown.push(group.to_bytes()),
+        }
+    }
+    let states = known
+        .iter_mut()
+        .map(|(group, state)| (**group, state))
+        .collect();
+    Box::pin(hide_mentions(session, states)).await;
+    for (group, state) in known {
         let unread = state.mentions.min(state.unread()) as usize;
         let Some(mut inbox) = state.inbox else {
             continue;

@@ -8,14 +8,14 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Contact, ContactState, Contacts, GetContacts, JoinBody, Kind, OpenDirect, SetCard,
-    UpdateContact, WatchPresence,
+    Contact, ContactState, Contacts, GetContacts, GetDetails, GetInbox, JoinBody, Kind, OpenDirect,
+    SetCard, UpdateContact, UpdateDetails, WatchPresence,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, RegionId, Slot, UserId, limits};
 use prost::Message;
 
-use super::client::{Client, error, hello};
+use super::client::{Client, error, hello, text};
 use super::receipts::raise_apply_version;
 use super::world::World;
 
@@ -257,5 +257,48 @@ async fn wrong_requests_are_refused() {
             true => assert!(matches!(answer, Body::Contacts(_)), "{answer:?}"),
             false => assert_eq!(error(answer).0, Code::TooLarge),
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_other() {
+    let (_world, mut ann, mut bob) = ann_and_bob().await;
+    let group = ann.create("tea", |new| new.open = true).await;
+    bob.join(group, "bob").await;
+    bob.activate(group, 0, Bytes::new()).await;
+    let mut mention = bob.entry(group, Kind::Message, text("@ann"));
+    mention.mentions.push(ann.user());
+    bob.send(mention).await;
+    let status = UpdateDetails {
+        status: Some("at home".into()),
+        ..UpdateDetails::default()
+    };
+    ann.call(Request::UpdateDetails(status)).await;
+    for is_blocked in [false, true, false] {
+        update(&mut ann, blocked(bob.user(), is_blocked)).await;
+        tokio::time::sleep(Duration::from_secs(3)).await;
+        let groups = vec![group.to_bytes()];
+        let Body::Inbox(inbox) = ann.call(Request::GetInbox(GetInbox { groups })).await else {
+            panic!("no inbox");
+        };
+        let users = vec![ann.user()];
+        let Body::People(found) = bob.call(Request::GetDetails(GetDetails { users })).await else {
+            panic!("no details");
+        };
+        let (group, users) = (group.to_bytes(), vec![ann.user()]);
+        let watch = Request::WatchPresence(WatchPresence { group, users });
+        let Body::Presences(seen) = bob.call(watch).await else {
+            panic!("no presences");
+        };
+        let shown = [
+            inbox.groups[0].unread_mentions == 1,
+            found.people[0].status == "at home",
+            seen.users.iter().any(|user| user.online),
+        ];
+        assert_eq!(shown, [!is_blocked; 3]);
+        // A watch that stays is checked only after a pause.
+        let (group, users) = (inbox.groups[0].group.clone(), Vec::new());
+        bob.call(Request::WatchPresence(WatchPresence { group, users }))
+            .await;
     }
 }

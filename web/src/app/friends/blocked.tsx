@@ -1,13 +1,24 @@
-/** What stands in the place of messages from people whom the user has blocked. */
+/** What a block hides. Whatever shows a message outside its row takes the text from `useExcerpts`. */
 import { useChat } from "../chat.ts";
 import { isDirect, muteInWords } from "../group/muted.ts";
+import { plain } from "../markup.ts";
+import { inWords } from "../media/files.ts";
 import { attempt } from "../parts/attempt.ts";
 import { reason, t } from "../preferences.ts";
-import { Code, FolkmootError, type Group } from "../sdk.ts";
-import { useContact } from "./contacts.ts";
+import { Code, FolkmootError, type Group, isDirect as isDirectId, type Message } from "../sdk.ts";
+import { useContacts } from "./contacts.ts";
 
-/** Direct chats are only opened to read them. */
-export const useIsCollapsed = (group: Group, sender: string): boolean => useContact(sender).blocked && !isDirect(group);
+/** Whether the messages of a sender stay folded in the group with this id. Direct chats are only opened to read them. */
+export function useCollapses(group: string): (sender: string) => boolean {
+  const contacts = useContacts();
+  return (sender) => contacts.get(sender).blocked && !isDirectId(group);
+}
+
+/** Gives a message of the group with this id in one line. */
+export function useExcerpts(group: string): (message: Message) => string {
+  const collapses = useCollapses(group);
+  return (message) => (message.recalled ? t.recalled : collapses(message.sender) ? t.friends.collapsed : plain(inWords(message)));
+}
 
 /** The reason in the user's words. */
 export function whyNotSent(group: Group, error: unknown): string {

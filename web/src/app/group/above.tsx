@@ -1,11 +1,11 @@
 /** One bar above the messages. It steps through those who want to join, the announcement, the latest pinned message and the invitation. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { words } from "../invites/texts.ts";
 import { plain } from "../markup.ts";
-import { inWords } from "../media/files.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
@@ -88,6 +88,7 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const [closed, close] = useClosed(`closed announcement of ${group.id}`);
   const { announcement = "", pins = [], applicants = 0 } = settings ?? {};
   const text = announcement.trim();
+  const excerptOf = useExcerpts(group.id);
   const pinned = useMessage(group, pins.at(-1));
   const managesMembers = useFeatures(group)("members") && isAdmin;
   const invitation = useInvitation(group, useRights().may("invite") && managesMembers, panel);
@@ -99,7 +100,7 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
       buttons: <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />,
     },
     pinned !== undefined && !pinned.recalled && {
-      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${plain(inWords(pinned))}`, open: () => actions.jump(pinned.seq),
+      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${excerptOf(pinned)}`, open: () => actions.jump(pinned.seq),
       buttons: pins.length > 1 && <IconButton icon="bullets" label={`${t.group.pinned}: ${pins.length}`} onClick={show("pins")} />,
     },
     invitation,

@@ -1,8 +1,7 @@
 /** The pinned messages of a group, the latest first. */
+import { useExcerpts } from "../friends/blocked.tsx";
 import { PHONE, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { plain } from "../markup.ts";
-import { inWords } from "../media/files.ts";
 import { useNamesIn, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
@@ -18,6 +17,7 @@ export function Pins({ group }: { group: Group }) {
   const { value, error } = useLoaded(() => group.pinned(), useRevision(group, pins));
   const role = useRole(group);
   const nameOf = useNamesIn(group);
+  const excerptOf = useExcerpts(group.id);
   const { go } = useHost();
   const actions = useActions();
   const messages = value?.filter(({ seq }) => pins.includes(seq));
@@ -39,7 +39,7 @@ export function Pins({ group }: { group: Group }) {
             <Avatar id={message.sender} name={nameOf(message.sender, message.nick)} size={32} />
             <span className="two-lines">
               <span className="line"><strong dir="auto">{withBotLabel(message.sender, nameOf(message.sender, message.nick))}</strong><time>{short(message.time)}</time></span>
-              <span className="excerpt" dir="auto">{plain(inWords(message))}</span>
+              <span className="excerpt" dir="auto">{excerptOf(message)}</span>
             </span>
           </button>
           {(direct || role >= (membersPin ? Role.MEMBER : Role.ADMIN)) && <IconButton icon="close" label={t.group.unpinMessage} onClick={() => unpin(message.seq)} />}

@@ -1,6 +1,7 @@
 /** The mentions, answers and followed threads of the user: first the unread ones. */
 import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useParser } from "../markup.ts";
 import { isolated, useMe, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -9,7 +10,6 @@ import { reason, short, t } from "../preferences.ts";
 import { go } from "../route.ts";
 import { badge, type Conversation, type InboxItem } from "../sdk.ts";
 import { type InboxState, watchInbox } from "../sdk_extras.ts";
-import { excerptOf } from "../timeline/parts.tsx";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { words } from "./texts.ts";
 
@@ -89,7 +89,7 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
   const { group, kind, seq, message, first, unread } = item;
   const names = useNames();
   const me = useMe();
-  const { contacts } = useChat().client.people;
+  const excerptOf = useExcerpts(group);
   const sender = message?.sender ?? "";
   const name = message === undefined ? t.thread : names.get(sender) || message.nick || t.unknownPerson;
   // A reply that is also in the group is read there.
@@ -138,11 +138,7 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
             )}
           </span>
           <span className="excerpt" dir="auto">
-            {message === undefined
-              ? t.originalGone
-              : contacts.get(sender).blocked
-                ? t.friends.collapsed
-                : excerptOf(message)}
+            {message === undefined ? t.originalGone : excerptOf(message)}
           </span>
         </span>
       </button>

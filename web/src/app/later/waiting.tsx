@@ -2,6 +2,7 @@
 import { useEffect, useMemo, useReducer, useState } from "react";
 import { useChat } from "../chat.ts";
 import { draftKey } from "../composer/drafts.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
@@ -46,8 +47,9 @@ function useScheduled(group: Group, scheduled: Scheduled): readonly ScheduledMes
 
 function InThread({ group, root }: { group: Group; root: number }) {
   useEvents(group.view, "change");
+  const excerptOf = useExcerpts(group.id);
   const { value } = useLoaded(() => group.message(root), group.view.get(root) ?? root);
-  return <small className="scheduled-place quiet" dir="auto"><Icon name="thread" size={14} /><span className="grow">{words().inThread(value === undefined ? "" : plain(inWords(value)))}</span></small>;
+  return <small className="scheduled-place quiet" dir="auto"><Icon name="thread" size={14} /><span className="grow">{words().inThread(value === undefined ? "" : excerptOf(value))}</span></small>;
 }
 
 /** A thread lists its own messages, and the group all. */

@@ -4,10 +4,8 @@
  */
 import { type ReactNode, useEffect, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
-import { useIsCollapsed } from "../friends/blocked.tsx";
+import { useCollapses, useExcerpts } from "../friends/blocked.tsx";
 import { useEvents } from "../hooks.ts";
-import { plain } from "../markup.ts";
-import { inWords } from "../media/files.ts";
 import { useSenderNames } from "../names.ts";
 import { colorOf } from "../parts/avatar.tsx";
 import { short, t } from "../preferences.ts";
@@ -85,14 +83,15 @@ function Quoted({
   children: ReactNode;
 }) {
   const senderName = useSenderNames(group);
-  if (useIsCollapsed(group, message.sender)) return children;
+  const excerptOf = useExcerpts(group.id);
+  if (useCollapses(group.id)(message.sender)) return children;
   return (
     <a className={`message-link ink-${colorOf(message.sender)}`} href={href} title={t.original}>
       <span>
         <strong dir="auto">{senderName(message)}</strong>{" "}
         <small dir="auto">{[title, short(message.time)].filter(Boolean).join(" · ")}</small>
       </span>
-      <span dir="auto">{message.recalled ? t.recalled : plain(inWords(message))}</span>
+      <span dir="auto">{excerptOf(message)}</span>
     </a>
   );
 }

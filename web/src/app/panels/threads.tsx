@@ -1,6 +1,7 @@
 /** The threads of a group: first those with unread replies or a draft, and then the others, each time the latest first. */
 import { useMemo, useState } from "react";
 import { useChat } from "../chat.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useMessage } from "../group/messages.ts";
 import { useEvents } from "../hooks.ts";
 import { plain } from "../markup.ts";
@@ -10,7 +11,6 @@ import { Icon } from "../parts/icon.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { badge, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
-import { excerptOf } from "../timeline/parts.tsx";
 import { words } from "../timeline/texts.ts";
 import { draftsInThreads } from "../timeline/thread_drafts.tsx";
 import { markAllThreadsRead, useUnreadThreads } from "../timeline/threads.tsx";
@@ -64,6 +64,7 @@ function ThreadLine({ group, root, last, draft, unread, isFollowed }: {
   const { openThread } = useActions();
   const senderName = useSenderNames(group);
   const [first, latest] = [useMessage(group, root), useMessage(group, last)];
+  const excerptOf = useExcerpts(group.id);
   const face = first ?? latest;
   return (
     <li>

@@ -2,7 +2,7 @@
 import { Fragment } from "react";
 import { useConversation, useConversations } from "../chat.ts";
 import { Lock } from "../encryption/lock.tsx";
-import { useContact } from "../friends/contacts.ts";
+import { useCollapses } from "../friends/blocked.tsx";
 import { useName, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { reason, short, t } from "../preferences.ts";
@@ -71,7 +71,7 @@ function Hit({ hit, namesGroup, onOpen }: { hit: SearchHit; namesGroup: boolean;
   const title = useTitle(conversation);
   const name = useName(hit.sender === "" ? undefined : hit.sender) ?? hit.nick;
   const sender = withBotLabel(hit.sender, name);
-  const isCollapsed = useContact(hit.sender).blocked && conversation?.peer === undefined;
+  const isCollapsed = useCollapses(hit.group)(hit.sender);
   return (
     <button className={namesGroup ? "entry hit" : "found-item hit"} onClick={onOpen}>
       <Avatar id={hit.sender} name={name} size={36} />

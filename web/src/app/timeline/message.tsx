@@ -1,7 +1,7 @@
 /** One message, as it stands in a timeline or a thread. */
 import { memo, Suspense, useState } from "react";
 import { Doubt, UnreadableLine } from "../encryption/lazy_lines.tsx";
-import { Collapsed, useIsCollapsed } from "../friends/blocked.tsx";
+import { Collapsed, useCollapses, useExcerpts } from "../friends/blocked.tsx";
 import { useMessage } from "../group/messages.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
 import { useMe, useNamesIn, withBotLabel } from "../names.ts";
@@ -16,7 +16,7 @@ import { useFeatures } from "../rights.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
 import { MessageBody } from "./body.ts";
-import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
+import { CardOutline, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
 import { CALL_PX, PACKET_PX } from "./rows.ts";
@@ -50,7 +50,7 @@ interface MessageProps {
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageProps) {
-  const isCollapsed = useIsCollapsed(props.group, props.message.sender) && !props.message.recalled;
+  const isCollapsed = useCollapses(props.group.id)(props.message.sender) && !props.message.recalled;
   const [isShown, setShown] = useState(false);
   return isCollapsed && !isShown ? <Collapsed onShow={() => setShown(true)} /> : <ShownMessage {...props} />;
 });
@@ -172,6 +172,7 @@ function ThreadLink({ group, message: { seq, replies, repliers, lastReply }, unr
 function ThreadOrigin({ group, root, seq }: { group: Group; root: number; seq: number }) {
   const actions = useActions();
   const first = useMessage(group, root);
+  const excerptOf = useExcerpts(group.id);
   const open = (): void => {
     threadTargets.set({ group: group.id, root, seq });
     actions.openThread(root);

@@ -1,11 +1,11 @@
 /** What sent and unsent messages have in common. */
 import { type ComponentProps, type CSSProperties, type ReactNode, Suspense } from "react";
 import { ALL_NAMES, firstWords } from "../composer/mentions.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useMessage } from "../group/messages.ts";
 import { isLarge } from "../group/size.ts";
 import { Markdown } from "../markdown.tsx";
-import { plain, useParser } from "../markup.ts";
-import { inWords } from "../media/files.ts";
+import { useParser } from "../markup.ts";
 import { isolated, useMe, useNames, useNamesIn, useSenderNames } from "../names.ts";
 import { colorOf } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -79,13 +79,11 @@ export function Text({
   return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;
 }
 
-/** A message in one line. */
-export const excerptOf = (message: Message): string => (message.recalled ? t.recalled : plain(inWords(message)));
-
 /** The message that another one answers. Those that are not loaded come from the server. */
 export function Quote({ group, seq, known }: { group: Group; seq: number; known: Message | undefined }) {
   const actions = useActions();
   const senderName = useSenderNames(group);
+  const excerptOf = useExcerpts(group.id);
   useParser();
   const message = useMessage(group, known === undefined ? seq : undefined) ?? known;
   return (

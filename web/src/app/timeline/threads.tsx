@@ -1,6 +1,7 @@
 /** Replies in threads are not in the timeline. A line at its end leads to those that the user has not read. */
 import { useMemo } from "react";
 import { useChat } from "../chat.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useSenderNames } from "../names.ts";
@@ -10,7 +11,6 @@ import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Emitter, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
-import { excerptOf } from "./parts.tsx";
 import { unreadThreads, type UnreadThreads } from "./unread.ts";
 
 /**
@@ -73,6 +73,7 @@ export function UnreadThreadsLine({ group, threads }: { group: Group; threads: U
   const { go } = useHost();
   const { openThread } = useActions();
   const senderName = useSenderNames(group);
+  const excerptOf = useExcerpts(group.id);
   const all = [...threads.values()];
   const [only] = all;
   if (only === undefined) return null;

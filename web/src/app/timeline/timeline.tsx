@@ -3,11 +3,11 @@ import { Suspense, useCallback, useEffect, useMemo, useRef, useState } from "rea
 import { useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
 import { isLarge } from "../group/size.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -231,6 +231,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
 
   // Screen readers hear what others write while the conversation is open.
   const newest = messages.at(-1);
+  const excerptOf = useExcerpts(group.id);
   const start = useRef(newest?.seq ?? Infinity);
   const isNew = !isReplay && read !== undefined && newest !== undefined && newest.seq > start.current && newest.sender !== me && inWords(newest) !== "";
   if (start.current === Infinity && newest !== undefined) start.current = newest.seq;
@@ -264,7 +265,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
         >
           {isNewGroup && <Welcome group={group} />}
         </RowList>
-        <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
+        <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${excerptOf(newest)}`}</div>
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
           : all.length === 0 ? !group.complete && !waits && <Outlines />
           : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}
