@@ -100,6 +100,8 @@ pub struct Authority {
     pub banned_until_ms: u64,
     /// The seq of the last call from which an admin has removed the member; 0 if there is none.
     pub removed_from_call: u64,
+    /// Whether a ban has ended the membership, and the user has not joined since.
+    pub banned_as_member: bool,
 }
 
 impl Authority {

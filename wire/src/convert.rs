@@ -182,6 +182,7 @@ impl TryFrom<&proto::MemberAuthority> for Authority {
             changed_seq: value.changed_seq,
             only_added: value.only_added,
             banned_until_ms: value.banned_until_ms,
+            banned_as_member: value.banned_as_member,
             removed_from_call: value.removed_from_call,
         })
     }
@@ -201,6 +202,7 @@ impl From<&Authority> for proto::MemberAuthority {
             changed_seq: authority.changed_seq,
             only_added: authority.only_added,
             banned_until_ms: authority.banned_until_ms,
+            banned_as_member: authority.banned_as_member,
             removed_from_call: authority.removed_from_call,
         }
     }

@@ -117,6 +117,7 @@ fn admit(
             .cursor
             .map_or(before.authority.cursor_base, |cursor| cursor.seq),
         only_added: request.only_adds(user) && !applicants::has_asked(group, user)?,
+        banned_as_member: false,
         // A mute and the time of the last message outlast a departure.
         ..before.authority
     };

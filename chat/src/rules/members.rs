@@ -65,6 +65,9 @@ pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
         return done();
     }
     subject.authority.banned_until_ms = until_ms;
+    if subject.is_member() && group.supports(version::APPLY_RECOVERY) {
+        subject.authority.banned_as_member = true;
+    }
     let header = group.commit(request, actor.nick())?;
     let age = Age::of(&header);
     depart(

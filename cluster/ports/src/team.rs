@@ -5,11 +5,11 @@ use folkmoot_chat::departure;
 pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
-    Append, CollectRows, ForApplication, JoinBody, Kind, MetaState, PersonValue, Team, TeamInfo,
-    command, row,
+    Append, CollectRows, ForApplication, JoinBody, Kind, MemberStatus, MetaState, PersonValue, Row,
+    Team, TeamInfo, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId, limits, text};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId, bans, limits, text};
 use prost::Message;
 
 use crate::access::person_of;
@@ -51,8 +51,9 @@ pub fn is_colleague(state: &MetaState, person: &PersonValue) -> bool {
     of(state).is_some() && kinds::may(state, person, UserRight::Directory)
 }
 
-/// Adds a colleague to those groups of the team in which they have never been. `provider_groups`:
-/// the groups in which a provider has just named them. `nick`: for a user without a name.
+/// Adds a colleague to those groups of the team in which they have never been, or which they have left
+/// only by a ban that has ended. `provider_groups`: the groups in which a provider has just named them.
+/// `nick`: for a user without a name.
 ///
 /// # Errors
 /// The first failure. The other groups are still tried, and the next call repeats the rest.
@@ -93,7 +94,17 @@ async fn join(
     let own = user.self_group();
     for key in [RowKey::Listed(group), RowKey::Departure(group)] {
         match cluster_port.row(own, key).await {
-            Ok(Some(_)) => return Ok(()),
+            Ok(Some(Row {
+                value: Some(row::Value::Listed(held)),
+                ..
+            })) if held.listed => return Ok(()),
+            Ok(Some(_)) => {
+                let member = cluster_port.row(group, RowKey::Member(user)).await;
+                match member.is_ok_and(|member| is_back_from_ban(cluster_port, member.as_ref())) {
+                    true => break,
+                    false => return Ok(()),
+                }
+            }
             Err(fault) if fault.code != Code::NotFound => return Err(fault),
             _ => {}
         }
@@ -113,12 +124,17 @@ async fn join(
         Some(row::Value::Group(value)) => !value.dissolved && value.member_count < value.member_cap,
         _ => false,
     };
-    if member?.is_some() || !has_room || !is_colleague(cluster_port.placement().state(), &person) {
+    let member = member?;
+    let is_back = is_back_from_ban(cluster_port, member.as_ref());
+    if (member.is_some() && !is_back)
+        || !has_room
+        || !is_colleague(cluster_port.placement().state(), &person)
+    {
         return Ok(());
     }
     // This row remains of a former member. It comes second: it is written when the other is deleted.
     let trace = cluster_port.row_at_home(group, RowKey::Followed(user));
-    if trace.await?.is_some() {
+    if trace.await?.is_some() && !is_back {
         return Ok(());
     }
     let nick = match person.name.as_str() {
@@ -133,6 +149,16 @@ async fn join(
     };
     let op = as_application(cluster_port, text::cut(&team.name, limits::NICK_MAX), join)?;
     cluster_port.propose(group, op).await.map(drop)
+}
+
+/// Whether this row of a member says that only a ban has kept the user out, and that it has ended.
+fn is_back_from_ban(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
+    let Some(row::Value::Member(member)) = member.and_then(|row| row.value.as_ref()) else {
+        return false;
+    };
+    let authority = member.authority.unwrap_or_default();
+    authority.banned_as_member
+        && bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Left
 }
 
 /// Makes a group remember the members who left before apply version 16, whom only its log names.

@@ -130,6 +130,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         changed_seq: other / 3,
                         only_added: flags[1],
                         banned_until_ms: other / 4,
+                        banned_as_member: flags[2],
                         removed_from_call: other / 5,
                     }),
                     self_: flags[2].then_some(MemberSelf {

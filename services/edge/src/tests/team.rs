@@ -10,9 +10,9 @@ use folkmoot_wire::limits::team::{DIRECTORY, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AskToJoin, ChangeInvite, CollectRows, CreateGroup, Directory, FindUser, GetDirectory, JoinBody,
-    JoinBy, Kind, ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody, SetCard,
-    SetPerson, Team, TeamGroup, UpdateContact, UserKind, UserKinds, command,
+    AskToJoin, BanBody, ChangeInvite, CollectRows, CreateGroup, Directory, FindUser, GetDirectory,
+    JoinBody, JoinBy, Kind, ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody,
+    SetCard, SetPerson, Team, TeamGroup, UpdateContact, UserKind, UserKinds, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId};
@@ -365,6 +365,45 @@ async fn who_was_added_and_removed_without_a_word_stays_out() {
     turn_on(&world, &[closed, open, general]);
     let mut bob = Client::connect(&world, "bob").await;
     assert_eq!(own_groups(&mut bob).await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_was_banned_as_a_member_returns_after_the_ban() {
+    for (was_removed, is_lifted) in [(false, false), (false, true), (true, false), (true, true)] {
+        let (world, mut ann, _) = cluster().await;
+        let staff = ann.create("staff", |new| new.open = false).await;
+        turn_on(&world, &[staff]);
+        let mut bob = Client::connect(&world, "bob").await;
+        assert_eq!(own_groups(&mut bob).await, 1);
+        let until_ms = if is_lifted {
+            0
+        } else {
+            world.wall_ms() + 60_000
+        };
+        let ban = BanBody {
+            until_ms,
+            reason: String::new(),
+        };
+        for (is_sent, kind, body) in [
+            (was_removed, Kind::Leave, Bytes::new()),
+            (true, Kind::Ban, ban.encode_to_vec().into()),
+            (is_lifted, Kind::Unban, Bytes::new()),
+        ] {
+            if is_sent {
+                let mut entry = ann.entry(staff, kind, body);
+                entry.subject = bob.user();
+                ann.send(entry).await;
+                sleep(MOMENT).await;
+            }
+        }
+        if !is_lifted {
+            let mut early = Client::connect(&world, "bob").await;
+            assert_eq!(own_groups(&mut early).await, 0);
+            sleep(Duration::from_secs(60)).await;
+        }
+        let mut bob = Client::connect(&world, "bob").await;
+        assert_eq!(own_groups(&mut bob).await == 1, !was_removed);
+    }
 }
 
 /// Ann, the applicant Bob, an open group, and the group that he has asked to join.

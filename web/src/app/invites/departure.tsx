@@ -1,5 +1,5 @@
 /** Tells a user why they can no longer write in a group. */
-import { useEffect } from "react";
+import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -16,10 +16,23 @@ export function banInWords({ reason, until }: Ban): string {
   return reason === "" ? ban : `${ban} ${w.banReason(isolated(reason))}`;
 }
 
-/** The ban of this user from a group. The device keeps the group's name for the head. */
+/** The longest pause between two reads of a ban with an end, and that after the end on this device's clock. */
+const [LONGEST_MS, LATE_MS] = [86_400_000, 30_000];
+
+/** The ban of this user from a group, until it ends. The device keeps the group's name for the head. */
 export function useBan(group: string, isAsked: boolean): Ban | undefined {
   const { client, departures } = useChat();
-  const { value: ban } = useLoaded(async () => (isAsked ? readBan(client, group) : undefined), `${group} ${isAsked}`);
+  const [turn, setTurn] = useState(0);
+  const { value: ban } = useLoaded(
+    async () => (isAsked ? readBan(client, group) : undefined),
+    `${group} ${isAsked} ${turn}`,
+  );
+  useEffect(() => {
+    if (ban?.until === undefined) return;
+    const left = ban.until - Date.now();
+    const timer = setTimeout(() => setTurn((last) => last + 1), left > 0 ? Math.min(left + 1000, LONGEST_MS) : LATE_MS);
+    return () => clearTimeout(timer);
+  }, [ban]);
   useEffect(() => ban && departures.update(group, { name: ban.name }), [departures, group, ban]);
   return ban;
 }
@@ -31,7 +44,7 @@ export function Departure({ group }: { group: string }) {
   const { may } = useRights();
   const ban = useBan(group, true);
   // Only a group that the user can enter has a preview.
-  const { value: found } = useLoaded(() => client.preview(group), group);
+  const { value: found } = useLoaded(() => client.preview(group), `${group} ${ban === undefined}`);
   const join = () => attempt(() => client.joinBy(group).then(() => go({ group })));
   return (
     <div className="composer-gone" role="status">
