@@ -251,7 +251,10 @@ impl Moderation {
                     Verdict::report(Some(name), format!("word list {name}: {word}"))
                 }
                 (Action::Refuse, "") => {
-                    Verdict::Refuse("this contains a word that is not allowed here".to_owned())
+                    let word = word.trim_matches('*');
+                    Verdict::Refuse(format!(
+                        "this contains a word that is not allowed here: {word}"
+                    ))
                 }
                 (Action::Refuse, message) => Verdict::Refuse(message.to_owned()),
             });

@@ -37,7 +37,7 @@ pub struct WordList {
     pub exceptions: Vec<String>,
     /// Ids. Empty: all groups, and the texts outside of groups.
     pub groups: Vec<String>,
-    /// For a refused sender; empty: a general text.
+    /// For a refused sender; empty: a text that names the word.
     pub message: String,
 }
 

@@ -20,6 +20,7 @@ const TITLES: &[&str] = &[
     "敏感词",
     "关键词",
 ];
+const SEPARATORS: [char; 6] = ['、', '，', '|', ',', ';', '\t'];
 /// The row with the titles is among this many.
 const TITLE_ROWS: usize = 10;
 
@@ -54,7 +55,14 @@ pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault
         text.trim_end_matches('\u{1a}'),
         column.trim().to_lowercase(),
     );
-    let (mut rows, mut skipped) = without_comments(rows(text)?);
+    if let Some(words) = json_words(text.trim())? {
+        return checked(words, &[]);
+    }
+    let (separator, text) = named_separator(text);
+    let (text, remarks) = without_marks(text);
+    let text = text.as_str();
+    let separator = separator.unwrap_or_else(|| usual_separator(text));
+    let (mut rows, mut skipped) = without_comments(split(text, separator)?);
     if find_title(&rows, &column).is_some_and(|(row, _)| rows[row].len() == 1) {
         // In a single column, commas belong to the phrases.
         (rows, skipped) = without_comments(split(text, '\t')?);
@@ -80,6 +88,16 @@ pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault
         .flat_map(|(_, cell)| cell.lines())
         .map(str::to_owned)
         .collect();
+    skipped.extend(remarks);
+    checked(words, &skipped)
+}
+
+fn checked(words: Vec<String>, skipped: &[Row]) -> Result<WordFile, Fault> {
+    if let Some(word) = words.iter().find(|word| word.contains(" # ")) {
+        return Err(invalid(format!(
+            "file: `{word:.80}` may have a comment. Give that a line of its own"
+        )));
+    }
     if words.is_empty() {
         return Err(invalid("file: has no words"));
     }
@@ -123,16 +141,54 @@ fn decode(file: &[u8], label: &str) -> Result<String, Fault> {
     Ok(text.replace('\u{feff}', ""))
 }
 
-/// Splits the text at the separator that its first line names, or else at that of most lines.
-fn rows(text: &str) -> Result<Vec<Row>, Fault> {
+/// The words of a JSON array. `None`: the text is no JSON.
+fn json_words(text: &str) -> Result<Option<Vec<String>>, Fault> {
+    let inner = text.strip_prefix(['[', '{']).map(str::trim_start);
+    if !inner.is_some_and(|inner| inner.starts_with(['"', '\'', '[', '{', ']'])) {
+        return Ok(None);
+    }
+    let words = serde_json::from_str(text).map(Some);
+    words.map_err(|_| invalid("file: JSON must be one array of strings, such as [\"casino\"]"))
+}
+
+/// The separator that the first line names, and the text without that line.
+fn named_separator(text: &str) -> (Option<char>, &str) {
     let named = text
         .strip_prefix("sep=")
         .and_then(|rest| rest.split_once('\n'));
-    if let Some((line, rest)) = named
-        && let Ok(separator) = line.parse()
-    {
-        return split(rest, separator);
+    match named.map(|(line, rest)| (line.parse::<char>(), rest)) {
+        Some((Ok(separator), rest)) => (Some(separator), rest),
+        _ => (None, text),
     }
+}
+
+/// The text without the bullets and numbers of a list, and the comments that followed single entries.
+fn without_marks(text: &str) -> (String, Vec<Row>) {
+    let is_number = |mark: &str| {
+        mark.strip_suffix(['.', ')'])
+            .is_some_and(|number| number.parse::<u32>().is_ok())
+    };
+    let (mut lines, mut comments) = (Vec::new(), Vec::new());
+    for mut line in text.lines() {
+        if let Some((mark, rest)) = line.trim_start_matches(' ').split_once(' ')
+            && (["-", "*", "+", "•"].contains(&mark) || is_number(mark))
+        {
+            line = rest;
+        }
+        if let Some((entry, comment)) = line.split_once(" # ")
+            && !entry.contains(SEPARATORS)
+            && !entry.contains('"')
+        {
+            comments.push(vec![format!("# {comment}")]);
+            line = entry;
+        }
+        lines.push(line);
+    }
+    (lines.join("\n"), comments)
+}
+
+/// The separator that most lines have.
+fn usual_separator(text: &str) -> char {
     let unquoted: String = text.split('"').step_by(2).collect();
     let lines_with = |separator: &char| {
         unquoted
@@ -140,10 +196,8 @@ fn rows(text: &str) -> Result<Vec<Row>, Fault> {
             .filter(|line| line.trim_end().contains(*separator))
             .count()
     };
-    let separator = ['、', '，', '|', ',', ';', '\t']
-        .into_iter()
-        .max_by_key(lines_with);
-    split(text, separator.unwrap_or('\t'))
+    let separator = SEPARATORS.into_iter().max_by_key(lines_with);
+    separator.unwrap_or('\t')
 }
 
 fn split(text: &str, separator: char) -> Result<Vec<Row>, Fault> {

@@ -92,7 +92,7 @@ test("bob is refused, reported and banned, and deletes his account", { timeout: 
     await node.post("/v1/word-lists", { name: "ads", action: "refuse", words: ["casino"] });
     await node.post("/v1/word-lists", { name: "games", action: "refuse", words: ["poker"], message: "No games, please." });
     await bob.say("Visit my casino");
-    await bob.reads("a word that is not allowed", ".failure");
+    await bob.reads("a word that is not allowed here. (casino)", ".failure");
     await inspect(bob, "refused");
     await bob.press("Edit", ".failure");
     await bob.press("Send later", ".composer");

@@ -12,6 +12,11 @@ fn all_ways_to_save_a_list_give_the_same_words() {
         "\u{feff}café;;\r\n;;\r\n\r\n buy now ;;\r\n",
         "café\rbuy now\r\u{1a}",
         "café, \"buy now\"",
+        "[\"café\", \"buy now\"]",
+        "[\n  \"café\",\n  \"buy now\"\n]\n",
+        "- café # drinks, mostly\n  * buy now",
+        "1. café\n2) buy now",
+        "sep=,\nword\ncafé\nbuy now",
         "# ads, mostly\ncafé\nbuy now",
         "sep=;\nWord;Note\ncafé;a, b\nbuy now;\"c;\n\"\"d\"\"\"",
         "Our list\t\nNo.\tTerm\n1\tcafé\n2\tbuy now\n",
@@ -42,7 +47,16 @@ fn a_file_with_two_meanings_needs_a_choice() {
     assert!(words(b"a\ncaf\xe9", "", "").starts_with("encoding: line 2"));
     assert_eq!(words(b"caf\xe9", "", "windows-1252"), "café");
     assert!(words("spam\ncasino\0", "", "").starts_with("encoding: line 2"));
-    for useless in ["", ";;\n", "a\n\"b\nc", "PK\x03\x04"] {
+    for useless in [
+        "",
+        ";;\n",
+        "a\n\"b\nc",
+        "PK\x03\x04",
+        "[]",
+        "[\"a\",]",
+        "{\"words\": []}",
+        "a, b # c",
+    ] {
         assert!(words(useless, "", "").starts_with("file: "), "{useless:?}");
     }
 }

@@ -6,7 +6,8 @@ export function knownRefusal(message: string, t: Texts): string | undefined {
   const [, limit, count] = /new accounts can (send|begin) (\d+)/.exec(message) ?? [];
   if (limit !== undefined) return (limit === "send" ? t.refusals.newSends : t.refusals.newBegins)(Number(count));
   if (message.startsWith("new accounts can add")) return t.refusals.newAdds;
-  if (message === "this contains a word that is not allowed here") return t.refusals.word;
+  const word = /^this contains a word that is not allowed here(?:: (.*))?$/.exec(message);
+  if (word) return word[1] ? `${t.refusals.word} (${word[1]})` : t.refusals.word;
   if (message === "this message is not allowed here") return t.refusals.message;
   if (message.includes("the message is archived")) return t.refusals.archived;
   if (message === "a moderator has frozen this group") return t.frozen;
