@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgMatches, Command};
+use folkmoot_backup::calendar::second;
 use folkmoot_ops::AdminClient;
 use folkmoot_wire::duration::rounded;
 use serde_json::{Value, json};
@@ -20,6 +21,7 @@ const PEOPLE: &[Column] = &[
     ("e-mail", "email"),
     ("role", "role"),
     ("kind", "kind"),
+    ("access ends", "ends"),
     ("disabled", "disabled"),
     ("region", "region"),
 ];
@@ -123,7 +125,7 @@ async fn list(api: &AdminClient, search: &str) -> anyhow::Result<()> {
     people.sort_by_cached_key(|person| table::text(&person["name"]).to_lowercase());
     match api.json {
         true => json_lines(&Value::Array(people))?,
-        false => table::print(PEOPLE, &people)?,
+        false => table::print(PEOPLE, &Vec::from_iter(people.iter().map(with_end)))?,
     }
     unreached.sort();
     unreached.dedup();
@@ -141,13 +143,20 @@ async fn show(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     if api.json {
         return json_lines(&person);
     }
-    table::print_one(PEOPLE, &person)?;
+    table::print_one(PEOPLE, &with_end(&person))?;
     for (columns, key) in [(IDENTITIES, "identities"), (DEVICES, "devices")] {
         if !items(&person[key]).is_empty() {
             table::print(columns, items(&person[key]))?;
         }
     }
     Ok(())
+}
+
+/// The person with the end of their access as a date, for a table.
+fn with_end(person: &Value) -> Value {
+    let mut shown = person.clone();
+    shown["ends"] = json!(person["until_ms"].as_u64().map(second));
+    shown
 }
 
 async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {

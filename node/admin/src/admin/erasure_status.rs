@@ -45,10 +45,16 @@ pub(super) async fn show(
         certified = certificate(running, user, sweep.certificate).await?;
         "certified"
     };
+    let detail = match reached.waits_for() {
+        SweepWait::Packets => {
+            "a red packet of this person has not ended. Its message stays until then"
+        }
+        SweepWait::Nothing | SweepWait::Hold | SweepWait::Region => reached.detail.as_str(),
+    };
     Ok(Json(json!({
         "id": user.to_string(),
         "state": state,
-        "detail": reached.detail,
+        "detail": detail,
         "groups": reached.groups,
         "groups_done": reached.groups_done,
         "nodes": status.nodes,

@@ -108,7 +108,7 @@ fn of_groups() -> Vec<Route> {
         Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search).query(&["search", "page"]),
         Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
         Route::read("/groups/{group}/members", Right::SeeGroups, "Lists the members of a group", console::groups::members).query(&["search", "page"]),
-        Route::change("/groups/{group}/owner", Right::Moderate, "group.owner", "Makes a member the owner of a group", console::groups::set_owner).body(&["user"]).hiding(&["user"]),
+        Route::change("/groups/{group}/owner", Right::Moderate, "group.owner", "Makes a member or a colleague the owner of a group", console::groups::set_owner).body(&["user"]).hiding(&["user"]),
         Route::change("/groups/{group}/dissolve", Right::Moderate, "group.dissolve", "Dissolves a group", console::groups::dissolve),
         Route::audited_read("/groups/{group}/log", Right::ReadGroups, "group.read", "Reads the log of a group after the seq `after`: one entry, unless you set `limit`. With `node`, it reads the copy of that node", groups::log).query(&["after", "limit", "node", "reason"]),
         Route::audited_read("/groups/{group}/export", Right::ReadGroups, "group.export", "Writes a group as a pack", packs::export_group).query(&["reason"]),

@@ -118,7 +118,8 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
         Some(Person {
             status: shown_status(session, user, value.status).await,
             data: value.data,
-            disabled: value.disabled,
+            disabled: value.disabled
+                || (1..=session.core.cluster_port.wall_ms()).contains(&value.until_ms),
             kind: kind.unwrap_or_default(),
             until_ms: value.until_ms,
             hides_receipts: value.hides_receipts && is_own,

@@ -43,10 +43,16 @@ function Actions({ group }: { group: GroupDetails }) {
   const may = useMay();
   const regions = useAnswer<{ regions: { region: string }[] }>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
   const elsewhere = regions.map(({ region }) => region).filter((region) => region !== group.home);
+  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") }).then(() => words.newOwner(textOf(form, "user")));
   const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: textOf(form, "reason") || undefined }).then(() => words.isDissolved);
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
+      {may("moderate") && (
+        <FormButton label={words.giveToColleague} title={words.giveToColleague} help={words.giveToColleagueHelp} submit={give}>
+          <Field label={words.colleague} name="user" required />
+        </FormButton>
+      )}
       {may("moderate") && <Freeze group={group} />}
       {may("moderate") && (
         <FormButton label={words.dissolve} look="risky" title={words.dissolveTitle(nameOf(group))} help={words.dissolveHelp} submit={dissolve}>

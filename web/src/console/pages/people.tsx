@@ -8,6 +8,7 @@ import { addressOf, replaceAddress, withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { people as words } from "../texts/people.ts";
+import { KindTag } from "./team.tsx";
 
 function signsInAs({ sign_in_name, identities: [first] }: Person) {
   if (sign_in_name !== null || first === undefined) return sign_in_name ?? UNKNOWN;
@@ -22,7 +23,7 @@ export function PeoplePage({ search }: { search: string }) {
         <Pages<Paged & { people: Person[] }> route="/people" query={{ search }}>
           {({ people, next }) => (
             <Table rows={people} keyOf={(person) => person.id} empty={next === null ? words.nobody : words.notOnThisPage} columns={[
-              { title: words.person, cell: (person) => <span className="row"><PersonLink person={person} />{person.disabled && <Tag tone="critical">{person.erased ? erasure.deletedAccount : words.disabled}</Tag>}</span> },
+              { title: words.person, cell: (person) => <span className="row"><PersonLink person={person} />{person.disabled && <Tag tone="critical">{person.erased ? erasure.deletedAccount : words.disabled}</Tag>}<KindTag person={person} /></span> },
               { title: words.signInName, kind: "address", cell: signsInAs },
               { title: words.email, kind: "address", cell: (person) => person.email ?? UNKNOWN },
               { title: t.role, cell: ({ role }) => (role === null ? UNKNOWN : t.roles[role]) },

@@ -60,6 +60,17 @@ function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
   );
 }
 
+function OwnedGroups({ id }: { id: string }) {
+  return (
+    <Pages<Paged & { groups: Membership[] }> route={path`/people/${id}/groups`}>
+      {({ groups }) => {
+        const owned = groups.filter(({ role, dissolved }) => role === "owner" && dissolved !== true);
+        return owned.length > 0 && <Notice tone="warning" title={words.ownsGroups}>{owned.map((group) => <p key={group.id}><GroupLink group={group} /></p>)}</Notice>;
+      }}
+    </Pages>
+  );
+}
+
 function Actions({ person }: { person: PersonDetails }) {
   const may = useMay();
   // A password link would end this sign-in before the link is copied, and a disabled person cannot undo it.
@@ -81,6 +92,7 @@ function Actions({ person }: { person: PersonDetails }) {
         ? <ActionButton act={() => send("disable", new FormData(), { disabled: false }).then(() => words.isEnabled(name))}>{words.enable}</ActionButton>
         : !isSelf && (
           <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true }).then(() => words.isDisabled(name))}>
+            <OwnedGroups id={person.id} />
             <LeftBehind left={person.leaves_behind} />
             {reason}
           </FormButton>

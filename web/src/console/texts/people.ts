@@ -50,6 +50,7 @@ export const people = {
   disableHelp: text("All connections end, and the person cannot sign in. Their links, invitations and scheduled messages end for good. Their messages stay. You can enable the person again.", "所有连接都会断开，该用户将无法登录。其链接、邀请和定时消息将永久失效，已发送的消息会保留。之后可以重新启用该用户。"),
   keysRevoked: text("These keys are revoked for good", "以下密钥将被永久吊销"),
   staysBehind: text("The person has made these keys and hooks, and may know their secrets. They continue", "以下密钥和钩子由该用户创建，其可能知道相关机密。它们将继续有效"),
+  ownsGroups: text("The person owns these groups. Give each a new owner", "该用户是以下群组的群主，请为它们指定新群主"),
   withoutMaker: text("These keys, hooks and links name no maker, so disabling does not end them. Replace those that the person may know", "以下密钥、钩子和链接没有记录创建者，停用不会使其失效。请更换该用户可能知道的那些"),
   hookNumber: text((hook: number) => `hook ${hook}`, (hook) => `钩子 ${hook}`),
   joinTokens: text((count: number) => `join tokens: ${count}`, (count) => `加入令牌：${count} 个`),
@@ -86,6 +87,9 @@ export const groups = {
   bots: text("Bots", "机器人"),
 
   makeOwner: text("Make owner", "设为群主"),
+  giveToColleague: text("Give to a colleague", "转让给同事"),
+  colleague: text("Sign-in name or id", "登录名或 ID"),
+  giveToColleagueHelp: text("The colleague joins the group as its owner, and can read it.", "该同事将以群主身份加入群组，并可以阅读其内容。"),
   makeOwnerTitle: text((group: string, name: string) => `Give ${group} to ${name}?`, (group, name) => `将 ${group} 转让给 ${name}？`),
   makeOwnerHelp: text("The present owner stays in the group.", "现任群主仍留在群组中。"),
   newOwner: text((name: string) => `${name} owns the group now.`, (name) => `${name} 现在是群主。`),

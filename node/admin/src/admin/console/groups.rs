@@ -6,10 +6,10 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of, team};
+use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, kinds, member_of, team};
 use folkmoot_wire::proto::{
-    Append, BotsValue, Freeze, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row,
-    command, row,
+    Append, BotsValue, Freeze, GroupValue, HomePhase, JoinBody, Kind, MemberValue, PersonValue,
+    Role, RoleBody, Row, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -155,10 +155,14 @@ async fn member_json(lookup: &Lookup<'_>, row: Row) -> Option<Value> {
     // `None`: the person's home does not answer.
     let person = lookup.row(user.self_group(), RowKey::Person).await.ok();
     let disabled = person.map(|row| match row {
-        Some(row::Value::Person(person)) => person.disabled,
+        Some(row::Value::Person(person)) => !has_access(lookup, &person),
         _ => false,
     });
     Some(json!({ "id": user.to_string(), "name": name, "role": role, "disabled": disabled }))
+}
+
+fn has_access(lookup: &Lookup<'_>, person: &PersonValue) -> bool {
+    !person.disabled && !(1..=lookup.cluster.wall_ms()).contains(&person.until_ms)
 }
 
 pub(super) fn role_name(member: &MemberValue) -> &'static str {
@@ -175,7 +179,7 @@ pub(in crate::admin) struct NewOwner {
     user: String,
 }
 
-/// Makes a member the owner. The former owner becomes an admin.
+/// Makes a member or a colleague the owner. The former owner becomes an admin.
 pub(in crate::admin) async fn set_owner(
     State(admin): State<Arc<Admin>>,
     Extension(notes): Extension<Notes>,
@@ -184,7 +188,12 @@ pub(in crate::admin) async fn set_owner(
 ) -> Result<Json<Value>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
-    let no_member = || Fault::new(Code::Invalid, "user: must be a member of the group");
+    let no_member = || {
+        Fault::new(
+            Code::Invalid,
+            "user: must be a member of the group, or a colleague",
+        )
+    };
     let user = match lookup.person(&request.user).await {
         Err(fault) if fault.code == Code::NotFound => Err(no_member()),
         found => found,
@@ -194,7 +203,25 @@ pub(in crate::admin) async fn set_owner(
     }
     match lookup.row(group, RowKey::Member(user)).await? {
         Some(row::Value::Member(member)) if folkmoot_ports::is_member(&member) => {}
-        _ => return Err(no_member().into()),
+        _ => {
+            let person = kinds::person(&*lookup.cluster.cluster_port, user).await?;
+            if !team::is_colleague(lookup.placement.state(), &person)
+                || !has_access(&lookup, &person)
+            {
+                return Err(no_member().into());
+            }
+            let body = JoinBody {
+                nick: person.name,
+                role: 0,
+            };
+            let join = Append {
+                kind: Kind::Join as i32,
+                subject: user.to_bytes(),
+                body: body.encode_to_vec().into(),
+                ..Append::default()
+            };
+            act(&lookup, group, join).await?;
+        }
     }
     let role = Role::Owner as u32;
     let append = Append {
