@@ -82,6 +82,8 @@ export class Chat {
   #shown: string | undefined;
   /** Whether this user may make links that create accounts. */
   mayInviteAccounts = false;
+  /** Whether this user may decide cases. */
+  moderates = false;
   /** The user has sent a message from this page. */
   onSent: () => void = () => {};
 

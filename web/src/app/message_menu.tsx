@@ -26,9 +26,10 @@ const Voters = lazyPart(() => import("./message_people.tsx"), "Voters");
 const DeleteForMe = lazyPart(() => import("./own/dialogs.tsx"), "DeleteForMe");
 const Forward = lazyPart(() => import("./media/forward.tsx"), "Forward");
 const ReportMessage = lazyPart(() => import("./reports/report.tsx"), "ReportMessage");
+const RemoveMessage = lazyPart(() => import("./reports/remove.tsx"), "RemoveMessage");
 
 /** What is open for a message. */
-export type Opened = "menu" | "more" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide" | "report";
+export type Opened = "menu" | "more" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide" | "report" | "remove";
 
 export function MessageMenu({ group, message, anchor, shows, inThread = false, onClose, onOpen }: {
   group: Group; message: Message; anchor: Anchor; shows: Opened; inThread?: boolean; onClose: () => void; onOpen: (what: Opened) => void;
@@ -48,6 +49,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const hasMoney = packet !== undefined && (packet.state === "waiting" || (packet.state === "open" && packet.taken < packet.shares));
   const isOwn = sender === me;
   const isAdmin = role >= Role.ADMIN;
+  const moderates = chat.moderates && !isOwn && !isAdmin && settings?.direct === false;
   const isPinned = settings?.pins.includes(seq) ?? false;
   const isFrozen = settings?.frozen === true;
   const mayPin = settings !== undefined && !isFrozen && (isAdmin || settings.direct || settings.membersPin === true);
@@ -85,6 +87,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     case "forward": return <Suspense><Forward group={group} messages={[message]} onClose={onClose} /></Suspense>;
     case "hide": return <Suspense><DeleteForMe group={group} seq={seq} onClose={onClose} /></Suspense>;
     case "report": return <Suspense><ReportMessage group={group} message={message} onClose={onClose} /></Suspense>;
+    case "remove": return <Suspense><RemoveMessage group={group} message={message} onClose={onClose} /></Suspense>;
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
@@ -113,7 +116,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
     !isOwn && isOn("reports") && { icon: "report", text: t.report, run: () => onOpen("report"), danger: true },
     hide,
-    ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen("recall"), danger: true },
+    ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin || moderates) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen(moderates ? "remove" : "recall"), danger: true },
   ];
   const quickReactions = (
     <div className="quick-reactions">

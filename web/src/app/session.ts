@@ -106,6 +106,7 @@ export class Session {
     }
     this.signInNeeded = false;
     this.chat.mayInviteAccounts = this.#account.profile?.mayInviteAccounts === true;
+    this.chat.moderates = ["owner", "moderator"].includes(this.#account.profile?.role ?? "");
     if (!this.#isSignedOut) remember(this.#account);
     return this.#account.token ?? "";
   }

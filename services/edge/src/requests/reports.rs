@@ -25,14 +25,29 @@ pub(super) async fn report(
 ) -> Result<server_frame::Body, Fault> {
     let group = check_form(&request)?;
     let quota = &session.core.report_quota;
-    if let Err(wait) = quota.take(session.user) {
+    let is_counted = !moderates(session);
+    if is_counted && let Err(wait) = quota.take(session.user) {
         return Err(too_many(&format!("{REPORTS_PER_DAY} reports a day"), wait));
     }
     let filed = Box::pin(file(session, group, request)).await;
-    if filed.as_ref().is_err_and(|fault| fault.code.temporary()) {
+    if is_counted && filed.as_ref().is_err_and(|fault| fault.code.temporary()) {
         quota.give_back(session.user);
     }
     filed.map(|()| server_frame::Body::Ok(Done {}))
+}
+
+/// Each message that a moderator deletes in the app begins as a report.
+fn moderates(session: &Session) -> bool {
+    let (placement, user) = (
+        session.core.cluster_port.placement(),
+        session.user.to_bytes(),
+    );
+    let record = placement
+        .state()
+        .roles
+        .iter()
+        .find(|record| record.user == user);
+    record.is_some_and(|record| ["owner", "moderator"].contains(&record.role.as_str()))
 }
 
 /// Returns the group of the case.
