@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     CursorValue, GroupKind, GroupValue, JoinBody, MemberAuthority, MemberSelf, MemberStatus,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, limits};
+use folkmoot_wire::{Code, limits, version};
 
 use super::{applicants, encrypted, group_list, invites, posting};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
@@ -60,11 +60,12 @@ fn join_with_entry(
         false => group.sender(request)?.own.nick,
     };
     let header = group.commit(request, &sender_nick)?;
+    // Earlier messages are not unread. Before this version, that held only for hidden ones.
+    let moves_cursor = value.history_from_join || group.supports(version::APPLY_RECOVERY);
     let start = Start {
         age: Age::of(&header),
         first_seq: header.seq,
-        // Entries that a member cannot see are not unread.
-        cursor: value.history_from_join.then(|| cursor_at(&header)),
+        cursor: moves_cursor.then(|| cursor_at(&header)),
     };
     let own = Stamp::of(&header).first_settings(&before.own, nick);
     admit(group, request, value, before, own, start)?;

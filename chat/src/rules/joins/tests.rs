@@ -77,6 +77,34 @@ fn a_join_into_a_smaller_group_makes_an_entry() {
 }
 
 #[test]
+fn a_new_member_of_a_smaller_group_has_nothing_unread() {
+    let at_join = row::Value::Cursor(CursorValue {
+        seq: 3,
+        count: 1,
+        at_all: 0,
+        hidden: 0,
+    });
+    for (apply, cursor, base) in [
+        (version::APPLY_RECOVERY - 1, None, 0),
+        (version::APPLY_RECOVERY, Some(at_join), 3),
+    ] {
+        let mut home = Home::new();
+        home.raise(apply);
+        let body = CreateBody {
+            member_cap: limits::LARGE_GROUP,
+            ..open_body()
+        };
+        assert_eq!(home.create(group(1), user(1), body), Got::Seq(1));
+        assert_eq!(home.say(group(1), user(1)), Got::Seq(2));
+        assert_eq!(home.join(group(1), user(2)), Got::Seq(3));
+        assert_eq!(home.row(group(1), RowKey::Cursor(user(2))), cursor);
+        let member = authority(&home, user(2));
+        assert_eq!((member.cursor_base, member.visible_from), (base, 1));
+        check_laws(&*home.store);
+    }
+}
+
+#[test]
 fn visible_history_starts_after_the_last_entry() {
     let mut home = large(true);
     home.join(group(1), user(2));
