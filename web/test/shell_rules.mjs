@@ -45,6 +45,17 @@ test("a muted conversation counts with its mentions and followed threads", async
   assert.deepEqual(list.map(isUnread), [true, true, true, true, true, false]);
 });
 
+test("a conversation counts with what notifies", async () => {
+  const { attentionInAll } = await appModule("counts.ts");
+  const count = (more) => attentionInAll([conversation({ unread: 900, notify: "default", ...more })]);
+  const sizes = [200, 201, 2_001];
+  const counts = (more) => sizes.map((memberCount) => count({ memberCount, ...more }));
+  assert.deepEqual(counts({}), [900, 0, 0]);
+  assert.deepEqual(counts({ notify: "all", mentions: 2 }), [900, 900, 2]);
+  assert.deepEqual(counts({ notify: "mentions", mentionsAll: 1 }), [1, 1, 1]);
+  assert.deepEqual(counts({ notify: "nothing", mentionsAll: 1 }), [0, 0, 0]);
+});
+
 test("only what arrives unread while the app is open is news", async () => {
   const { newsIn } = await appModule("alerts/news.ts");
   const at = (seq, time, more) => conversation({ unread: 1, last: { seq, time }, ...more });

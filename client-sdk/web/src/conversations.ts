@@ -39,6 +39,7 @@ function knownOf(summary: GroupSummary): Known {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
       data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
+      ...(summary.members > 0 && { memberCount: summary.members }),
       headSeq: head && Number(head.seq), ...(head?.archived && { hasArchive: true }), ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,

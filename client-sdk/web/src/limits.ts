@@ -216,6 +216,8 @@ export const LIST_RETRY_MS = 5_000;
 export const PUSH_TRIES = 4;
 /** Up to this number of members, all messages notify a user who has not chosen anything else. */
 export const NOTIFY_ALL_DEFAULT_MAX = 200;
+/** Beyond this number of members, only mentions notify. */
+export const NOTIFY_ALL_MAX = 2_000;
 /** Open groups in Hello: Welcome answers for no more. The client activates the others afterwards. */
 export const HELLO_GROUPS = 400;
 /** Groups whose entries a session gets. Further open ones can send, and are `lost` until another one closes. */

@@ -5,11 +5,8 @@ import { readEntry } from "./entry.ts";
 import { GetGroupSchema, GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetInboxSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
-import { NOTIFY_ALL_DEFAULT_MAX } from "./limits.ts";
+import { NOTIFY_ALL_DEFAULT_MAX, NOTIFY_ALL_MAX } from "./limits.ts";
 import type { NotifyAbout } from "./settings.ts";
-
-/** Beyond this number of members, only mentions notify. */
-const NOTIFY_ALL_MAX = 2_000;
 
 /** What the rule needs to know of a message and its reader. */
 export interface NotifyFacts {

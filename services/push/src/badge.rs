@@ -1,18 +1,20 @@
-//! The number on the icon of an app: the user's unread messages, of muted conversations only the
-//! mentions, and the followed threads with unread replies.
+//! The number on the icon of an app: the user's unread messages, of conversations in which not all
+//! of them notify only the mentions, and the followed threads with unread replies.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::ReadState;
-use folkmoot_wire::proto::{OwnValue, ThreadState, row};
+use folkmoot_ports::calls::group_of;
+use folkmoot_wire::proto::{MemberSelf, NotifyAbout, OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::future::try_join_all;
 use tokio::time::timeout;
 
 use crate::Push;
+use crate::audience::notifies_about;
 
 /// How long a notification waits for the homes of the user's groups, which can be down.
 pub(crate) const HOMES_WAIT: Duration = Duration::from_secs(3);
@@ -46,10 +48,11 @@ fn new_threads(state: &ReadState) -> impl Iterator<Item = &ThreadState> {
 }
 
 /// What a group adds to the number. `count`: its unread messages that the user has not deleted.
-fn badge_of(state: &ReadState, count: u64, is_muted: bool) -> u64 {
-    let messages = match is_muted {
-        true => state.mentions.min(count),
-        false => count,
+fn badge_of(state: &ReadState, count: u64, about: NotifyAbout) -> u64 {
+    let messages = match about {
+        NotifyAbout::Nothing => state.mentions.min(count),
+        NotifyAbout::Mentions => state.mentions.max(state.unread_at_all()).min(count),
+        NotifyAbout::All | NotifyAbout::Default => count,
     };
     messages + new_threads(state).count() as u64
 }
@@ -80,14 +83,13 @@ impl Push {
             let counts = part
                 .iter()
                 .map(|(group, state)| self.count_in(user, *group, state));
-            for ((group, state), (count, is_muted)) in part.iter().zip(try_join_all(counts).await?)
-            {
+            for ((group, state), (count, about)) in part.iter().zip(try_join_all(counts).await?) {
                 let cursor = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
                 let threads = new_threads(state).map(|thread| thread.read);
                 if let Some(read) = threads.chain((count > 0).then_some(cursor)).min() {
                     unread.cursors.insert(*group, read);
                 }
-                let badge = badge_of(state, count, is_muted);
+                let badge = badge_of(state, count, about);
                 unread.badge += badge;
                 if group.is_encrypted() {
                     unread.encrypted += badge;
@@ -119,25 +121,30 @@ impl Push {
         }
     }
 
-    /// The unread messages of a group that the user has not deleted, and whether it is muted.
+    /// The unread messages of a group that the user has not deleted, and which of them notify.
+    /// A muted group is like one with `Nothing`.
     async fn count_in(
         &self,
         user: UserId,
         group: GroupId,
         state: &ReadState,
-    ) -> Result<(u64, bool), Fault> {
+    ) -> Result<(u64, NotifyAbout), Fault> {
         let own = self.own_value(user, group).await?;
         let deleted = state.unread_among(&own.hidden);
         let count = state.unread().saturating_sub(deleted);
         if own.muted_until_ms > self.cluster_port.wall_ms() {
-            return Ok((count, true));
+            return Ok((count, NotifyAbout::Nothing));
         }
         let member = self.cluster_port.row(group, RowKey::Member(user)).await?;
-        let is_muted = match member.and_then(|row| row.value) {
-            Some(row::Value::Member(member)) => member.self_.is_some_and(|own| own.muted),
-            _ => false,
+        let settings = match member.and_then(|row| row.value) {
+            Some(row::Value::Member(member)) => member.self_.unwrap_or_default(),
+            _ => MemberSelf::default(),
         };
-        Ok((count, is_muted))
+        if settings.muted {
+            return Ok((count, NotifyAbout::Nothing));
+        }
+        let value = group_of(self.cluster_port.row(group, RowKey::Group).await?);
+        Ok((count, notifies_about(&value, &settings)))
     }
 
     /// What the user keeps in private about a group.

@@ -1,5 +1,5 @@
 /** What the list, its filters, the title, the icon and the back arrow count. */
-import type { Conversation } from "./sdk.ts";
+import { type Conversation, NOTIFY_ALL_DEFAULT_MAX, NOTIFY_ALL_MAX } from "./sdk.ts";
 
 /** Mentions of the user and answers to them, also in threads. */
 export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): number => mentions + threadMentions;
@@ -7,10 +7,18 @@ export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): numb
 /** The number in the list. It includes the messages from one that the user has marked as unread. */
 export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
 
+/** Whether an ordinary message does not notify. */
+const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
+  muted ||
+  notify === "mentions" ||
+  notify === "nothing" ||
+  memberCount > (notify === "all" ? NOTIFY_ALL_MAX : NOTIFY_ALL_DEFAULT_MAX);
+
 /** What asks for the user's attention. The push service counts the same for the closed app's icon, except for marks and edits. */
 function attentionIn(conversation: Conversation): number {
-  const { muted, mentions, threads = 0, markedUnread } = conversation;
-  return Math.max(mentions, muted ? 0 : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
+  const { muted, notify, mentions, mentionsAll = 0, threads = 0, markedUnread } = conversation;
+  const ofAll = muted || notify === "nothing" ? 0 : mentionsAll;
+  return Math.max(mentions, isQuiet(conversation) ? ofAll : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
 }
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>

@@ -58,7 +58,7 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
         summary.applicants = details.applicants;
         let own = details.own;
         (summary.muted, summary.pinned, summary.hidden) = (own.muted, own.pinned, own.hidden);
-        summary.notify = own.notify;
+        (summary.notify, summary.members) = (own.notify, details.members);
         let name = match details.peer {
             Some(peer) => {
                 summary.peer = peer.to_bytes();

@@ -139,6 +139,7 @@ async fn the_list_has_the_settings_of_the_user() {
     let group = ann.create("tea", |_| {}).await;
     let before = listed(&mut ann, group).await;
     assert_eq!((before.name.as_str(), before.pinned), ("tea", false));
+    assert_eq!(before.members, 1);
     let own = MemberSelf {
         pinned: true,
         muted: true,
