@@ -192,7 +192,7 @@ export class Group extends Emitter<GroupEvents> {
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.#view.showUnsent(this.#outbox.items);
       for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
-      if (this.#store !== undefined) void this.#keepResponses(this.#store, this.#view);
+      void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view)); // they need their messages
       this.#responses.askNewest(this.#head.seq);
     }
     return this.#view;
@@ -209,6 +209,12 @@ export class Group extends Emitter<GroupEvents> {
   get complete(): boolean {
     return this.#sync.complete || (this.#timeline.started && clearedTo(this.#own.get(this.id)) >= this.#timeline.first - 1);
   }
+  /** Whether a message is in the archive, where it takes no reaction and no pin. */
+  isArchived(seq: number): boolean {
+    return seq <= this.#sync.archived;
+  }
+  /** @internal The first seq that this user can read, and the age at which entries expire. */
+  readonly bounds: () => [number, number | undefined] = () => [Math.max(this.#sync.start, clearedTo(this.#own.get(this.id)) + 1), this.#sync.keepFor];
   get head(): GroupHead {
     return this.#head;
   }
@@ -583,12 +589,6 @@ export class Group extends Emitter<GroupEvents> {
     this.#roster.clear();
     this.#position.forget();
     this.#live.forgetVersion();
-  }
-
-  /** The kept reactions need their messages first. */
-  async #keepResponses(store: Store, view: View): Promise<void> {
-    await this.restored;
-    await keepResponses(store, this.id, view);
   }
 
   /** @internal Tries again if the session had too many groups for this one. Returns whether it does. */

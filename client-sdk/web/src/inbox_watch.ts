@@ -1,6 +1,9 @@
 /** Keeps the inbox up to date. */
+import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "./client.ts";
-import { asError, type FolkmootError } from "./errors.ts";
+import { asError, Code, FolkmootError } from "./errors.ts";
+import { GetInboxSchema } from "./gen/folkmoot/v1/threads_pb.ts";
+import { groupIdBytes } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import { INBOX_REFRESH_MS, LIST_PAUSE_MS } from "./limits.ts";
 
@@ -9,6 +12,16 @@ export interface InboxState {
   readonly page?: InboxPage | undefined;
   /** Why the last reading has failed. */
   readonly error?: FolkmootError | undefined;
+}
+
+/** The seqs of the unread messages of one group that mention or answer the user, oldest first: at most 100. */
+export async function readUnreadMentions(client: Folkmoot, group: string): Promise<number[]> {
+  const value = create(GetInboxSchema, { groups: [groupIdBytes(group)] });
+  const { groups, unknown } = await client.request({ case: "getInbox", value }, "inbox");
+  if (unknown.length > 0) throw FolkmootError.of(Code.Unavailable);
+  return groups.flatMap(({ mentions, unreadMentions, unreadEdits }) =>
+    mentions.filter((seq, at) => at >= mentions.length - unreadMentions || unreadEdits.includes(seq)).map(Number),
+  );
 }
 
 /**

@@ -53,7 +53,7 @@ export class Sync {
   #visibleFrom = 1;
   #floor = 0;
   /** The last entry in the archive of the cluster. */
-  #archived = 0;
+  archived = 0;
   /** The last entry that the server has deleted. */
   deleted: Floor | undefined;
   /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
@@ -85,9 +85,14 @@ export class Sync {
     });
   }
 
+  /** The seq of the oldest entry that this user can read. */
+  get start(): number {
+    return Math.max(1, this.#visibleFrom, this.#floor + 1);
+  }
+
   /** Whether the timeline includes the oldest entry that this user can read. */
   get complete(): boolean {
-    return this.timeline.started && this.timeline.first <= Math.max(1, this.#visibleFrom, this.#floor + 1);
+    return this.timeline.started && this.timeline.first <= this.start;
   }
 
   get waitsForKeys(): boolean {
@@ -267,7 +272,7 @@ export class Sync {
     if (head === undefined) return;
     if (Number(head.floor?.seq) > Number(this.deleted?.seq ?? 0)) this.deleted = head.floor;
     this.#floor = Math.max(this.#floor, Number(this.deleted?.seq ?? 0));
-    this.#archived = Number(head.archived?.seq ?? 0);
+    this.archived = Number(head.archived?.seq ?? 0);
     this.expire([]);
     this.#hooks.head(head);
   }
@@ -320,7 +325,7 @@ export class Sync {
             await this.#wait(tries++, error);
           } else if (error.temporary) {
             // New messages do not wait for the archive: begin again with the newest page.
-            if (this.timeline.started && this.timeline.tip < this.#archived) this.#reset();
+            if (this.timeline.started && this.timeline.tip < this.archived) this.#reset();
             // The server is busy, or the group's home is unreachable: try again until it works.
             await this.#wait(refused++, error);
           } else {

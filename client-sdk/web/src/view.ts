@@ -148,7 +148,8 @@ function changed(message: Message, by: Entry): Message {
   return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt };
 }
 
-const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
+/** @internal */
+export const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
 const isReply = (message: Message): message is Message & { readonly thread: number } =>
   message.thread !== undefined && (message.kind === "message" || message.kind === "action");
 /** Entries of newer kinds, those for programs, and messages whose timer has ended. */
@@ -167,6 +168,8 @@ export class View extends Emitter<ViewEvents> {
   #shown: { readonly all: readonly Message[]; readonly messages: readonly Message[] } | undefined;
   #unsent: readonly Outgoing[] = [];
   #isUnsentNew = false;
+  /** The views of the open windows into the history. */
+  readonly #linked = new Set<View>();
 
   /** The messages, oldest first. Unchanged messages are the same objects as before. */
   get messages(): readonly Message[] {
@@ -197,7 +200,19 @@ export class View extends Emitter<ViewEvents> {
   hide(isHidden: (seq: number) => boolean): void {
     this.#isHidden = isHidden;
     this.#shown = undefined;
+    for (const view of this.#linked) view.hide(isHidden);
     this.emit("change", [{ kind: "hidden" }]);
+  }
+
+  /** @internal Passes pushes and the user's own changes on to a view of older messages, until the result is called. */
+  link(view: View): () => void {
+    this.#linked.add(view);
+    if (this.#isHidden !== undefined) view.hide(this.#isHidden);
+    const end = view.on("change", (changes) => changes.every(({ kind }) => kind === "responses") && this.emit("change", changes));
+    return () => {
+      this.#linked.delete(view);
+      end();
+    };
   }
 
   /** @internal Forgets entries that have expired. */
@@ -207,11 +222,11 @@ export class View extends Emitter<ViewEvents> {
     this.emit("change", [{ kind: "expired" }]);
   }
 
-  /** Returns the message with this seq, if the view has it. */
+  /** Returns the message with this seq, if the view or an open `HistoryWindow` has it. */
   get(seq: number): Message | undefined {
     if (this.#isHidden?.(seq) === true) return undefined;
     const at = this.#place(this.#messages, seq);
-    return at === undefined ? undefined : this.#messages[at];
+    return at === undefined ? [...this.#linked].map((view) => view.get(seq)).find(Boolean) : this.#messages[at];
   }
 
   /** @internal Adds the next entries of the log, and forgets those before `first`. */
@@ -275,14 +290,15 @@ export class View extends Emitter<ViewEvents> {
   /** @internal Takes reactions and replies: a push, or the answer to a request. */
   respond(answer: Answer, asked?: Asked): void {
     this.#report(this.#responses.take(answer, asked));
+    if (asked === undefined) for (const view of this.#linked) view.respond(answer);
   }
 
   /** @internal Shows a reaction of this user, or its removal, until a server confirms it or the result is called. */
   expectReaction(seq: number, emoji: string, on: boolean): () => void {
-    const end = this.#responses.expect(seq, emoji, on);
+    const ends = [this.#responses.expect(seq, emoji, on), ...[...this.#linked].map((view) => view.expectReaction(seq, emoji, on))];
     this.#report([seq]);
     return () => {
-      end();
+      for (const end of ends) end();
       this.#report([seq]);
     };
   }

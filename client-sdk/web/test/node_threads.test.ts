@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Folkmoot } from "../src/client.ts";
 import type { Group } from "../src/group.ts";
-import { type InboxState, watchInbox } from "../src/inbox_watch.ts";
+import { HistoryWindow } from "../src/history_window.ts";
+import { type InboxState, readUnreadMentions, watchInbox } from "../src/inbox_watch.ts";
 import { readNewReplies } from "../src/notify.ts";
 import { readCurrent, readEditMentions, readNewestUnread } from "../src/notify_messages.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
@@ -38,6 +39,29 @@ function counts(client: Folkmoot, group: Group): string {
   const { unread, threads, threadMentions } = client.conversations.list.find((one) => one.group === group.id) ?? {};
   return [unread, threads, threadMentions].join();
 }
+
+test("an old mention opens in a window, which follows edits, recalls and the user's own deletions", async () => {
+  const { ann, bob, anns, bobs } = await pair("window");
+  const mention = (text: string) => anns.send(text, { mentions: [idOf(bob)] }).done;
+  const [first, second, third] = [await mention("one"), await mention("two"), await mention("three")];
+  await anns.editText(first, "first");
+  await bobs.markRead(first);
+  await eventually(async () => `${await readUnreadMentions(bob, anns.id)}` === `${second},${third}`, "the mentions");
+  await Promise.all(Array.from({ length: 55 }, (_, at) => bobs.send(`line ${at}`).done));
+
+  ann.closeGroup(anns.id);
+  const group = ann.group(anns.id);
+  await eventually(() => group.view.messages.length > 0, "the newest page");
+  const past = await HistoryWindow.open(ann, group, first);
+  const texts = () => past.messages.filter(({ seq }) => seq >= first && seq <= third).map(({ text }) => text);
+  assert.ok(past.last >= third);
+  assert.deepEqual(texts(), ["first", "two", "three"]);
+  await group.editText(first, "again");
+  await group.moderation.recall(second);
+  await group.hide([third]);
+  await eventually(() => texts().join() === "again,", "the changes");
+  past.close();
+});
 
 test("an alert finds its reply, a mention that an edit adds, and what has become of its message", async () => {
   const { bob, anns, bobs } = await pair("alerts");

@@ -1,0 +1,212 @@
+/** Shows messages far back in a group, without loading the entries between them and the timeline. */
+import { create } from "@bufbuild/protobuf";
+import type { Folkmoot } from "./client.ts";
+import { Emitter } from "./emitter.ts";
+import { type Entry, readEntry } from "./entry.ts";
+import { asError } from "./errors.ts";
+import { type ExpiringGroup, expireGroup } from "./expiry.ts";
+import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetResponsesSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import type { Group } from "./group.ts";
+import { groupIdBytes } from "./ids.ts";
+import { LIST_PAUSE_MS, MESSAGES_AT_ONCE } from "./limits.ts";
+import { isChange, type Message, View } from "./view.ts";
+
+export type HistoryWindowEvents = {
+  /** The window has other messages, or other ends. */
+  change: undefined;
+  /** The client has missed changes, and the window has closed itself. */
+  reset: undefined;
+};
+
+/**
+ * The entries from `first` to `last`. Their edits, recalls, reactions, votes and numbers of replies stay up to date until
+ * `close`. Like the results of `group.message`, they are neither proven by the chain nor kept in the store.
+ */
+export class HistoryWindow extends Emitter<HistoryWindowEvents> {
+  readonly #client: Folkmoot;
+  readonly #group: Group;
+  readonly #view = new View();
+  readonly #expiring: ExpiringGroup;
+  readonly #ends: readonly (() => void)[];
+  #first: number;
+  #last: number;
+  #isClosed = false;
+  #loading: Promise<void> = Promise.resolve();
+  /** The first seqs of the pages whose reactions and replies are asked for again. */
+  readonly #outdated = new Set<number>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #joined: { own: readonly Message[]; live: readonly Message[]; all: readonly Message[] } | undefined;
+
+  /** Reads the messages around a seq before `group.entries`. Rejects with a FolkmootError. */
+  static async open(client: Folkmoot, group: Group, seq: number): Promise<HistoryWindow> {
+    const opened = new HistoryWindow(client, group, Math.max(1, seq - MESSAGES_AT_ONCE / 2));
+    try {
+      await opened.loadNewer();
+      return opened;
+    } catch (error) {
+      opened.close();
+      throw error;
+    }
+  }
+
+  private constructor(client: Folkmoot, group: Group, first: number) {
+    super();
+    this.#client = client;
+    this.#group = group;
+    this.#first = first;
+    this.#last = first - 1;
+    this.#expiring = {
+      id: group.id,
+      store: undefined,
+      now: () => client.now(),
+      entries: () => this.#view.messages.map(({ entry }) => entry),
+      drop: (seqs) => this.#view.drop(seqs),
+    };
+    this.#ends = [
+      group.view.link(this.#view),
+      this.#view.on("change", () => this.emit("change", undefined)),
+      group.on("entries", (entries) => this.#follow(entries)),
+      group.on("reset", () => {
+        this.close();
+        this.emit("reset", undefined);
+      }),
+      // Nobody repeats the pushes that were missed without a connection.
+      client.on("welcome", () => {
+        for (let seq = this.#first; seq <= this.#last; seq++) this.#outdate(seq);
+      }),
+    ];
+  }
+
+  get first(): number {
+    return this.#first;
+  }
+  get last(): number {
+    return this.#last;
+  }
+  get hasOlder(): boolean {
+    return this.#first > this.#group.bounds()[0];
+  }
+  /** Whether entries are missing between the window and `group.entries`. */
+  get hasNewer(): boolean {
+    return this.#last + 1 < this.#liveFrom;
+  }
+  /** Oldest first. Unless `hasNewer`, those of `group.view` follow. */
+  get messages(): readonly Message[] {
+    const [own, live] = [this.#view.messages, this.#group.view.messages];
+    if (this.hasNewer) return own;
+    if (this.#joined?.own !== own || this.#joined.live !== live) {
+      this.#joined = { own, live, all: [...own.filter(({ seq }) => seq < this.#liveFrom), ...live] };
+    }
+    return this.#joined.all;
+  }
+
+  /** Adds up to 100 entries at the start. Rejects with a FolkmootError. */
+  loadOlder(): Promise<void> {
+    return this.#load(() => [Math.max(1, this.#first - MESSAGES_AT_ONCE), this.#first - 1]);
+  }
+
+  /** The same at the end. */
+  loadNewer(): Promise<void> {
+    return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#liveFrom - 1)]);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const end of this.#ends) end();
+    clearTimeout(this.#timer);
+    this.#view.restart();
+    this.#expire(); // this ends its timer
+  }
+
+  get #liveFrom(): number {
+    return this.#group.entries[0]?.seq ?? this.#group.head.seq + 1;
+  }
+
+  /** Each page begins where the one before it has ended, so they load one after the other. */
+  #load(range: () => [number, number]): Promise<void> {
+    const done = this.#loading.then(() => this.#add(...range()));
+    this.#loading = done.catch(() => {});
+    return done;
+  }
+
+  async #add(from: number, to: number): Promise<void> {
+    if (from > to || this.#isClosed) return;
+    const tip = this.#group.tip?.seq ?? 0;
+    const [entries, respond] = await Promise.all([this.#readEntries(from, to), this.#readResponses(from, to)]);
+    if (this.#isClosed) return;
+    const isOlder = from < this.#first;
+    this.#first = Math.min(this.#first, from);
+    this.#last = Math.max(this.#last, to);
+    if (isOlder) this.#view.prepend(entries);
+    else this.#view.append(entries, 0);
+    respond();
+    // The answers may be older than the entries that have arrived meanwhile.
+    this.#follow(this.#group.entries.filter(({ seq }) => seq > tip));
+    this.emit("change", undefined);
+  }
+
+  /** The messages, followed by the latest change of each. */
+  async #readEntries(from: number, to: number): Promise<Entry[]> {
+    const seqs = Array.from({ length: to - from + 1 }, (_, at) => BigInt(from + at));
+    const value = create(GetMessagesSchema, { group: groupIdBytes(this.#group.id), seqs });
+    const answer = await this.#client.request({ case: "getMessages", value }, "messages");
+    const entries = answer.entries.map((sealed) => readEntry(sealed)).filter(({ seq }) => seq >= from && seq <= to);
+    // Of too many bytes, the server sends the newest messages.
+    const oldest = entries[0]?.seq ?? from;
+    const rest = answer.more && oldest > from ? await this.#readEntries(from, oldest - 1) : [];
+    // An edit among them may be older than the one that its message already shows.
+    return [...rest, ...entries.filter((entry) => !isChange(entry)), ...answer.changes.map((one) => readEntry(one))];
+  }
+
+  /** Returns the function that shows them. */
+  async #readResponses(from: number, to: number): Promise<() => void> {
+    const asked = { from, to, since: this.#view.moment };
+    const group = groupIdBytes(this.#group.id);
+    const value = create(GetResponsesSchema, { group, from: BigInt(from), to: BigInt(to) });
+    const answer = await this.#client.request({ case: "getResponses", value }, "responses");
+    return () => this.#view.respond(answer, asked);
+  }
+
+  #has(seq: number): boolean {
+    return seq >= this.#first && seq <= this.#last;
+  }
+
+  /** Takes new entries of the log. */
+  #follow(entries: readonly Entry[]): void {
+    const changes = entries.filter((entry) => isChange(entry) && this.#has(Number(entry.header.target)));
+    if (changes.length > 0) this.#view.append(changes, 0);
+    for (const { kind, header } of entries) {
+      const root = kind === "recall" ? this.#group.view.get(Number(header.target))?.thread : Number(header.thread);
+      if (root !== undefined && this.#has(root)) this.#outdate(root);
+    }
+    this.#expire();
+  }
+
+  #expire(): void {
+    const [start, keepFor] = this.#group.bounds();
+    expireGroup(this.#expiring, start - 1, keepFor);
+  }
+
+  #outdate(seq: number): void {
+    if (this.#isClosed) return;
+    this.#outdated.add(seq - ((seq - 1) % MESSAGES_AT_ONCE));
+    this.#timer ??= setTimeout(() => void this.#refresh(), LIST_PAUSE_MS);
+  }
+
+  async #refresh(): Promise<void> {
+    const failed: number[] = [];
+    for (const from of [...this.#outdated]) {
+      if (this.#isClosed) return;
+      this.#outdated.delete(from);
+      try {
+        (await this.#readResponses(from, from + MESSAGES_AT_ONCE - 1))();
+      } catch (error) {
+        // A new connection asks for all pages.
+        if (asError(error).temporary && this.#client.state === "online") failed.push(from);
+      }
+    }
+    this.#timer = undefined;
+    for (const from of [...failed, ...this.#outdated]) this.#outdate(from);
+  }
+}
