@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { fullSizeStep, office, step, User } from "./user.mjs";
+import { fullSizeStep, office, step, User, WRITE } from "./user.mjs";
 
 /** More messages than the timeline loads by itself. */
 const MANY = 2_400;
@@ -51,6 +51,45 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.reads("Or at the door", ".unread-thread");
     await ann.press("Mark all threads as read", ".unread-thread");
     await ann.lacks(".unread-thread");
+    await leave();
+  });
+
+  await step("jumps lead back and through mentions, and leave unread what they skip", async () => {
+    const busy = await newGroup("Busy", ["ann"]);
+    const question = await post("The question", {}, busy);
+    await fill(busy, 30);
+    const client = await server.node.connect("ann");
+    await client.group(busy).markRead(await post("Read so far", {}, busy));
+    client.close();
+    await post("The answer", { reply_to: question }, busy);
+    for (const text of ["First call", "Second call"]) {
+      await fill(busy, 30);
+      await post(text, { mentions: [ids.ann] }, busy);
+    }
+    await fill(busy, 30);
+    await post("The end", {}, busy);
+    await ann.choose(".entry", "Busy");
+    await ann.reads("The answer", ".timeline-row:has(.unread-divider)");
+    await ann.sees(`document.querySelector(".jump-down .badge")?.innerText < 94`, "that the screen is read");
+    await ann.choose(".quote", "The question");
+    await ann.reads("The question", ".message.is-marked");
+    await ann.click('.jump-down[title="Back to where you were"]');
+    await ann.reads("The answer", ".timeline");
+    for (const text of ["First call", "Second call"]) {
+      await ann.click(".next-mention");
+      await ann.reads(text, ".message.is-marked");
+    }
+    await ann.lacks(".next-mention");
+    await ann.click('.jump-down[title="Go to the newest message"]');
+    await ann.reads("The end", ".timeline");
+    await ann.reads("Go to the first of", ".above");
+    await ann.audit("skipped messages");
+    const { groups } = await api("GET", "users/sub:ann/unread");
+    assert.ok(groups.find(({ id }) => id === busy).unread > 60);
+    await ann.press("Mark as read", ".above");
+    await ann.sees(`!${hasUnread}`, "that all is read");
+    await browser.value(`void document.querySelector("${WRITE}").dispatchEvent(new KeyboardEvent("keydown", { key: "PageUp", bubbles: true }))`);
+    await ann.sees(`document.querySelector(".jump-down")`, "that Page Up has left the end");
     await leave();
   });
 

@@ -172,6 +172,42 @@ async function findsMembers({ server, api }, app, room) {
   });
 }
 
+/** What small groups have in their own tests. */
+async function votesPinsAndReads({ server, api }, app, room) {
+  const owner = await server.node.connect(WRITERS[0].sub);
+  const group = owner.group(room.id);
+  await step("a pin leads to its poll, with the votes", async () => {
+    const poll = await group.post({ poll: { question: "Where do we eat?", options: ["Noodles", "Salad"] } }).done;
+    await group.vote(poll, [1]);
+    await group.set({ pin: poll });
+    await Promise.all(range(EARLIER, (n) => room.post(n, `later ${n}`)));
+    await app.choose(".above-text", "Where do we eat?");
+    await app.reads("1 person voted", ".message.is-marked .poll");
+    await app.click(".poll-option");
+    await app.press("2 people voted", ".poll");
+    await app.reads(WRITERS[0].name, "dialog .people");
+    await app.press("Close", "dialog");
+  });
+  await step("a message has the number of its readers", async () => {
+    await app.say("Noodles then");
+    await app.reads("Noodles then", ".message[data-seq]:not(.is-pending)");
+    const { entries } = await api("GET", `groups/${room.id}/messages?limit=1`);
+    await group.markRead(entries[0].seq);
+    await app.reads("Read by", ".timeline .status.is-good");
+    await app.menu(".message", "Noodles then");
+    await app.press("Read by", ".menu");
+    await app.reads("2,500", "dialog");
+    await app.press("Close", "dialog");
+  });
+  await step("a departure has no line, as an arrival has none", async () => {
+    await api("DELETE", `groups/${room.id}/members/sub:xena`);
+    await room.post(0, "one fewer");
+    await app.reads("one fewer:", ".timeline");
+    await app.lacks(".timeline-row:nth-last-child(2) .event");
+  });
+  owner.close();
+}
+
 test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async (t) => {
   const { server, api } = await startNode(t);
   const page = await serve(t, "room_page.tsx", PAGE);
@@ -230,6 +266,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
       await check("return", "missed 2:");
 
       assert.deepEqual(wrong, []);
+      if (members === 2_500) await votesPinsAndReads({ server, api }, app, room);
       if (members === 300) await findsMembers({ server, api }, app, room);
       assert.deepEqual([...app.faults, ...embedded.faults], []);
     });

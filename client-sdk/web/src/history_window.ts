@@ -15,13 +15,11 @@ import { isChange, type Message, View } from "./view.ts";
 export type HistoryWindowEvents = {
   /** The window has other messages, or other ends. */
   change: undefined;
-  /** The client has missed changes, and the window has closed itself. */
-  reset: undefined;
 };
 
 /**
  * The entries from `first` to `last`. Their edits, recalls, reactions, votes and numbers of replies stay up to date until
- * `close`. Like the results of `group.message`, they are neither proven by the chain nor kept in the store.
+ * `close`, or the group's "reset". The chain does not prove them, and the store does not keep them.
  */
 export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   readonly #client: Folkmoot;
@@ -67,10 +65,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
       group.view.link(this.#view),
       this.#view.on("change", () => this.emit("change", undefined)),
       group.on("entries", (entries) => this.#follow(entries)),
-      group.on("reset", () => {
-        this.close();
-        this.emit("reset", undefined);
-      }),
+      group.on("reset", () => this.close()), // the client has missed changes
       // Nobody repeats the pushes that were missed without a connection.
       client.on("welcome", () => {
         for (let seq = this.#first; seq <= this.#last; seq++) this.#outdate(seq);

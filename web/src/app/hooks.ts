@@ -96,6 +96,30 @@ export function useLooking(client: Source<{ away: boolean }> & { readonly away: 
   return useSyncExternalStore(subscribe, () => !client.away);
 }
 
+/** Only the events are reliable: a page in a frame, or without a window, denies that it has the focus. */
+let isBlurred = false;
+
+/** Whether the user has turned away, or works in another window. */
+export const isElsewhere = (client: { readonly away: boolean }): boolean => client.away || isBlurred;
+
+function onFocusChange(changed: (event: Event) => void): () => void {
+  addEventListener("focus", changed);
+  addEventListener("blur", changed);
+  return () => {
+    removeEventListener("focus", changed);
+    removeEventListener("blur", changed);
+  };
+}
+
+// A frame in the page also takes the focus from the window, but not from the document.
+if (typeof addEventListener === "function") onFocusChange(({ type }) => (isBlurred = type === "blur" && !document.hasFocus()));
+
+/** As `useLooking`, and the window has the focus: only then is the screen read. */
+export function useReading(client: Parameters<typeof useLooking>[0]): boolean {
+  const hasFocus = useSyncExternalStore(onFocusChange, () => !isBlurred);
+  return useLooking(client) && hasFocus;
+}
+
 /** The current time, which changes at midnight: dates such as "yesterday" depend on it. */
 export function useToday(): number {
   const [today, set] = useState(() => new Date().setHours(0, 0, 0, 0));

@@ -50,7 +50,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const isAdmin = role >= Role.ADMIN;
   const isPinned = settings?.pins.includes(seq) ?? false;
   const isFrozen = settings?.frozen === true;
-  const mayPin = settings !== undefined && !isFrozen && (isAdmin || settings.direct || settings.membersPin === true);
+  const mayPin = settings !== undefined && !isFrozen && (isPinned || !group.isArchived(seq)) && (isAdmin || settings.direct || settings.membersPin === true);
   const react = (emoji: string): void => {
     onClose();
     actions.react(message, emoji);
@@ -128,7 +128,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   return (
     <Menu
       key={shows} anchor={anchor} label={t.actions} onClose={onClose} items={items}
-      head={<>{shows === "menu" && isReadable && !isFrozen && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
+      head={<>{shows === "menu" && isReadable && !isFrozen && isOn("reactions") && !group.isArchived(seq) && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
     />
   );
 }

@@ -44,24 +44,38 @@ export function Readers({ group, seq }: { group: Group; seq: number }) {
   );
 }
 
-/** Who chose which option. Those of a large group come page by page. */
-export function Voters({ group, message: { seq, poll } }: { group: Group; message: Message }) {
-  const nameOf = useNamesIn(group);
-  const [shown, setShown] = useState<{ voters: readonly Reactor[]; next: Uint8Array | undefined }>({ voters: [], next: new Uint8Array() });
-  const [problem, setProblem] = useState<string>();
-  const load = async (): Promise<void> => {
+/** Those who have reacted to a message or voted in it, page by page. `more` stands below them. */
+function useReactors(group: Group, seq: number): { reactors: readonly Reactor[]; more: ReactNode } {
+  const [shown, setShown] = useState<{ reactors: readonly Reactor[]; next: Uint8Array | undefined }>({ reactors: [], next: new Uint8Array() });
+  const [status, setStatus] = useState<string | undefined>(t.loading);
+  const load = async (page: Uint8Array): Promise<void> => {
     try {
-      const { reactors, next } = await group.reactors(seq, shown.next === undefined ? {} : { page: shown.next });
-      setShown({ voters: [...shown.voters, ...reactors.filter(({ choices }) => choices.length > 0)], next });
+      const { reactors, next } = await group.reactors(seq, { page });
+      setShown({ reactors: [...shown.reactors, ...reactors], next });
+      setStatus(undefined);
     } catch (error) {
-      setProblem(reason(error));
+      setStatus(reason(error));
     }
   };
-  useEffect(() => void load(), []);
+  useEffect(() => void load(new Uint8Array()), []);
+  const { reactors, next } = shown;
+  const more = (
+    <>
+      {status !== undefined && <p className="quiet">{status}</p>}
+      {next !== undefined && status !== t.loading && <button className="link-button" onClick={() => void load(next)}>{t.more}</button>}
+    </>
+  );
+  return { reactors, more };
+}
+
+/** Who chose which option. */
+export function Voters({ group, message: { seq, poll } }: { group: Group; message: Message }) {
+  const nameOf = useNamesIn(group);
+  const { reactors, more } = useReactors(group, seq);
   return (
     <>
       {poll?.options.map(({ text }, at) => {
-        const voters = shown.voters.filter(({ choices }) => choices.includes(at));
+        const voters = reactors.filter(({ choices }) => choices.includes(at));
         return voters.length > 0 && (
           <section key={at}>
             <h3 dir="auto">{text}</h3>
@@ -69,20 +83,20 @@ export function Voters({ group, message: { seq, poll } }: { group: Group; messag
           </section>
         );
       })}
-      {problem !== undefined && <p className="quiet">{problem}</p>}
-      {shown.next !== undefined && shown.voters.length > 0 && <button className="link-button" onClick={() => void load()}>{t.more}</button>}
+      {more}
     </>
   );
 }
 
 export function Reactors({ group, seq }: { group: Group; seq: number }) {
   const nameOf = useNamesIn(group);
-  const { value, error } = useLoaded(() => group.reactors(seq), seq);
-  if (error !== undefined) return <p className="quiet">{reason(error)}</p>;
-  if (value === undefined) return <p className="quiet">{t.loading}</p>;
+  const { reactors, more } = useReactors(group, seq);
   return (
-    <ul className="people">
-      {value.reactors.filter(({ emoji }) => emoji.length > 0).map(({ user, emoji }) => <Person key={user} id={user} name={nameOf(user)} right={withOwnEmoji(group, emoji.join(" "))} />)}
-    </ul>
+    <>
+      <ul className="people">
+        {reactors.filter(({ emoji }) => emoji.length > 0).map(({ user, emoji }) => <Person key={user} id={user} name={nameOf(user)} right={withOwnEmoji(group, emoji.join(" "))} />)}
+      </ul>
+      {more}
+    </>
   );
 }

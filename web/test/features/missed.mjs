@@ -32,6 +32,11 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     server.cut = isCut;
     if (!isCut) await ann.browser.value(`dispatchEvent(new Event("online"))`);
   };
+  const blur = (isBlurred) =>
+    ann.browser.value(`{
+      document.hasFocus = () => ${!isBlurred};
+      dispatchEvent(new Event("${isBlurred ? "blur" : "focus"}"));
+    }`);
   const cover = async (isCovered) => {
     await open(isCovered ? `${group}/thread/${root}` : group);
     await sleep(READ_MS);
@@ -60,6 +65,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
       if (count > 0) {
         assert.equal(await ann.browser.value(ALL_READ), false);
         await ann.click(`${part} .jump-down`);
+        if (!thread && count >= 40) await ann.press("Mark as read", ".above");
       }
       for (let at = 0; at < 20; at++) await post(`Live ${name} ${at}`, { thread });
       await ann.reads(`Live ${name} 19`, `${part} .message`);
@@ -69,6 +75,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     });
   await miss("hidden", hide, 80);
   await miss("offline", cut, 80);
+  await miss("in another window", blur, 40);
   if (isFullSize) {
     await miss("alone", hide, 0);
     await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });

@@ -29,10 +29,14 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
   };
   await post(archive, "cat", "The day before");
   await post(archive, "cat", "我家在上海东边");
+  const poll = await cat.group(archive).post({ poll: { question: "Where shall we meet?", options: ["Berlin", "Lisbon"] } }).done;
+  await cat.group(archive).vote(poll, [1]);
+  await cat.group(archive).react(poll, "🎉");
   await post(platform, "cat", "We move to Kubernetes on Friday");
   await post(platform, "cat", "The plan: https://example.org/plan");
   await Promise.all([chatter(platform, 300), chatter(archive, 2_400)]);
   await api("POST", `groups/${archive}/members`, { members: ["sub:ann", "sub:bob"] });
+  await api("POST", `groups/${archive}/messages?as=sub:cat`, { text: "Lisbon is warmer", thread: poll });
   await post(archive, "cat", "The last word");
   const isIndexed = async () => (await api("GET", "search?q=last+word&as=sub:ann")).hits.length === 1;
   while (!(await isIndexed())) await new Promise((resolve) => setTimeout(resolve, 200));
@@ -43,7 +47,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
     const page = await cat.search("chatter", { group: platform, limit: 2 });
     const next = await cat.search("chatter", { group: platform, limit: 2, page: page.next });
     assert.deepEqual([...page.hits, ...next.hits].map(({ text }) => text), ["chatter 299", "chatter 298", "chatter 297", "chatter 296"]);
-    assert.deepEqual((await cat.search("", { has: ["link", "poll"] })).hits.map(({ group }) => group), [platform]);
+    assert.deepEqual((await cat.search("", { has: ["link", "poll"] })).hits.map(({ group }) => group).sort(), [archive, platform].sort());
     await assert.rejects(cat.search("word ".repeat(1_000)), { name: "too_large" });
   });
 
@@ -76,11 +80,15 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
     await step(`${user.name} opens a message that is thousands of messages back`, async () => {
       await user.write("上海", SEARCH);
       await user.choose(".hit", "我家在上海东边");
-      await user.reads("我家在上海东边", ".panel .message.is-marked");
-      await user.reads("The day before", ".panel");
-      await user.shot(`search-around-${user.sub}`);
-      await user.press("Later messages", ".panel");
-      await user.reads("chatter 60", ".panel");
+      await user.reads("我家在上海东边", ".timeline .message.is-marked");
+      for (const text of ["The day before", "🎉", "1 reply"]) await user.reads(text, ".timeline");
+      await user.click(".poll-option");
+      await user.reads(`${user === ann ? 2 : 3} people voted`, ".poll");
+      await user.audit("an old message");
+      await user.shot(`search-past-${user.sub}`);
+      await user.sees(`((list) => list.innerText.includes("chatter 150") || void (list.scrollTop += list.clientHeight))(document.querySelector(".timeline"))`, "the next pages");
+      await user.click(".jump-down");
+      await user.reads("The last word", ".timeline");
     });
     assert.deepEqual(user.faults, []);
   }

@@ -5,6 +5,7 @@ import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/s
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
 import { SMALL_GROUP_MOST } from "../group/size.ts";
+import { isElsewhere } from "../hooks.ts";
 import { lastInWords } from "../media/files.ts";
 import { useNames, withBotLabel } from "../names.ts";
 import { showNotification, useNotifications } from "../notifications.ts";
@@ -106,7 +107,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     const alert = async (news: Alert): Promise<void> => {
       const { group, name, peer } = news.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
-      const isOnScreen = (): boolean => !client.away && routeNow().group === group;
+      const isOnScreen = (): boolean => !isElsewhere(client) && routeNow().group === group;
       const notifiesInstead = client.away && notifications;
       // With a subscription, the push service brings the same messages.
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();

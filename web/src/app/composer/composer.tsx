@@ -304,6 +304,12 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     } else if (event.key === "Escape" && (about ?? scheduled) !== undefined) {
       consume(event);
       endAbout();
+    } else if (/^Page(Up|Down)$/.test(event.key) && !event.shiftKey && !event.ctrlKey) {
+      const { currentTarget: input, key } = event;
+      const list = input.closest(".conversation, .panel")?.querySelector(".timeline, .thread");
+      if (!list || input.scrollHeight > input.clientHeight + 2) return; // a long draft scrolls itself
+      event.preventDefault();
+      list.scrollTop += list.clientHeight * (key === "PageUp" ? -0.9 : 0.9);
     } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();
       if (message === undefined || (message.unreadable ?? message.poll ?? message.packet ?? message.call) !== undefined) return;

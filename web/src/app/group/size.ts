@@ -6,3 +6,6 @@ export const SMALL_GROUP_MOST = 200;
 
 /** False until a server has told the number of members. */
 export const isLarge = (group: Group): boolean => (group.memberCount ?? 0) > SMALL_GROUP_MOST;
+
+/** With room for more members, joins make no entries. Departures do, but alone they would mislead. */
+export const SILENT_JOINS_ABOVE = 2_000;

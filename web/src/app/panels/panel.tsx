@@ -18,7 +18,6 @@ const Members = lazyPart(() => import("./members.tsx"), "Members");
 const EncryptionPanel = lazyPart(() => import("../encryption/panel.tsx"), "EncryptionPanel");
 const Shared = lazyPart(() => import("../gallery/shared.tsx"), "Shared");
 const Search = lazyPart(() => import("./search.tsx"), "Search");
-const Around = lazyPart(() => import("../search/around.tsx"), "Around");
 const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
 const Threads = lazyPart(() => import("./threads.tsx"), "Threads");
 const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
@@ -51,8 +50,6 @@ export function Panel({ group, route, conversation, title, onHit }: {
   if (route.panel === "encryption" && isEncrypted(group.id)) return frame(t.encrypted, <EncryptionPanel group={group} />);
   if (route.panel === "shared") return frame(t.shared, <Shared group={group} />);
   if (route.panel === "search") return frame(t.searchHere, <Search group={group} onHit={onHit} />);
-  const around = Number(/^around-(\d{1,15})$/.exec(route.panel ?? "")?.[1]);
-  if (around > 0) return frame(t.olderMessage, <Around key={around} group={group} seq={around} />);
   if (route.panel === "pins") return frame(t.group.pinned, <Pins group={group} />);
   if (route.panel === "threads") return frame(t.threads, <Threads group={group} />);
   if (route.panel === "invite") return frame(t.group.invite, <InvitePeople group={group} />);

@@ -7,7 +7,7 @@ import { hasUnopened } from "../encryption/unopened.ts";
 import { useWhyClosed } from "../group/closed.ts";
 import { useSettings } from "../group/live.ts";
 import { useMessage } from "../group/messages.ts";
-import { PHONE, useEvents, useLooking } from "../hooks.ts";
+import { PHONE, useEvents, useReading } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import type { Opened } from "../message_menu.tsx";
 import { useMe } from "../names.ts";
@@ -121,7 +121,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const mayBeUnread = client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   // Replies that this device does not have must stay unread.
   const seen = (isPlaced || mayBeUnread) && !missed.isMoving && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
-  const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
+  const isUnread = useReading(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
   useSeen(list.box, seen, isUnread && !hasUnopened(replies, unread?.read ?? root), (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 
   const latest = useRef(replies);

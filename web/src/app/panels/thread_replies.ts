@@ -35,7 +35,7 @@ function useVersion(group: Group, fetched: readonly Message[] | undefined): numb
   useEffect(() => {
     const outdate = (): void => setVersion((now) => now + 1);
     const isFetched = (seq: number): boolean =>
-      !group.view.get(seq) && fetched?.some((one) => one.seq === seq) === true;
+      seq < (group.entries[0]?.seq ?? Infinity) && fetched?.some((one) => one.seq === seq) === true;
     const ends = [
       group.on("entries", (entries) => entries.some(({ header }) => isFetched(Number(header.target))) && outdate()),
       group.view.on(

@@ -116,6 +116,7 @@ export const en = {
   repliedInThread: "Replied in a thread",
   sentToGroup: "Also sent to the group",
   jumpDown: "Go to the newest message",
+  jumpBack: "Back to where you were",
   toFirstUnread: (count: number) => `Go to the first of ${count.toLocaleString("en")} unread`,
   nothingYet: "No messages yet. Say hello!",
   onlyForYou: "Only you can read this",
@@ -327,7 +328,7 @@ export const en = {
   search: "Search",
   searchHere: "Search in this conversation",
   searchAll: "Search",
-  olderMessage: "Older message",
+  olderMessage: "Earlier in the conversation",
   nothingFound: "Nothing found",
   clear: "Clear",
   // Settings

@@ -111,6 +111,7 @@ export const zh: Texts = {
   repliedInThread: "在话题中回复",
   sentToGroup: "已同时发送到群聊",
   jumpDown: "跳到最新消息",
+  jumpBack: "回到刚才的位置",
   toFirstUnread: (count) => `跳到 ${number(count)} 条未读消息的第一条`,
   nothingYet: "还没有消息，打个招呼吧！",
   onlyForYou: "仅你自己可见",

@@ -45,8 +45,8 @@ export interface List {
   readonly mark: (at: number, seq: number) => void;
 }
 
-/** The list stays at its end while rows arrive, until the user scrolls up. */
-export function useList(rows: readonly Row[]): List {
+/** The list stays at its end while rows arrive, until the user scrolls up. With `isPast`, it has no such end. */
+export function useList(rows: readonly Row[], isPast = false): List {
   const box = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({
     count: rows.length,
@@ -57,11 +57,11 @@ export function useList(rows: readonly Row[]): List {
     paddingStart: 12,
     paddingEnd: 8,
     anchorTo: "end",
-    followOnAppend: true,
+    followOnAppend: !isPast,
     scrollEndThreshold: END_PX,
     directDomUpdates: true,
   });
-  const { follows, toEnd } = useEnd(box, rows);
+  const { follows, toEnd } = useEnd(box, rows, isPast);
   const [marked, setMarked] = useState<number>();
   const moves = useMemo(() => {
     const scroll = (at: number, align: "start" | "center"): void => {
@@ -77,7 +77,7 @@ export function useList(rows: readonly Row[]): List {
   }, [follows, virtualizer]);
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
-  const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
+  const isAtEnd = !isPast && (follows.current || virtualizer.isAtEnd(END_PX));
   const rowsAbove = rows.length === 0 ? 0 : (virtualizer.range?.startIndex ?? Infinity);
   return { rows, box, virtualizer, isAtEnd, top, bottom, rowsAbove, marked, toEnd, ...moves };
 }
@@ -105,6 +105,9 @@ interface RowListProps {
   firstUnread: string | undefined;
   /** The number on the button that leads to the end. */
   unread: number;
+  /** What that button does instead, and its label. */
+  onDown?: () => void;
+  downLabel?: string | undefined;
   /** Stands above the rows. */
   children?: ReactNode;
   message: (message: Message, isContinued: boolean) => ReactNode;
@@ -116,7 +119,7 @@ interface RowListProps {
 }
 
 export function RowList(props: RowListProps) {
-  const { group, list, isComplete, firstUnread, unread, quoted, onWrite, onDate } = props;
+  const { group, list, isComplete, firstUnread, unread, quoted, onWrite, onDate, downLabel = t.jumpDown } = props;
   const { rows, box, virtualizer, isAtEnd, top } = list;
   const me = useMe();
   const hasArrived = useArrivals(rows);
@@ -210,9 +213,9 @@ export function RowList(props: RowListProps) {
         </div>
       </section>
       {!isAtEnd && rows.length > 0 && (
-        <button type="button" className="jump-down" onClick={list.toEnd} title={t.jumpDown}>
+        <button type="button" className="jump-down" onClick={props.onDown ?? list.toEnd} title={downLabel}>
           <Icon name="down" />
-          <span className="unseen">{t.jumpDown}</span>
+          <span className="unseen">{downLabel}</span>
           {unread > 0 && <span className="badge">{badge(unread)}</span>}
         </button>
       )}

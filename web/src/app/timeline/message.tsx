@@ -69,7 +69,8 @@ function ShownMessage(props: MessageProps) {
   const isForMe = !recalled && call === undefined && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
   const [firstReactions] = useState(reactions);
-  const touches = useTouches(message);
+  const mayReact = isOn("reactions") && !group.isArchived(seq);
+  const touches = useTouches(message, mayReact);
   const selection = useSelection();
   const isSelected = inThread ? undefined : selection?.has(seq);
   return (
@@ -130,7 +131,7 @@ function ShownMessage(props: MessageProps) {
                 isNew={reaction.count > (firstReactions.find(({ emoji }) => emoji === reaction.emoji)?.count ?? 0)}
               />
             ))}
-            <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
+            {mayReact && <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
           </div>
         )}
         {!inThread && replies > 0 && <ThreadLink group={group} message={message} unread={props.newReplies ?? 0} hasMention={props.hasNewMention === true} />}
@@ -139,10 +140,10 @@ function ShownMessage(props: MessageProps) {
       {hasReceipt && <Receipt group={group} seq={seq} />}
       {isPointed && !recalled && unreadable === undefined && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
-          {isOn("reactions") && QUICK_REACTIONS.slice(0, 2).map((emoji) => (
+          {mayReact && QUICK_REACTIONS.slice(0, 2).map((emoji) => (
             <button key={emoji} className="icon-button" tabIndex={-1} aria-label={`${t.react} ${emoji}`} onClick={() => actions.react(message, emoji)}>{emoji}</button>
           ))}
-          {isOn("reactions") && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
+          {mayReact && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
           {(!inThread || isOn("threads")) && <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />}
           {!inThread && isOn("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
           <IconButton icon="more" tabIndex={-1} label={t.more} onClick={(event) => actions.openMenu(message, anchorOf(event.currentTarget))} />

@@ -1,6 +1,7 @@
 /** Keeps a list that follows its end from running past messages that the user did not see arrive. */
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
+import { isElsewhere } from "../hooks.ts";
 import { type Group, hlcMillis } from "../sdk.ts";
 import type { List } from "./list.tsx";
 import { firstUnread, seqOf } from "./rows.ts";
@@ -52,7 +53,7 @@ export function useMissed(
     if (first === undefined) return;
     if (seqOf(first) > gap.until) {
       const liveFrom = Math.max(openedTime, hlcMillis(client.welcome?.stamp ?? 0n), client.now() - LATE_MS);
-      if (first.time >= liveFrom && !client.away && !isCovered(box.current)) return;
+      if (first.time >= liveFrom && !isElsewhere(client) && !isCovered(box.current)) return;
       if (!isMoving) gap.after = known;
       gap.until = group.head.seq;
     }
@@ -64,7 +65,7 @@ export function useMissed(
     let isShown = false;
     const move = (): void => {
       const { rows, box, isAtEnd, marked, virtualizer, show, toEnd } = latest.current.list;
-      if (client.away || box.current === null || isCovered(box.current)) return;
+      if (isElsewhere(client) || box.current === null || isCovered(box.current)) return;
       const key = firstUnread(rows, latest.current.readTo(gap.after), Infinity, me);
       const at = rows.findIndex((row) => row.key === key);
       if (at >= 0) setLine(key);

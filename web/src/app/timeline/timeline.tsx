@@ -1,12 +1,11 @@
 /** The messages of a group: where it opens, what counts as read, and jumps to a message. */
-import { Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
+import { Suspense, useEffect, useMemo, useRef, useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
-import { isLarge } from "../group/size.ts";
-import { useEvents, useLooking } from "../hooks.ts";
-import { useHost } from "../host.ts";
+import { isLarge, SILENT_JOINS_ABOVE } from "../group/size.ts";
+import { useEvents, useReading } from "../hooks.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
@@ -18,20 +17,24 @@ import { reason, t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
 import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group } from "../sdk.ts";
+import type { HistoryWindow } from "../sdk_extras.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
+import type { Aim } from "./jump.ts";
 import { Outlines, RowList, useList } from "./list.tsx";
 import { MessageRow } from "./message.tsx";
 import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
-import { firstUnread, isInTimeline, Rows, seqOf } from "./rows.ts";
-import { useReadLive, useSeen } from "./seen.ts";
+import { firstUnread, Rows, seqOf } from "./rows.ts";
+import { isCovered, useReadLive, useSeen } from "./seen.ts";
 import { threadTargets } from "./thread_target.ts";
 import { UnreadThreadsLine, useUnreadThreads, visitOf } from "./threads.tsx";
 import { readOrJoined } from "./unread.ts";
 
 const Calendar = lazyPart(() => import("./calendar.tsx"), "Calendar");
+const NextMention = optionalPart(() => import("./mentions.tsx"), "NextMention");
+const Past = optionalPart(() => import("./past.tsx"), "Past");
 const Welcome = optionalPart(() => import("./welcome.tsx"), "Welcome");
 
 /** Older messages are loaded when fewer rows than this are above the screen. */
@@ -43,12 +46,10 @@ const LARGE_PAGE = 500;
 const UNREAD_PAGES = 4;
 /** So many unread messages may fit on the screen: that depends on their heights. */
 const FEW = 8;
-/** Large pages that are loaded to reach a message that the user has asked for. */
+/** Large pages that are loaded when the user asks for the first unread message. */
 const JUMP_PAGES = 50;
-/** A message that is more entries than this before the timeline opens in a panel. */
-const FAR_BACK = 2_000;
-/** How long a jump waits for the timeline to reach its message. */
-const ARRIVAL_MS = 10_000;
+/** Rows have their real heights and places this long after a jump. */
+const LANDING_MS = 300;
 /** A group with at most this many lines about joins and the like, and no message, is new. */
 const NEW_GROUP_ROWS = 6;
 
@@ -66,7 +67,6 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
 }) {
   const { client, uploads } = useChat();
   const { openThread } = useActions();
-  const { go } = useHost();
   const me = useMe();
   const online = useOnline();
   const senderName = useSenderNames(group);
@@ -74,7 +74,14 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   useEvents(group.view, "change");
   useEvents(client, "state");
   useEvents(uploads, "change");
+  /** While the user is far back in the history. */
+  const [past, setPast] = useState<HistoryWindow>();
+  useEvents(past, "change");
+  useEffect(() => () => past?.close(), [past]);
   const { messages } = group.view;
+  const listed = past?.messages ?? messages;
+  /** The rows end before the newest message. */
+  const isCut = past?.hasNewer === true;
   const rows = useRef(new Rows()).current;
   const outgoing = group.outgoing;
   const sending = outgoing.map((one) => `${one.key}${one.state}${one.clientMsgId === undefined}`).join();
@@ -82,27 +89,31 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const uploading = waiting.map((one) => one.id).join();
   const tentative = group.tentative;
   const others = tentative.map((one) => one.hlc).join();
-  const from = group.complete ? 0 : group.entries[0]?.seq ?? Infinity;
-  const notices = group.notices.filter((notice) => notice.behind >= from);
+  const isComplete = past === undefined ? group.complete : !past.hasOlder;
+  const from = isComplete ? 0 : past?.first ?? group.entries[0]?.seq ?? Infinity;
+  const isListed = ({ behind }: { behind: number }): boolean => behind >= from && (past?.hasNewer !== true || behind <= past.last);
+  const notices = group.notices.filter(isListed);
   const told = notices.map((one) => one.id).join();
   // A departure has its line already.
-  const changes = useConversationKeys(group)?.changes.filter(({ kind, behind }) => kind !== "left" && behind >= from) ?? [];
+  const changes = useConversationKeys(group)?.changes.filter((one) => one.kind !== "left" && isListed(one)) ?? [];
   const changed = changes.map((one) => one.behind).join();
   const isOn = useFeatures(group);
-  const hidesEvents = isOnlyForOwner(useSettings(group)) || !isOn("events");
+  const settings = useSettings(group);
+  const hidesEvents = isOnlyForOwner(settings) || !isOn("events");
+  const hidesDepartures = (settings?.memberCap ?? 0) > SILENT_JOINS_ABOVE;
   const all = useMemo(() => {
-    const made = rows.of(messages, outgoing, undefined, waiting, tentative, notices, changes);
-    return hidesEvents ? made.filter(({ kind }) => kind !== "events") : made;
-  }, [rows, messages, sending, uploading, others, told, changed, hidesEvents]);
+    const made = rows.of(listed, isCut ? [] : outgoing, undefined, isCut ? [] : waiting, isCut ? [] : tentative, notices, changes);
+    return made.filter((row) => row.kind !== "events" || !(hidesEvents || (hidesDepartures && row.messages[0]?.kind === "leave")));
+  }, [rows, listed, isCut, sending, uploading, others, told, changed, hidesEvents, hidesDepartures]);
 
-  const list = useList(all);
-  const { box, isAtEnd, show, mark } = list;
+  const list = useList(all, past !== undefined);
+  const { box, isAtEnd, show } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
   const { unreadFrom: markedUnread, mentions = 0, waits } = useConversation(group.id) ?? {};
   const [unreadFrom, setUnreadFrom] = useState(markedUnread);
   if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
   const [returnTo] = useState(markedUnread);
-  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd ? undefined : list.top, show, !isReplay);
+  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd || past !== undefined ? undefined : list.top, show, !isReplay);
   const bubbles = useBubbles(group);
 
   // Up to where the user had read before. The position arrives with the first answer of the server.
@@ -137,6 +148,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   useEffect(() => group.on("reset", () => {
     head.current = undefined;
     isPlaced.current = false;
+    setPast(undefined);
     setBefore(undefined);
     setSkipped(false);
   }), [group, isPlaced]);
@@ -163,13 +175,26 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const isOpen = before !== undefined && !isFarBehind && search === undefined;
   const missed = useMissed(group, list, isOpen && !isReplay, () => Math.max(before ?? 0, group.readTo ?? 0));
 
+  // The read position is one seq. After a jump over unread messages, it waits until the user has seen or dismissed them.
+  const [leap, setLeap] = useState<"moving" | "landed">();
+  const hasLanded = leap === "landed" && isOpen && !missed.isMoving;
+  const nextUnread = hasLanded && !isReplay ? firstUnread(all, Math.max(before ?? 0, read ?? 0), Infinity, me) : undefined;
+  const skipped = nextUnread === undefined ? undefined : all.slice(0, list.rowsAbove).find(({ key }) => key === nextUnread);
+  if (hasLanded && skipped === undefined) setLeap(undefined);
+  const isSettled = isOpen && !missed.isMoving && leap === undefined;
+  /** The row at which the user was before they jumped up. */
+  const [back, setBack] = useState<number>();
+  const top = list.top === undefined ? 0 : seqOf(list.top);
+  if (back !== undefined && leap !== "moving" && (isAtEnd || top >= back)) setBack(undefined);
+
   // What the user sees is read. At the end, that includes the entries without a row, such as replies.
   // An edit that mentions the user is such an entry, and its message can be far from the end.
   const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
-  const seen = Math.max(before ?? 0, isOpen && !missed.isMoving ? onScreen : 0);
-  const isLooking = useLooking(client);
+  const seen = Math.max(before ?? 0, isSettled ? onScreen : 0);
+  const isLooking = useReading(client);
   const isLocked = isEncrypted(group.id) && hasUnopened(messages, read ?? 0);
-  useReadLive(box, group.id, isLooking && !isLocked && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
+  const isWatching = isLooking && !isLocked && isSettled && isAtEnd;
+  useReadLive(box, group.id, isWatching, group.unread === 0);
   // A mark on the way to the first unread message would be followed by another one at once.
   const isOnTheWay = isLarge(group) && (search !== undefined || missed.isMoving);
   useSeen(box, seen, isLooking && !isLocked && !isOnTheWay && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
@@ -179,50 +204,58 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const mayBeLarge = isLarge(group) || (online && group.memberCount === undefined);
   // No row is above the screen until the list has scrolled to its place.
   const staysAtEnd = mayBeLarge && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
-  const older = useOlder(group, list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
+  const older = useOlder(group, past === undefined && list.rowsAbove <= (mayBeLarge ? AHEAD_IN_LARGE : AHEAD) && !staysAtEnd);
 
-  const latest = useRef(all);
-  latest.current = all;
-  const hasOpened = useRef(false);
-  hasOpened.current = isOpen;
-  /** With `orNext`, an entry without a row leads to the next row. */
-  const jump = useCallback(async (seq: number, orNext = false): Promise<void> => {
-    const isOpening = !isPlaced.current && !hasOpened.current;
+  const shown = useRef({ list, past });
+  shown.current = { list, past };
+  const moves = useRef(0);
+  /** Nothing is read on the way. A later move replaces this one. */
+  const leapBy = async (move: (isWanted: () => boolean) => unknown): Promise<void> => {
+    const own = ++moves.current;
+    const isWanted = (): boolean => own === moves.current && box.current !== null;
+    if (isWatching && box.current !== null && !isCovered(box.current)) group.markSeen(seen);
+    setLeap("moving");
+    try {
+      await move(isWanted);
+    } catch (error) {
+      tell(t.somethingFailed(reason(error)));
+    }
+    setTimeout(() => isWanted() && setLeap("landed"), LANDING_MS);
+  };
+  const jump = (seq: number, aim: Aim = "message"): Promise<void> => leapBy(async (isWanted) => {
+    const isOpening = !isPlaced.current && !isOpen;
     isPlaced.current = true;
-    const place = (): number => latest.current.findIndex((row) => row.kind === "message" && row.message.seq === seq);
-    const frame = (): Promise<unknown> => new Promise((resolve) => requestAnimationFrame(resolve));
-    // A new device has no messages yet, and a store may have only older ones.
-    const end = Date.now() + ARRIVAL_MS;
-    do await frame(); while ((group.tip?.seq ?? 0) < seq && client.state !== "waiting" && Date.now() < end);
-    const message = await group.message(seq).catch(() => undefined);
-    if (box.current === null) return;
-    if (message?.thread !== undefined && !message.alsoInGroup && !orNext) {
-      if (isOpening) {
-        // The timeline beside the thread still begins at its first unread message.
-        isPlaced.current = false;
-        setSearch((now) => now ?? "loaded");
-      }
-      threadTargets.set({ group: group.id, root: message.thread, seq });
-      return openThread(message.thread);
+    // The first row may be almost out of sight.
+    const here = list.top === list.bottom ? list.top : all[list.rowsAbove + 1];
+    if (aim === "message" && !isOpening && here !== undefined && seqOf(here) < Infinity) setBack(back ?? seqOf(here));
+    const { jumpTo } = await import("./jump.ts");
+    const root = await jumpTo({ client, group, shown, setPast, isWanted }, seq, aim);
+    if (root === undefined) return;
+    setBack(back);
+    if (isOpening) {
+      // The timeline beside the thread still begins at its first unread message.
+      isPlaced.current = false;
+      setSearch((now) => now ?? "loaded");
     }
-    const isFar = (group.entries[0]?.seq ?? 0) - seq > FAR_BACK;
-    if (isFar && !isReplay && client.state === "online") return go({ group: group.id, panel: `around-${seq}` });
-    for (let pages = 0; (group.entries[0]?.seq ?? 0) > seq && pages < JUMP_PAGES; pages++) {
-      try {
-        if (!(await group.loadOlder(LARGE_PAGE))) break;
-      } catch (error) {
-        return tell(t.somethingFailed(reason(error)));
-      }
-    }
-    // The rows follow the view a moment later.
-    const loaded = group.view.get(seq);
-    const hasRow = loaded !== undefined && isInTimeline(loaded);
-    for (let frames = 0; (hasRow || orNext) && place() < 0 && frames < 30; frames++) await frame();
-    const at = place() < 0 && orNext ? latest.current.findIndex((row) => seqOf(row) >= seq) : place();
-    if (at < 0) return tell(t.originalGone);
-    mark(at, seq);
-  }, [client, group, box, mark, openThread, go, isReplay, isPlaced]);
-  handle.current = { toEnd: list.toEnd, jump };
+    threadTargets.set({ group: group.id, root, seq });
+    openThread(root);
+  });
+  const toEnd = (): void => {
+    setPast(undefined);
+    list.toEnd();
+  };
+  const down = (): void => {
+    setBack(undefined);
+    void (back === undefined ? leapBy(toEnd) : jump(back, "top"));
+  };
+  const isBehind = isFarBehind || skipped !== undefined;
+  const toUnread = (): void => {
+    if (skipped !== undefined) return void jump(seqOf(skipped), "near");
+    isPlaced.current = false;
+    setPast(undefined);
+    void seek(before ?? 0, JUMP_PAGES);
+  };
+  handle.current = { toEnd, jump };
   useEffect(() => {
     if (returnTo !== undefined && !isPlaced.current) void jump(returnTo);
   }, [returnTo]);
@@ -236,24 +269,24 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   if (start.current === Infinity && newest !== undefined) start.current = newest.seq;
   const quoted = (seq: number | undefined) => (seq === undefined ? undefined : group.view.get(seq));
   // A message that is on its way has the mark instead.
-  const lastOwn = useMemo(() => all.findLast((row) => (
+  const lastOwn = useMemo(() => (isCut ? [] : all).findLast((row) => (
     row.kind === "message" ? row.message.sender === me && !row.message.recalled : row.kind === "outgoing" && row.outgoing.state !== "failed"
-  )), [all, me]);
+  )), [all, isCut, me]);
   const isNewGroup = !isReplay && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events" || kind === "keys");
   return (
     <>
-      {isFarBehind && (
+      {isBehind && (
         <div className="above">
-          <button className="above-text" disabled={search !== undefined} onClick={() => { isPlaced.current = false; void seek(before, JUMP_PAGES); }}>
+          <button className="above-text" disabled={search !== undefined} onClick={toUnread}>
             <Icon name="up" size={18} /><strong>{search === undefined ? t.toFirstUnread(group.unread) : t.loading}</strong>
           </button>
-          <IconButton icon="check" label={t.markRead} onClick={() => setSkipped(true)} />
+          <IconButton icon="check" label={t.markRead} onClick={() => { setSkipped(true); setLeap(undefined); }} />
         </div>
       )}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
-          group={group} list={list} className="timeline" label={t.messages} isComplete={group.complete} firstUnread={markedUnread === undefined ? missed.line ?? unread : unread} unread={isAtEnd ? 0 : group.unread}
-          quoted={quoted} onWrite={onWrite} onDate={isReplay ? undefined : setCalendar}
+          group={group} list={list} className="timeline" label={t.messages} isComplete={isComplete} firstUnread={markedUnread === undefined ? missed.line ?? unread : unread} unread={isAtEnd ? 0 : group.unread}
+          onDown={down} downLabel={back === undefined ? undefined : t.jumpBack} quoted={quoted} onWrite={onWrite} onDate={isReplay ? undefined : setCalendar}
           message={(message, isContinued) => (
             <MessageRow
               group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)}
@@ -264,13 +297,17 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
         >
           {isNewGroup && <Welcome group={group} />}
         </RowList>
+        <Suspense>
+          {past !== undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
+          {mentions > 0 && !isReplay && <NextMention group={group} count={mentions} isHidden={isAtEnd && !isBehind} />}
+        </Suspense>
         <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
           : all.length === 0 ? !group.complete && !waits && <Outlines />
           : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}
       </div>
       <UnreadThreadsLine group={group} threads={threads} />
-      {calendar !== undefined && <Suspense><Calendar group={group} time={calendar} onFound={(seq) => void jump(seq, true)} onClose={() => setCalendar(undefined)} /></Suspense>}
+      {calendar !== undefined && <Suspense><Calendar group={group} time={calendar} onFound={(seq) => void jump(seq, "near")} onClose={() => setCalendar(undefined)} /></Suspense>}
     </>
   );
 }

@@ -3,7 +3,6 @@ import { useEffect, useRef, type MouseEvent, type PointerEvent } from "react";
 import { TOUCH } from "../hooks.ts";
 import { pointOf } from "../parts/popover.tsx";
 import { followSwipe } from "../parts/swipe.ts";
-import { useFeatures } from "../rights.ts";
 import type { Message } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 
@@ -30,9 +29,8 @@ function bounce(element: Element): void {
   setTimeout(() => element.removeAttribute("data-bounce"), BOUNCE_MS);
 }
 
-export function useTouches(message: Message): Handlers {
+export function useTouches(message: Message, mayReact: boolean): Handlers {
   const actions = useActions();
-  const isOn = useFeatures();
   const tap = useRef({ isFinger: false, timer: 0 }).current;
   useEffect(() => () => clearTimeout(tap.timer), [tap]);
   return {
@@ -49,7 +47,7 @@ export function useTouches(message: Message): Handlers {
         tap.timer = 0;
         actions.openMenu(message, point);
       }, DOUBLE_TAP_MS);
-      if (!isSecond || message.recalled || !isOn("reactions")) return;
+      if (!isSecond || message.recalled || !mayReact) return;
       if (!message.reactions.some(({ emoji, own }) => own && emoji === DOUBLE_TAP_REACTION)) bounce(event.currentTarget);
       actions.react(message, DOUBLE_TAP_REACTION);
     },
