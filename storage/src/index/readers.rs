@@ -5,7 +5,7 @@ use folkmoot_wire::UserId;
 use folkmoot_wire::proto::{MemberAuthority, MemberStatus, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 
-use super::read_counts;
+use super::{ROLES, read_counts};
 use crate::{Direction, Place, Read, StoreError, Table, keys, value};
 
 /// Which members to find.
@@ -23,7 +23,7 @@ impl ReadersOf {
         // A cursor that the join put at the head does not count as reading.
         let read = cursor >= self.seq && authority.cursor_base < self.seq;
         let may_see = authority.visible_from <= self.seq;
-        authority.status() == MemberStatus::Member && may_see && read != self.unread
+        may_see && read != self.unread
     }
 }
 
@@ -37,8 +37,9 @@ pub fn readers(read: &dyn Read, place: &Place, seqs: &[u64]) -> Result<Vec<u64>,
     read_counts::readers(read, &place.key(), seqs)
 }
 
-/// Checks `limit` members after a user. Returns the matching rows, and the user after
-/// whom the next page begins (empty after the last page).
+/// Checks up to `limit` members after a user. Returns the matching rows, and the member after
+/// whom the next page begins (empty after the last page). That is never a user who has left or is
+/// banned, because all members can read it.
 ///
 /// # Errors
 /// If the store fails.
@@ -55,33 +56,63 @@ pub fn find_readers(
         from = keys::successor(&keys::rows::key(group, &RowKey::Member(user)));
     }
     let keyspace = place.keyspace(read);
-    let page = keyspace.scan(Table::Rows, &from, &to, limit, Direction::Forward)?;
-    let (mut rows, mut last) = (Vec::new(), None);
-    let full = page.len() == limit;
-    for (key, stored) in page {
-        let Ok((_, RowKey::Member(user))) = keys::rows::parse(&key) else {
-            continue;
-        };
-        last = Some(user);
-        let row: Row = value::decode_value(stored)?;
-        let Some(row::Value::Member(member)) = &row.value else {
-            continue;
-        };
-        let cursor = keys::rows::key(group, &RowKey::Cursor(user));
-        let cursor = match keyspace.get(Table::Rows, &cursor)? {
-            Some(stored) => value::decode_value::<Row>(stored)?.value,
-            None => None,
-        };
-        let cursor = match cursor {
-            Some(row::Value::Cursor(cursor)) if wanted.as_shown => cursor.shown_seq(),
-            Some(row::Value::Cursor(cursor)) => cursor.seq,
-            _ => 0,
-        };
-        let authority = member.authority.unwrap_or_default();
-        if wanted.has(&authority, cursor) {
-            rows.push(row);
+    loop {
+        let page = keyspace.scan(Table::Rows, &from, &to, limit, Direction::Forward)?;
+        let (mut rows, mut last_user, mut last_member) = (Vec::new(), None, None);
+        let full = page.len() == limit;
+        for (key, stored) in page {
+            let Ok((_, RowKey::Member(user))) = keys::rows::parse(&key) else {
+                continue;
+            };
+            last_user = Some(user);
+            let row: Row = value::decode_value(stored)?;
+            let Some(row::Value::Member(member)) = &row.value else {
+                continue;
+            };
+            let authority = member.authority.unwrap_or_default();
+            if authority.status() != MemberStatus::Member {
+                continue;
+            }
+            last_member = Some(user);
+            let cursor = keys::rows::key(group, &RowKey::Cursor(user));
+            let cursor = match keyspace.get(Table::Rows, &cursor)? {
+                Some(stored) => value::decode_value::<Row>(stored)?.value,
+                None => None,
+            };
+            let cursor = match cursor {
+                Some(row::Value::Cursor(cursor)) if wanted.as_shown => cursor.shown_seq(),
+                Some(row::Value::Cursor(cursor)) => cursor.seq,
+                _ => 0,
+            };
+            if wanted.has(&authority, cursor) {
+                rows.push(row);
+            }
         }
+        let Some(last_user) = last_user.filter(|_| full) else {
+            return Ok((rows, Bytes::new()));
+        };
+        if let Some(member) = last_member {
+            return Ok((rows, member.to_bytes()));
+        }
+        let Some(member) = member_after(read, place, &last_user)? else {
+            return Ok((rows, Bytes::new()));
+        };
+        from = keys::rows::key(group, &RowKey::Member(member));
     }
-    let next = last.filter(|_| full).map(|user| user.to_bytes());
-    Ok((rows, next.unwrap_or_default()))
+}
+
+/// The first member after a user. The index skips any number of former members at once.
+fn member_after(
+    read: &dyn Read,
+    place: &Place,
+    user: &UserId,
+) -> Result<Option<UserId>, StoreError> {
+    let (at, mut firsts) = (place.key(), Vec::new());
+    for role in 0..ROLES as u8 {
+        let from = keys::successor(&keys::index::by_role(&at, role, user));
+        let (_, to) = keys::index::role_range(&at, role);
+        let found = read.scan(Table::Index, &from, &to, 1, Direction::Forward)?;
+        firsts.extend(found.first().and_then(|(key, _)| keys::index::user_of(key)));
+    }
+    Ok(firsts.into_iter().min())
 }

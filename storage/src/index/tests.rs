@@ -13,7 +13,8 @@ use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 use proptest::prelude::*;
 
 use super::{
-    Entry, Indexed, ROLES, Sorted, check_index, find_tombstones, member_counts, members, readers,
+    Entry, Indexed, ROLES, ReadersOf, Sorted, check_index, find_readers, find_tombstones,
+    member_counts, members, readers,
 };
 use crate::{Batch, Direction, Keyspace, MemStore, Place, Read, Store, Table, keys, value};
 
@@ -397,6 +398,37 @@ fn a_page_continues_where_the_previous_one_ended() {
     let bob = keys::index::by_nick(&[], "bob", &user(0));
     let (rows, next) = members(&*store, &place, &Sorted::Nick("an".into()), &bob, 5).unwrap();
     assert!(rows.is_empty() && next.is_empty());
+}
+
+#[test]
+fn a_page_of_readers_ends_only_at_a_member() {
+    use MemberStatus::{Banned, Left, Member};
+    let (store, place) = (indexed(), places()[3]);
+    let all = [
+        Banned, Left, Member, Banned, Banned, Member, Member, Left, Banned,
+    ];
+    let mut batch = Batch::new();
+    for (n, status) in (0..).zip(all) {
+        put(&mut batch, &place, &member(n, status, 1 + n % 3, "ann"));
+    }
+    store.write(batch).unwrap();
+    let wanted = ReadersOf {
+        seq: 1,
+        unread: true,
+        as_shown: true,
+    };
+    let members = [2, 5, 6].map(user);
+    for limit in 1..=all.len() {
+        let (mut found, mut after) = (Vec::new(), None);
+        loop {
+            let (rows, next) = find_readers(&*store, &place, wanted, after, limit).unwrap();
+            found.extend(rows.into_iter().map(|row| row.key));
+            after = UserId::from_slice(&next).ok();
+            let Some(last) = after else { break };
+            assert!(members.contains(&last), "limit {limit}");
+        }
+        assert_eq!(found, members.map(|user| RowKey::Member(user).to_bytes()));
+    }
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member};
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
-/// by user it is the last user id; in other orders the cluster creates it.
+/// by user it is the last member's id; in other orders the cluster creates it.
 pub(super) async fn get_members(
     session: &Session,
     request: &GetMembers,
@@ -102,29 +102,42 @@ async fn by_user(
     group: GroupId,
     request: &GetMembers,
 ) -> Result<Members, Fault> {
-    let after = match request.page.len() {
+    let mut after = match request.page.len() {
         0 => Bytes::new(),
         _ => UserId::from_slice(&request.page)
             .map(|user| RowKey::Member(user).to_bytes())
             .map_err(|_| invalid_page())?,
     };
     let cluster_port = &session.core.cluster_port;
-    let kind = Some(RowKind::Member);
-    let (rows, more) = cluster_port
-        .rows(group, kind, after, limit(request))
-        .await?;
-    let last = rows.last().and_then(user_of);
-    let next = match last {
-        Some(user) if !more.is_empty() => user.to_bytes(),
-        _ => Bytes::new(),
+    let (kind, limit) = (Some(RowKind::Member), limit(request));
+    let mut row_limit = limit;
+    let (members, next) = loop {
+        let (rows, more) = cluster_port.rows(group, kind, after, row_limit).await?;
+        if request.banned {
+            let last = rows.last().and_then(user_of).filter(|_| !more.is_empty());
+            break (
+                banned_users(session, rows),
+                last.map(|user| user.to_bytes()),
+            );
+        }
+        // A page ends at a member: its token must not name a user who is banned or has left.
+        let mut members = users_among(rows, is_member);
+        let has_more = !more.is_empty() || members.len() > limit as usize;
+        members.truncate(limit as usize);
+        if !has_more {
+            break (members, None);
+        }
+        if let Some(last) = members.last().map(|member| member.user.clone()) {
+            break (members, Some(last));
+        }
+        (after, row_limit) = (more, limits::PAGE_ROWS);
+        // A local read does not wait for anything, and must let the messages of the node pass.
+        tokio::task::yield_now().await;
     };
     Ok(Members {
         group: group.to_bytes(),
-        members: match request.banned {
-            true => banned_users(session, rows),
-            false => users_among(rows, is_member),
-        },
-        next,
+        members,
+        next: next.unwrap_or_default(),
         counts: Vec::new(),
     })
 }

@@ -111,6 +111,38 @@ async fn a_member_who_has_left_is_not_listed() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_page_token_names_no_banned_user() {
+    let world = World::new();
+    let (mut ann, group) = tea(&world).await;
+    let mut ask = GetMembers {
+        group: group.to_bytes(),
+        ..GetMembers::default()
+    };
+    let everybody = page(&mut ann, ask.clone()).await.members;
+    let mut users: Vec<_> = everybody.into_iter().map(|member| member.user).collect();
+    let own = ann.user.unwrap().to_bytes();
+    for _ in 0..3 {
+        let first = users.iter().position(|user| *user != own).unwrap();
+        ann.ban(group, users.remove(first)).await;
+    }
+    for limit in 1..=5 {
+        ask.limit = limit;
+        let mut listed = Vec::new();
+        loop {
+            let found = page(&mut ann, ask.clone()).await;
+            assert!(found.members.len() <= limit as usize);
+            listed.extend(found.members.into_iter().map(|member| member.user));
+            ask.page = found.next;
+            if ask.page.is_empty() {
+                break;
+            }
+            assert!(users.contains(&ask.page), "limit {limit}");
+        }
+        assert_eq!(listed, users);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn invalid_arguments_get_an_error() {
     let world = World::new();
     let (mut ann, group) = tea(&world).await;
