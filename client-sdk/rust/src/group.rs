@@ -367,7 +367,7 @@ impl Group {
     }
 
     /// One page of the members, ordered by nick. With a `prefix`, only members
-    /// whose nick or a word in it starts with it, in upper or lower case. Pages work as in
+    /// whose nick or a word in it starts with it, ignoring case and accents. Pages work as in
     /// [`Group::members_of_role`], but can be short or empty although more follow.
     ///
     /// # Errors

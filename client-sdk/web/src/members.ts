@@ -9,7 +9,7 @@ import type { Session } from "./session.ts";
 
 /** Selects members by nick or by role. */
 export interface MemberQuery {
-  /** Start of any word of the nick; upper and lower case are the same. In a group of more than 10,000, a page can be empty although more follow. */
+  /** Start of any word of the nick; case and accents make no difference. In a group of more than 10,000, a page can be empty although more follow. */
   readonly prefix?: string;
   /** A `Role`. It cannot be combined with `prefix`. */
   readonly role?: number;

@@ -14,7 +14,7 @@ use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 /// Number of rows and entries that are processed at once.
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
-const VERSION: &[u8] = &[6];
+const VERSION: &[u8] = &[7];
 
 /// Builds the indexes if they are missing. An interrupted build starts again.
 pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreError> {

@@ -21,7 +21,7 @@ pub enum Sorted {
     /// The members with a role, by user id.
     Role(u8),
     /// The members whose nick begins with this text, and then those in whose nick each word of
-    /// the text begins a word, both by nick. Ignores case.
+    /// the text begins a word, both by nick. Ignores case and accents.
     Nick(String),
 }
 

@@ -391,9 +391,9 @@ fn a_page_continues_where_the_previous_one_ended() {
     store.write(batch).unwrap();
     let by_nick = all(&*store, &place, &Sorted::Nick(String::new()));
     let nicks: Vec<_> = by_nick.iter().map(|(nick, _)| nick.as_str()).collect();
-    assert_eq!(nicks, ["ann", "ann", "anna", "bob", "änne"]);
+    assert_eq!(nicks, ["ann", "ann", "anna", "anne", "bob"]);
     let some = all(&*store, &place, &Sorted::Nick("AN".into()));
-    assert_eq!(some.len(), 3);
+    assert_eq!(some.len(), 4);
     // The position of another search returns nothing outside of this one.
     let bob = keys::index::by_nick(&[], "bob", &user(0));
     let (rows, next) = members(&*store, &place, &Sorted::Nick("an".into()), &bob, 5).unwrap();
@@ -468,9 +468,9 @@ fn a_search_for_words_reads_a_large_group_in_several_pages() {
 
 #[test]
 fn nicks_are_truncated_between_characters() {
-    let long = "ß".repeat(49);
-    assert_eq!(keys::index::fold(&long), "ß".repeat(48));
+    let long = "я".repeat(49);
+    assert_eq!(keys::index::fold(&long), "я".repeat(48));
     assert_eq!(keys::index::fold("A\0B"), "ab");
     // A character that grows: two bytes become three.
-    assert!(keys::index::fold(&"İ".repeat(64)).len() <= 96);
+    assert!(keys::index::fold(&"Ⱥ".repeat(64)).len() <= 96);
 }

@@ -11,13 +11,14 @@
 
 use bytes::Bytes;
 use folkmoot_wire::UserId;
+use folkmoot_wire::words::search_form;
 
 const COUNTS: u8 = 0;
 const ROLE: u8 = 1;
 const NICK: u8 = 2;
 const TALLY: u8 = 3;
 
-/// Maximum length of a folded nick in bytes; lower case may be longer than upper case. A
+/// Maximum length of a folded nick in bytes; folding can make a nick longer. A
 /// longer nick is truncated, and sorted by what remains.
 const FOLDED: usize = 96;
 
@@ -29,10 +30,10 @@ fn key(place: &[u8], parts: &[&[u8]]) -> Bytes {
     Bytes::from(key)
 }
 
-/// Converts a nick to lower case, the form for sorting and searching.
+/// Converts a nick to lower case without accents, the form for sorting and searching.
 #[must_use]
 pub fn fold(nick: &str) -> String {
-    let mut folded = nick.to_lowercase().replace('\0', "");
+    let mut folded = search_form(nick).replace('\0', "");
     let mut end = folded.len().min(FOLDED);
     while !folded.is_char_boundary(end) {
         end -= 1;

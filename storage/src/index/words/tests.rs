@@ -6,6 +6,7 @@ fn any_word_of_a_nick_is_found_in_any_case() {
         ("MEY", "Anna Meyer"),
         ("meyer an", "Anna Meyer"),
         ("luc", "Jean-Luc"),
+        ("oster zoe", "Zoë Østergård"),
         ("smith", "j.smith"),
         ("sales", "Bob (Sales)"),
         ("ИВАН", "Пётр Иванов"),
