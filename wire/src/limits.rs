@@ -47,6 +47,8 @@ pub const MEMBER_PAGE_TOKEN: usize = 128;
 /// Number of members whose nicks one request searches for words. A further page continues the
 /// search.
 pub const MEMBERS_SEARCHED: usize = 10_000;
+/// Maximum number of users whom one request for members names. Beyond it: `invalid`.
+pub const MEMBERS_NAMED: usize = 100;
 /// Number of groups and users that a node looks at for one request for a list of them...
 pub const GROUPS_SCANNED: usize = 2_000;
 /// ...and number of such requests for one page of the list. A further page continues the search.

@@ -539,7 +539,7 @@ export class Group extends Emitter<GroupEvents> {
     return this.#roster.members;
   }
 
-  /** Finds members by the start of their nick or by their role, one page at a time, ordered by nick. */
+  /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
   async findMembers(wanted: MemberQuery = {}): Promise<MemberPage> {
     return findMembers(this.#need(), this.#bytes, wanted);
   }

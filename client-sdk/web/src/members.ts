@@ -2,17 +2,19 @@
 import { create } from "@bufbuild/protobuf";
 import { GetMembersSchema, GetReadersSchema, GetReceiptsSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetReactorsSchema } from "./gen/folkmoot/v1/responses_pb.ts";
-import { userIdText } from "./ids.ts";
+import { userIdBytes, userIdText } from "./ids.ts";
 import { ADMINS_MAX, MEMBERS_MAX } from "./limits.ts";
 import { stateOf, type Member, type Roster } from "./roster.ts";
 import type { Session } from "./session.ts";
 
-/** Selects members by nick or by role. */
+/** Selects members by nick, by role or by id. */
 export interface MemberQuery {
   /** Start of any word of the nick; case and accents make no difference. In a group of more than 10,000, a page can be empty although more follow. */
   readonly prefix?: string;
   /** A `Role`. It cannot be combined with `prefix`. */
   readonly role?: number;
+  /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. An older server may miss some. */
+  readonly users?: readonly string[];
   readonly page?: Uint8Array;
   readonly limit?: number;
 }
@@ -124,15 +126,18 @@ export async function readRole(session: Session, group: Uint8Array, role: number
 }
 
 export async function findMembers(session: Session, group: Uint8Array, wanted: MemberQuery): Promise<MemberPage> {
+  const { users } = wanted;
   const value = create(GetMembersSchema, {
     group,
     page: wanted.page ?? new Uint8Array(),
     limit: wanted.limit ?? 100,
-    ...(wanted.role === undefined
+    ...(users ? { users: users.map(userIdBytes) } : wanted.role === undefined
       ? { order: MemberOrder.NICK, prefix: wanted.prefix ?? "" }
       : { order: MemberOrder.ROLE, role: wanted.role }),
   });
-  return memberPage(await session.request({ case: "getMembers", value }, "members"));
+  const page = memberPage(await session.request({ case: "getMembers", value }, "members"));
+  // An older server answers with the first members.
+  return users ? { ...page, members: page.members.filter(({ user }) => users.includes(user)), next: undefined } : page;
 }
 
 export async function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {

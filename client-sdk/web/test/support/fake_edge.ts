@@ -204,7 +204,9 @@ export class FakeSession {
         const { order, prefix, page, limit, role } = request.value;
         const nick = (user: string) => log.members.get(user)?.nick.toLowerCase() ?? "";
         const hasRole = (user: string) => order !== MemberOrder.ROLE || (log.roles.get(user) ?? Role.MEMBER) === role;
-        const users = [...log.members.keys()].filter((user) => hasRole(user) && nick(user).startsWith(prefix.toLowerCase()));
+        const named = request.value.users.map(userIdText);
+        const isNamed = (user: string) => named.length === 0 || named.includes(user);
+        const users = [...log.members.keys()].filter((user) => isNamed(user) && hasRole(user) && nick(user).startsWith(prefix.toLowerCase()));
         if (order === MemberOrder.NICK) users.sort((a, b) => (nick(a) < nick(b) ? -1 : 1));
         const from = page.length === 0 ? 0 : users.indexOf(userIdText(page)) + 1;
         const some = users.slice(from, from + limit);

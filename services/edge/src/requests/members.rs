@@ -8,11 +8,15 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
+use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{group_id, invalid, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member};
+
+/// Number of named members who are read at the same time.
+const AT_ONCE: usize = 16;
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
 /// by user it is the last member's id; in other orders the cluster creates it.
@@ -41,13 +45,14 @@ pub(super) async fn page(
     let sorted = sorted(request)?;
     let read = async {
         match sorted {
+            None if !request.users.is_empty() => named(session, group, &request.users).await,
             None => by_user(session, group, request).await,
             Some(sorted) => by_index(session, group, request, sorted).await,
         }
     };
     // The node has the head of an active group, and so can tell whether a page is outdated.
     let (core, viewer) = (&session.core, session.recipient.id);
-    let is_common = request.prefix.is_empty() && !request.banned;
+    let is_common = request.prefix.is_empty() && request.users.is_empty() && !request.banned;
     let mut page = match core.fanout.members_if_active(viewer, &group) {
         Some(members) if is_common && members > limits::SMALL_GROUP => {
             let head = session.head(group).await?;
@@ -84,6 +89,9 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     if order != MemberOrder::User && request.banned {
         return Err(invalid("banned: requires the order by user"));
     }
+    if (order != MemberOrder::User || request.banned) && !request.users.is_empty() {
+        return Err(invalid("users: requires the order by user, without banned"));
+    }
     match order {
         MemberOrder::User => Ok(None),
         MemberOrder::Role => match Role::try_from(request.role) {
@@ -95,6 +103,25 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
         }
         MemberOrder::Nick => Ok(Some(Sorted::Nick(request.prefix.clone()))),
     }
+}
+
+/// The members among these users.
+async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
+    if users.len() > limits::MEMBERS_NAMED {
+        return Err(invalid(format!("users: at most {}", limits::MEMBERS_NAMED)));
+    }
+    let cluster_port = &session.core.cluster_port;
+    let mut reads = Vec::with_capacity(users.len());
+    for user in users {
+        reads.push(cluster_port.row(group, RowKey::Member(user_id(user)?)));
+    }
+    let rows = stream::iter(reads).buffered(AT_ONCE);
+    let rows: Vec<Option<Row>> = rows.try_collect().await?;
+    Ok(Members {
+        group: group.to_bytes(),
+        members: users_among(rows.into_iter().flatten().collect(), is_member),
+        ..Members::default()
+    })
 }
 
 async fn by_user(

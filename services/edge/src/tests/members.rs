@@ -111,6 +111,20 @@ async fn a_member_who_has_left_is_not_listed() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_members_among_some_users_are_found() {
+    let world = World::new();
+    let (mut ann, group) = tea(&world).await;
+    let mut users = Vec::new();
+    for name in ["cid", "stranger", "bobby", "Anna"] {
+        let client = Client::connect(&world, name).await;
+        users.push(client.user.unwrap().to_bytes());
+    }
+    ann.ban(group, users[2].clone()).await;
+    let found = all(&mut ann, group, |ask| ask.users.clone_from(&users)).await;
+    assert_eq!(found, ["cid", "Anna"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_page_token_names_no_banned_user() {
     let world = World::new();
     let (mut ann, group) = tea(&world).await;
@@ -156,7 +170,12 @@ async fn invalid_arguments_get_an_error() {
     };
     let role = MemberOrder::Role as i32;
     let nick = MemberOrder::Nick as i32;
+    let own = ann.user.unwrap().to_bytes();
     let bad = [
+        ask(&|ask| ask.users = vec![Bytes::from_static(b"no id")]),
+        ask(&|ask| ask.users = vec![own.clone(); limits::MEMBERS_NAMED + 1]),
+        ask(&|ask| (ask.order, ask.users) = (nick, vec![own.clone()])),
+        ask(&|ask| (ask.banned, ask.users) = (true, vec![own.clone()])),
         ask(&|ask| ask.order = 9),
         ask(&|ask| ask.order = role),
         ask(&|ask| (ask.order, ask.role) = (role, 77)),
