@@ -6,7 +6,9 @@ import { appModule } from "./bundle.mjs";
 const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
 const { findMentions, possibleNames } = await appModule("composer/typed_names.ts");
 const { findMembers, knownMembers, mayBeMember } = await appModule("group/members.ts");
-const { contains, findIn, rankOf } = await appModule("matching.ts");
+const { contains, findIn } = await appModule("matching.ts");
+const { rankOf } = await appModule("people/order.ts");
+const { membersFor, search } = await appModule("people/member_search.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
 
@@ -49,6 +51,30 @@ test("of a search and an entry about leaving, the later one counts", async () =>
   assert.deepEqual(isMember(), [false, false]);
   await findMembers(group, {});
   assert.deepEqual(isMember(), [true, true]);
+});
+
+test("a whole name comes first, then writers, admins and contacts, also those who are not loaded", async () => {
+  const nicks = { a: "Pha", b: "Phb", c: "Phc", ph: "Ph", old: "Phil", late: "Phil", admin: "Ann Phelps", friend: "Phoebe", inside: "Alpha" };
+  const all = Object.entries(nicks).map(([user, nick]) => ({ user, nick, role: user === "admin" ? 3 : 2 }));
+  const entries = ["old", "late", "inside"].map((sender, at) => ({ seq: at + 1, time: 0, sender, nick: nicks[sender], header: { countable: true } }));
+  const asked = [];
+  const group = {
+    id: "g", head: { seq: 3 }, entries, memberCount: 10_213, members: new Map([["admin", all[6]]]),
+    async findMembers({ users, page }) {
+      asked.push(users ?? page.length);
+      if (users !== undefined) return { members: all.filter(({ user }) => users.includes(user)) };
+      // The first page of a search can be empty.
+      return page.length === 0 ? { members: [], next: Uint8Array.of(1) } : { members: all.slice(0, 4), next: Uint8Array.of(2) };
+    },
+  };
+  const list = Object.entries({ friend: "Phoebe", outside: "Philippa", other: "Bob" }).map(([user, name]) => ({ user, name, relation: "friend" }));
+  const chat = { client: { people: { contacts: { list, get: () => ({}) } }, conversations: { list: [] } }, names: { known() {}, shown() {} } };
+  const found = () => membersFor(chat, group, "ph", entries);
+  assert.deepEqual(found().map(({ user }) => user), ["late", "old", "admin", "inside"]);
+  await new Promise((resolve) => search(chat, group, "ph", 4, () => found().length === all.length && resolve()));
+  assert.deepEqual(found().map(({ user }) => user), ["ph", "late", "old", "admin", "friend", "a", "b", "c", "inside"]);
+  assert.deepEqual(asked, [["outside", "friend"], 0, 1]);
+  assert.deepEqual(found().filter(({ hint }) => hint).map(({ user }) => user), ["late", "old"]);
 });
 
 test("the name of an unknown member can end behind each word, and each Chinese character", () => {

@@ -13,7 +13,7 @@ const MARKS = /[\u0300-\u036f\u0591-\u05bd\u05c1\u05c2\u064b-\u065f]/g;
 /** Letters that Unicode does not take apart, and what people type instead. */
 const PLAIN: Readonly<Record<string, string>> = { ς: "σ", ß: "ss", ø: "o", ł: "l", đ: "d", ı: "i", æ: "ae", œ: "oe" };
 
-const fold = (text: string): string =>
+export const fold = (text: string): string =>
   text.normalize("NFKD").replace(MARKS, "").toLowerCase().replace(/[ςßøłđıæœ]/g, (letter) => PLAIN[letter] ?? letter);
 
 export const contains = (text: string, wanted: string): boolean => fold(text).includes(fold(wanted.trim()));
@@ -32,20 +32,4 @@ export function findIn(text: string, wanted: string): readonly [number, number] 
     to += character.length;
   }
   return [from, to];
-}
-
-/** Where the first word of a name is that begins so; -1 if there is none. */
-function wordStartIn(name: string, prefix: string): number {
-  const [folded, wanted] = [fold(name), fold(prefix)];
-  let at = folded.indexOf(wanted);
-  while (at > 0 && isInsideWord(folded[at - 1], folded[at])) at = folded.indexOf(wanted, at + 1);
-  return at;
-}
-
-/** How well the best of these names fits: 0 at its beginning, 1 at that of a word, 2 elsewhere, and `Infinity` not at all. */
-export function rankOf(names: readonly string[], wanted: string): number {
-  return Math.min(...names.map((name) => {
-    const at = wordStartIn(name, wanted);
-    return at >= 0 ? Math.min(at, 1) : fold(name).includes(fold(wanted)) ? 2 : Infinity;
-  }));
 }

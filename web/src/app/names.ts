@@ -2,15 +2,12 @@
 import { useEffect, useSyncExternalStore } from "react";
 import { useChat } from "./chat.ts";
 import { isLarge } from "./group/size.ts";
-import { useLoaded } from "./hooks.ts";
 import type { NameCache } from "./name_cache.ts";
 import { t } from "./preferences.ts";
-import type { Group, Member } from "./sdk.ts";
+import type { Group } from "./sdk.ts";
 
 /** A sender whose message is the last one for this time is worth a request. */
 const LAST_MS = 2_000;
-/** In larger groups, a search knows only the nicks, and the names that were on screen. */
-const ASKED_MEMBERS_MOST = 500;
 
 /** The name of a user, as soon as it is known. */
 export function useName(user: string | undefined): string | undefined {
@@ -59,15 +56,6 @@ export const withBotLabel = (sender: string, name: string): string => (sender ==
 export function useSenderNames(group: Group): (message: { readonly sender: string; readonly nick: string }) => string {
   const nameOf = useNamesIn(group);
   return ({ sender, nick }) => withBotLabel(sender, nameOf(sender, nick));
-}
-
-/** Returns a function for all names by which the user may look for a member. Servers find only nicks, so a search for `wanted` reads the members. */
-export function useAllNames(group: Group, wanted: string | undefined): (member: Member) => string[] {
-  const names = useNames();
-  const reads = Boolean(wanted) && isLarge(group);
-  useLoaded(async () => reads && (await import("./group/all_members.ts")).readMembersOnce(group), reads && group);
-  const asksAll = (group.memberCount ?? 0) <= ASKED_MEMBERS_MOST;
-  return ({ user, nick }) => [nick, names.known(user), asksAll ? names.get(user, isLarge(group)) : names.shown(user)].filter((name) => name !== undefined);
 }
 
 /** The id of the connected user. */

@@ -1,11 +1,10 @@
 /** The choice of the members whom a call in a group rings. */
 import { useState } from "react";
 import { RUNG_MAX } from "../../../../client-sdk/web/src/limits.ts";
-import { useCandidates } from "../group/members.ts";
 import { useEvents } from "../hooks.ts";
-import { contains } from "../matching.ts";
-import { useAllNames, useMe, useNames } from "../names.ts";
+import { useMe } from "../names.ts";
 import { moveInList, PeopleList } from "../people/list.tsx";
+import { useFoundMembers } from "../people/members.ts";
 import type { Group } from "../sdk.ts";
 import { words } from "./texts.ts";
 
@@ -31,13 +30,10 @@ export function useRung(group: Group): Rung {
 export function Whom({ group, rung: { users, others, choose } }: { group: Group; rung: Rung }) {
   const w = words();
   const me = useMe();
-  const names = useNames();
   const [wanted, setWanted] = useState("");
-  const namesOf = useAllNames(group, wanted);
-  const people = useCandidates(group, wanted.trim(), RUNG_MAX)
-    .filter((member) => member.user !== me && namesOf(member).some((name) => contains(name, wanted)))
-    .map(({ user, nick }) => ({ user, name: names.known(user) || nick, isFriend: false, group: undefined }))
-    .sort((a, b) => a.name.localeCompare(b.name));
+  const people = useFoundMembers(group, wanted.trim(), RUNG_MAX)
+    .filter(({ user }) => user !== me)
+    .map(({ user, name }) => ({ user, name, isFriend: false, group: undefined }));
   const toggle = ({ user }: { user: string }): void =>
     choose(users.includes(user) ? users.filter((one) => one !== user) : [...users, user].slice(0, RUNG_MAX));
   return (

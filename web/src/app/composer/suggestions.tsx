@@ -1,17 +1,15 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
-import { useCandidates } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
-import { rankOf } from "../matching.ts";
-import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { useFoundMembers } from "../people/members.ts";
 import { t } from "../preferences.ts";
-import { isEncrypted, type Group, type Member, type SlashCommand } from "../sdk.ts";
+import { isEncrypted, type Group, type SlashCommand } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";
 import { emojiWordAt } from "./emoji_codes.ts";
-import { ALL_NAMES, mentionAt } from "./mentions.ts";
+import { ALL_NAMES, mentionAt, type Named } from "./mentions.ts";
 
 export interface Suggestion {
   readonly key: string;
@@ -21,25 +19,18 @@ export interface Suggestion {
   /** What replaces the text from `start` to the caret. */
   readonly insert: string;
   readonly start: number;
-  readonly member?: Member;
+  readonly member?: Named;
 }
 
 const MEMBERS_SHOWN = 6;
 const EMOJI_SHOWN = 6;
 const COMMANDS_SHOWN = 8;
 
-/** The members whose names contain this. The server finds those who are not in memory, by the beginning of a word. */
-function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
-  const names = useNames();
-  const namesOf = useAllNames(group, prefix);
-  const candidates = useCandidates(group, prefix, MEMBERS_SHOWN + 1);
-  if (prefix === undefined) return [];
-  const found = candidates.flatMap((member) => {
-    const rank = member.user === me || names.isDisabled(member.user, false) ? Infinity : rankOf(namesOf(member), prefix);
-    return rank === Infinity ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, rank }];
-  });
+function useMembers(group: Group, prefix: string | undefined, me: string | undefined) {
+  const { names } = useChat();
+  const found = useFoundMembers(group, prefix, MEMBERS_SHOWN + 1).filter(({ user }) => user !== me && !names.isDisabled(user, false));
   // A pushed face does not tell who is disabled, so this asks for the few that show.
-  return found.sort((a, b) => a.rank - b.rank || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN).filter(({ user }) => !names.isDisabled(user));
+  return found.slice(0, MEMBERS_SHOWN).filter(({ user }) => !names.isDisabled(user));
 }
 
 function useEmoji(word: string | undefined): readonly { unicode: string; name: string }[] {
@@ -91,9 +82,9 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
     const picture = <span className="emoji-picture"><Icon name="announcement" /></span>;
     const all = offersAll ? [{ key: "all", picture, text: `@${t.all}`, hint: t.allHelp, insert: `@${t.all} `, start: mention.start }] : [];
     // It comes last, so that Enter after a bare @ never notifies everybody.
-    return members.map((member): Suggestion => ({
-      key: member.user, picture: <Avatar id={member.user} name={member.nick} size={28} />, text: member.nick,
-      insert: `@${member.nick} `, start: mention.start, member,
+    return members.map(({ user, name, hint }): Suggestion => ({
+      key: user, picture: <Avatar id={user} name={name} size={28} />, text: name, hint,
+      insert: `@${name} `, start: mention.start, member: { user, nick: name },
     })).concat(all);
   }
   if (emoji === undefined) return [];

@@ -8,7 +8,7 @@ const PAGE = 500;
 
 const reads = new WeakMap<Group, Promise<void>>();
 
-export async function readMembers(group: Group): Promise<void> {
+async function readMembers(group: Group): Promise<void> {
   if (!needsSearch(group) || (group.memberCount ?? Infinity) > READ_MOST) return;
   let page: Uint8Array | undefined = new Uint8Array();
   for (let read = 0; page !== undefined && read < READ_MOST; read += PAGE) {

@@ -1,6 +1,5 @@
 /** Finds the members of a group. Of a large one, `group.members` has only a few: the others are asked for on demand. */
-import { useEffect, useState } from "react";
-import { type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
+import { type Entry, type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
 
 /** The newest entries, among which the writers are looked for. */
 const LOOKED_AT = 1_000;
@@ -26,10 +25,12 @@ export async function findMembers(group: Group, query: MemberQuery): Promise<Mem
   return page;
 }
 
+export const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-LOOKED_AT);
+
 /** The nicks of those whom the newest entries show. Undefined: the last one says that they have left, and no later search has found them. */
 function nicksInLog(group: Group): Map<string, string | undefined> {
   const nicks = new Map<string, string | undefined>();
-  for (const { seq, kind, sender, subject, nick, text, header } of group.entries.slice(-LOOKED_AT)) {
+  for (const { seq, kind, sender, subject, nick, text, header } of latestEntries(group)) {
     const user = subject || sender;
     const row = found.get(group)?.get(user);
     if (kind === "leave" || kind === "ban") nicks.set(user, row !== undefined && row.seq >= seq ? row.nick : undefined);
@@ -64,20 +65,3 @@ export function mayBeMember(group: Group, user: string): boolean {
 
 /** The server must not get what the user types into an encrypted conversation. Those are small. */
 export const needsSearch = (group: Group): boolean => !group.hasAllMembers && !isEncrypted(group.id);
-
-/**
- * The known members, and up to `limit` whose nicks have a word that begins with `prefix`, as soon as the server has found
- * them. Without a prefix, nobody.
- */
-export function useCandidates(group: Group, prefix: string | undefined, limit: number): readonly Member[] {
-  const [, setAnswer] = useState<MemberPage>();
-  const asks = prefix !== undefined && needsSearch(group);
-  useEffect(() => {
-    if (!asks) return;
-    // Without an answer, the known ones are shown.
-    const ask = (): void => void findMembers(group, { prefix, limit }).then(setAnswer, () => {});
-    const timer = setTimeout(ask, SEARCH_WAIT_MS);
-    return () => clearTimeout(timer);
-  }, [group, prefix, limit, asks]);
-  return prefix === undefined ? [] : [...knownMembers(group).values()];
-}

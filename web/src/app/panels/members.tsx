@@ -1,6 +1,6 @@
 /** The members of a group, as many as there are, and what is known of the group itself. */
 import { useVirtualizer } from "@tanstack/react-virtual";
-import { useCallback, useEffect, useRef, useState } from "react";
+import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { EncryptionSummary } from "../encryption/panel.tsx";
 import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { findMembers, knownMembers, SEARCH_WAIT_MS } from "../group/members.ts";
@@ -8,20 +8,22 @@ import { moderationWords } from "../group/moderation_texts.ts";
 import { isLarge } from "../group/size.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { contains } from "../matching.ts";
-import { useAllNames, useMe, useNames, useNamesIn, useStatus } from "../names.ts";
+import { useMe, useNames, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { anchorOf } from "../parts/popover.tsx";
 import { AddMember } from "../people/add_member.tsx";
+import { useFoundMembers } from "../people/members.ts";
 import { t } from "../preferences.ts";
 import { useOnline, useWatched } from "../presence.ts";
 import { useFeatures, useRights } from "../rights.ts";
-import { isEncrypted, Role, type Conversation, type Group, type Member } from "../sdk.ts";
+import { isEncrypted, Role, type Conversation, type Group, type Member, type MemberPage } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 
 const ROW_PX = 52;
 const PAGE = 100;
+/** Further admins stand among the other members, until their page has loaded. */
+const ADMINS_MOST = 500;
 /** Members come and go: the beginning of the list is read again after this time. */
 const AGAIN_MS = 1_000;
 /** In a large group they do so all the time. */
@@ -30,9 +32,24 @@ const AGAIN_IN_LARGE_MS = 10_000;
 export const roleName = (role: number): string =>
   ({ [Role.OWNER]: t.owner, [Role.ADMIN]: t.admin, [Role.READ_ONLY]: t.readOnly })[role] ?? "";
 
-/** The members in memory whose names contain this, and those that the server finds, page by page. */
+const adminsAmong = (members: Iterable<Member>): Member[] => [...members].filter(({ role }) => role >= Role.ADMIN);
+
+/** An open group knows its owner and its first admins. If the first page of members counts more, this reads them. */
+async function moreAdmins(group: Group, { counts }: MemberPage): Promise<readonly Member[]> {
+  const known = [...group.members.values()].filter(({ role }) => role === Role.ADMIN);
+  return (counts.get(Role.ADMIN) ?? 0) > known.length ? (await findMembers(group, { role: Role.ADMIN, limit: ADMINS_MOST })).members : [];
+}
+
+/** The owner, the admins, and then the others in their order. Of two rows of an admin, the later one counts. */
+function adminsFirst(admins: readonly Member[], members: readonly Member[]): readonly Member[] {
+  const first = new Map([...admins, ...adminsAmong(members)].map((one) => [one.user, one]));
+  const sorted = [...first.values()].sort((a, b) => b.role - a.role || a.nick.localeCompare(b.nick));
+  return [...sorted, ...members.filter(({ user }) => !first.has(user))];
+}
+
+/** The members whose names contain this, or all of them. The server adds to those in memory, page by page. */
 function usePages(group: Group, prefix: string) {
-  const [state, setState] = useState<{ prefix: string; members: readonly Member[]; next: Uint8Array | undefined; isDone: boolean }>();
+  const [state, setState] = useState<{ prefix: string; admins: readonly Member[]; members: readonly Member[]; next: Uint8Array | undefined }>();
   const turn = useRef(0);
   const isBusy = useRef(false);
   const load = useCallback(async (page?: Uint8Array) => {
@@ -41,10 +58,11 @@ function usePages(group: Group, prefix: string) {
     isBusy.current = true;
     try {
       const found = await findMembers(group, { prefix, limit: PAGE, ...(page === undefined ? {} : { page }) });
+      const admins = prefix === "" && page === undefined ? await moreAdmins(group, found) : undefined;
       if (own !== turn.current) return;
       // A render from before the last answer can ask for the same page again.
       setState((now) => (page !== undefined && page !== now?.next ? now : {
-        prefix, members: [...(page === undefined ? [] : now?.members ?? []), ...found.members], next: found.next, isDone: found.next === undefined,
+        prefix, admins: admins ?? now?.admins ?? [], members: [...(page === undefined ? [] : now?.members ?? []), ...found.members], next: found.next,
       }));
     } catch {
       // Without a connection, the members in memory are shown.
@@ -71,14 +89,14 @@ function usePages(group: Group, prefix: string) {
     }, isLarge(group) && !isAdmin ? AGAIN_IN_LARGE_MS : AGAIN_MS);
   }, [again, version]);
   useEffect(() => () => clearTimeout(again.timer), [again]);
-  const namesOf = useAllNames(group, prefix);
-  const fromServer = state?.prefix === prefix ? state.members : undefined;
-  const found = (): readonly Member[] => {
-    const known = [...knownMembers(group).values()].filter((member) => prefix === "" || namesOf(member).some((name) => contains(name, prefix)));
-    const byUser = new Map([...known, ...(fromServer ?? [])].map((member) => [member.user, member]));
-    return [...byUser.values()].sort((a, b) => a.nick.localeCompare(b.nick));
-  };
-  const members = prefix === "" ? fromServer ?? found() : found();
+  const current = state?.prefix === prefix ? state : undefined;
+  const fromServer = current?.members;
+  const fitting = useFoundMembers(group, prefix.trim() || undefined, 0);
+  const all = useMemo(() => (prefix.trim() !== "" ? undefined : adminsFirst(
+    [...(current?.admins ?? []), ...adminsAmong(group.members.values())],
+    current?.members ?? [...knownMembers(group).values()].sort((a, b) => a.nick.localeCompare(b.nick)),
+  )), [group, prefix, current, version]);
+  const members = all ?? [...new Map<string, Member>([...fitting, ...(fromServer ?? [])].map((one) => [one.user, one])).values()];
   return {
     members, isLoading: fromServer === undefined && members.length === 0,
     more: () => fromServer !== undefined && state?.next !== undefined && void load(state.next),

@@ -5,7 +5,7 @@ import { SafetyDialog } from "../encryption/safety.tsx";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/direct.ts";
-import { findMembers, knownMembers, mayBeMember, needsSearch } from "../group/members.ts";
+import { findMembers, mayBeMember, needsSearch } from "../group/members.ts";
 import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { isLarge } from "../group/size.ts";
@@ -25,13 +25,10 @@ import { roleName } from "./members.tsx";
 // Loaded when somebody opens it, so that the app starts sooner.
 const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
 
-/** The current row of a member. Servers find members only by their nicks: `name` is the guess if the page knows none. */
-function useMember(group: Group, user: string, name: string): Member | undefined {
+/** The current row of a member. */
+function useMember(group: Group, user: string): Member | undefined {
   const asks = needsSearch(group) && user !== "" && user !== group.me;
-  const { value } = useLoaded(async () => {
-    const prefix = asks ? knownMembers(group).get(user)?.nick || name : "";
-    return prefix === "" ? [] : (await findMembers(group, { prefix })).members;
-  }, `${group.id} ${user} ${asks}`);
+  const { value } = useLoaded(async () => (asks ? (await findMembers(group, { users: [user] })).members : []), `${group.id} ${user} ${asks}`);
   return value?.find((one) => one.user === user) ?? group.members.get(user);
 }
 
@@ -48,7 +45,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const { kind, until } = names.extras(user);
   const online = useOnline();
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban" | "safety">();
-  const member = useMember(group, user, name);
+  const member = useMember(group, user);
   useWatched(group, `card ${group.id}`, isLarge(group) && user !== me && user !== "" ? [user] : []);
   const own = group.members.get(me ?? "")?.role ?? 0;
   const role = member?.role ?? 0;

@@ -4,11 +4,11 @@ import { useChat, useConversations } from "../chat.ts";
 import { useContacts } from "../friends/contacts.ts";
 import { formerMembers } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
-import { rankOf } from "../matching.ts";
 import { useNames } from "../names.ts";
 import { t } from "../preferences.ts";
-import type { Conversation, Folkmoot, FoundUser, Group, Member } from "../sdk.ts";
+import { Role, type Conversation, type Folkmoot, type FoundUser, type Group, type Member, type MemberQuery } from "../sdk.ts";
 import { useColleagues } from "../team/entries.ts";
+import { bestFirst } from "./order.ts";
 import { words } from "./texts.ts";
 
 /** The groups with the latest messages, and the members of each, that the app reads. */
@@ -19,6 +19,8 @@ const NAMED_MOST = 1_000;
 /** The server searches so many of the groups with more members, this long after the last key. */
 const SEARCHED_MOST = 5;
 const WAIT_MS = 250;
+/** The closeness of those who only share a large group with the user. */
+const STRANGER = 5;
 
 export interface KnownPerson extends FoundUser {
   readonly isFriend: boolean;
@@ -33,38 +35,43 @@ interface Circle {
 }
 
 /** Leaves out the groups that do not answer. */
-async function readCircles(client: Folkmoot, groups: readonly Conversation[], prefix: string): Promise<Circle[]> {
+async function readCircles(client: Folkmoot, groups: readonly Conversation[], query: MemberQuery): Promise<Circle[]> {
   const answers = await Promise.allSettled(groups.map(async (group) => {
-    const { members, next } = await client.findMembers(group.group, { prefix, limit: MEMBERS_MOST });
+    const { members, next } = await client.findMembers(group.group, { ...query, limit: MEMBERS_MOST });
     return { group, members, hasMore: next !== undefined };
   }));
   return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
 }
 
 /** What the last list knew. The next one shows it until the server has answered. */
-const remembered = new WeakMap<Folkmoot, { circles: readonly Circle[]; names: ReadonlyMap<string, string> }>();
+const remembered = new WeakMap<Folkmoot, { circles: readonly Circle[]; admins: readonly Circle[]; names: ReadonlyMap<string, string> }>();
 
-function useCircles(text: string): { circles: readonly Circle[]; names: ReadonlyMap<string, string> | undefined } {
+const largeOf = (circles: readonly Circle[]): Conversation[] => circles.filter(({ hasMore }) => hasMore).slice(0, SEARCHED_MOST).map(({ group }) => group);
+
+function useCircles(text: string) {
   const { client } = useChat();
   const groups = useConversations().filter(({ peer }) => peer === undefined).slice(0, GROUPS_MOST);
   useLoaded(async () => {
-    const circles = await readCircles(client, groups, "");
-    const users = new Set(circles.flatMap(({ members }) => members.map(({ user }) => user)));
-    remembered.set(client, { circles, names: await client.people.get([...users].slice(0, NAMED_MOST)) });
+    const circles = await readCircles(client, groups, {});
+    const admins = (await Promise.all([Role.OWNER, Role.ADMIN].map((role) => readCircles(client, largeOf(circles), { role })))).flat();
+    const smallFirst = [...circles, ...admins].sort((a, b) => a.members.length - b.members.length);
+    const users = new Set(smallFirst.flatMap(({ members }) => members.map(({ user }) => user)));
+    remembered.set(client, { circles, admins, names: await client.people.get([...users].slice(0, NAMED_MOST)) });
   }, `${groups.length} ${client.state}`);
-  const { circles = [], names } = remembered.get(client) ?? {};
+  const { circles = [], admins = [], names } = remembered.get(client) ?? {};
   const [searched, setSearched] = useState<readonly Circle[]>([]);
-  const large = circles.filter(({ hasMore }) => hasMore).slice(0, SEARCHED_MOST).map(({ group }) => group);
+  const large = largeOf(circles);
   useEffect(() => {
     if (text === "" || large.length === 0) return;
     let isCurrent = true;
-    const timer = setTimeout(() => void readCircles(client, large, text).then((found) => isCurrent && setSearched(found)), WAIT_MS);
+    const timer = setTimeout(() => void readCircles(client, large, { prefix: text }).then((found) => isCurrent && setSearched(found)), WAIT_MS);
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
   }, [client, text, large.length]);
-  return { circles: [...circles, ...searched], names };
+  const small = circles.filter(({ hasMore }) => !hasMore).sort((a, b) => a.members.length - b.members.length);
+  return { small, admins, strangers: [...circles.filter(({ hasMore }) => hasMore), ...searched], names };
 }
 
 /** The known people whose names contain `text`, the best ones first. It leaves out those whom it has met in the group `outside`, unless they have left. */
@@ -73,7 +80,7 @@ export function useKnownPeople(text: string, outside?: Group): readonly KnownPer
   const contacts = useContacts();
   const conversations = useConversations();
   const wanted = text.trim();
-  const { circles, names } = useCircles(wanted);
+  const { small, admins, strangers, names } = useCircles(wanted);
   const colleagues = useColleagues(wanted).found?.entries ?? [];
   // Whom the app meets first is closer to the user.
   const met = new Map<string, { closeness: number; group: string | undefined; nicks: string[] }>();
@@ -84,17 +91,22 @@ export function useKnownPeople(text: string, outside?: Group): readonly KnownPer
   };
   for (const { user, relation, name } of contacts.list) if (relation === "friend") meet(user, 0, name);
   for (const { peer, name } of conversations) if (peer !== undefined) meet(peer, 1, name);
-  for (const { group, members } of circles) for (const { user, nick } of members) meet(user, 2, nick, group.name);
-  for (const { user, name } of colleagues) meet(user, 3, name);
+  for (const { group, members } of small) for (const { user, nick } of members) meet(user, 2 + members.length / (MEMBERS_MOST + 1), nick, group.name);
+  for (const { group: { last, name } } of strangers) if (last?.sender) meet(last.sender, 3, last.nick, name);
+  for (const { group, members } of admins) for (const { user, nick } of members) meet(user, 3, nick, group.name);
+  for (const { user, name } of colleagues) meet(user, 4, name);
+  for (const { group, members } of strangers) for (const { user, nick } of members) meet(user, STRANGER, nick, group.name);
   const former = outside && formerMembers(outside);
-  for (const { group, members } of circles) if (group.group === outside?.id) for (const { user } of members) if (!former?.has(user)) met.delete(user);
-  return [...met].flatMap(([user, { closeness, group, nicks }]) => {
+  for (const { group, members } of [...small, ...admins, ...strangers]) if (group.group === outside?.id) for (const { user } of members) if (!former?.has(user)) met.delete(user);
+  const people = [...met].flatMap(([user, { closeness, group, nicks }]) => {
     const { remark, blocked } = contacts.get(user);
     const all = [remark, cache.known(user), names?.get(user), ...nicks].filter((name): name is string => Boolean(name));
-    const rank = wanted === "" ? 0 : rankOf(all, wanted);
-    if (user === cache.me || blocked || cache.isDisabled(user, false) || rank === Infinity) return [];
-    return [{ user, name: all[0] ?? t.unknownPerson, isFriend: closeness === 0, group, rank, closeness }];
-  }).sort((a, b) => a.rank - b.rank || a.closeness - b.closeness || a.name.localeCompare(b.name));
+    if (user === cache.me || blocked || cache.isDisabled(user, false)) return [];
+    return [{ user, name: all[0] ?? t.unknownPerson, names: all, isFriend: closeness === 0, group, closeness }];
+  });
+  // Without a text, the strangers are only the first of the alphabet.
+  const close = wanted === "" ? people.filter(({ closeness }) => closeness < STRANGER) : [];
+  return bestFirst(close.length > 0 ? close : people, wanted);
 }
 
 /** Whom the user means who submits a text: the person who signs in so, or else the only known one who fits. */

@@ -1,17 +1,24 @@
 /** The known people whom the user can add or invite to a group. */
-import { readMembers } from "../group/all_members.ts";
-import { knownMembers, needsSearch } from "../group/members.ts";
-import { useLoaded } from "../hooks.ts";
+import { useEffect, useReducer } from "react";
+import { findMembers, knownMembers, needsSearch, SEARCH_WAIT_MS } from "../group/members.ts";
 import type { Group } from "../sdk.ts";
 import { type KnownPerson, useKnownPeople } from "./known.ts";
+import { NAMED_MOST } from "./member_search.ts";
 
-/**
- * Those whose names contain `text`. The members of a large group are read only once the list `isShown`. If they are too
- * many for that, the list can offer one of them.
- */
+/** Those whose names contain `text`. Once the list `isShown`, the server tells who of them is in a large group already. */
 export function useOutsiders(group: Group, text: string, isShown: boolean): readonly KnownPerson[] {
-  const asks = isShown && needsSearch(group) && group.memberCount !== undefined;
-  useLoaded(async () => asks && readMembers(group), `${group.id} ${asks}`);
+  const [, render] = useReducer((count: number) => count + 1, 0);
+  const asks = needsSearch(group) && group.memberCount !== undefined;
+  const all = useKnownPeople(text, group.hasAllMembers ? undefined : group);
+  const people = asks ? all.slice(0, NAMED_MOST) : all;
+  const ids = asks && isShown ? people.map(({ user }) => user).join(" ") : "";
+  useEffect(() => {
+    if (ids === "") return;
+    // Without an answer, the list can offer a member.
+    const ask = (): void => void findMembers(group, { users: ids.split(" ") }).then(render, () => {});
+    const timer = setTimeout(ask, SEARCH_WAIT_MS);
+    return () => clearTimeout(timer);
+  }, [group, ids]);
   const members = knownMembers(group);
-  return useKnownPeople(text, group.hasAllMembers ? undefined : group).filter(({ user }) => !members.has(user));
+  return people.filter(({ user }) => !members.has(user));
 }

@@ -1,0 +1,24 @@
+/** The members from whom the user chooses: for a mention, a call, or in the list of members. */
+import { useEffect, useMemo, useReducer } from "react";
+import { useChat } from "../chat.ts";
+import { latestEntries } from "../group/members.ts";
+import { useLoaded } from "../hooks.ts";
+import { useNames } from "../names.ts";
+import type { Group } from "../sdk.ts";
+import type { FoundMember } from "./member_search.ts";
+
+/** Those whose names contain `wanted`, the best ones first; nobody without it. The server adds up to `limit` by their nicks. */
+export function useFoundMembers(group: Group, wanted: string | undefined, limit: number): readonly FoundMember[] {
+  const chat = useChat();
+  useNames();
+  const [, render] = useReducer((count: number) => count + 1, 0);
+  const isWanted = wanted !== undefined;
+  const finder = useLoaded(async () => (isWanted ? import("./member_search.ts") : undefined), isWanted).value;
+  useEffect(
+    () => (wanted === undefined ? undefined : finder?.search(chat, group, wanted, limit, render)),
+    [finder, chat, group, wanted, limit],
+  );
+  // A new message must not put somebody else under the key that the user is about to press.
+  const entries = useMemo(() => (wanted === undefined ? [] : latestEntries(group)), [group, wanted]);
+  return wanted === undefined || finder === undefined ? [] : finder.membersFor(chat, group, wanted, entries);
+}
