@@ -33,10 +33,12 @@ import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { ifSoon } from "./soon.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
-import { findUnchosen } from "./typed_names.ts";
+import { findUnchosen, mentionsIn } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
+const loadMentionAll = () => import("./mention_all.tsx");
+const AskBeforeAll = lazyPart(loadMentionAll, "AskBeforeAll");
 const ChosenFiles = lazyPart(() => import("../media/progress.tsx"), "ChosenFiles");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
@@ -111,6 +113,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const [hasFormats, setFormats] = useState(false);
   const [isRecording, setRecording] = useState(false);
   const [isScheduling, setScheduling] = useState(false);
+  /** What follows if the user does want to notify all members. */
+  const [afterAll, setAfterAll] = useState<"submit" | "schedule">();
   const isBusy = useRef(false);
   const typedAt = useRef(0);
   const chooser = useRef<HTMLInputElement>(null);
@@ -250,8 +254,16 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (hasRefused) tell(t.removeFailed);
     return !isEmpty && !hasRefused && !isBusy.current;
   };
+  /** Returns whether the user has to confirm a mention of all members first. */
+  const asksAboutAll = (then: typeof afterAll): boolean => {
+    if (afterAll || edited || isDirect(group) || !mentionsIn(chat.names, group, { ...typed(false), mayMentionAll: true }).mentionsAll) return false;
+    if (!mayMentionAll) loadMentionAll().then(({ tellOnlyAdmins }) => tellOnlyAdmins(), () => {});
+    const asks = mayMentionAll && isLarge(group);
+    if (asks) setAfterAll(then);
+    return asks;
+  };
   const submit = (): void => {
-    if (!maySubmit()) return;
+    if (!maySubmit() || asksAboutAll("submit")) return;
     isBusy.current = true;
     (edited !== undefined ? saveEdit(edited) : scheduled !== undefined ? saveScheduled(scheduled) : send())
       .catch((error: unknown) => tell(error instanceof RangeError ? error.message : t.somethingFailed(reason(error))))
@@ -259,7 +271,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   // The server schedules neither actions nor messages with a timer.
   const maySchedule = allowed.scheduling && !isEmpty && edited === undefined && (isEdit || (timer === 0 && !text.startsWith("/me ")));
-  const schedule = (): void => setScheduling(maySubmit());
+  const schedule = (): void => setScheduling(maySubmit() && !asksAboutAll("schedule"));
 
   const sendAlone = (post: Post, withFiles = false): void => {
     uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
@@ -410,6 +422,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           />
         </Suspense>
       )}
+      {afterAll && <Suspense><AskBeforeAll group={group} onYes={{ submit, schedule }[afterAll]} onClose={() => setAfterAll(undefined)} /></Suspense>}
       {isScheduling && (
         <Suspense>
           <SendLater

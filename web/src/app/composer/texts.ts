@@ -16,6 +16,10 @@ const en = {
     list: "List",
   },
   sample: "text",
+  notifyAll: (count: number) => `Notify all ${count.toLocaleString("en")} members?`,
+  notifyAllHelp: "Your message mentions everybody in this group.",
+  notify: "Notify everybody",
+  onlyAdmins: (all: string) => `Only admins can mention everybody. Your “@${all}” notifies nobody.`,
 };
 
 const zh: typeof en = {
@@ -33,6 +37,10 @@ const zh: typeof en = {
     list: "列表",
   },
   sample: "文字",
+  notifyAll: (count) => `通知全部 ${count.toLocaleString("zh")} 位成员？`,
+  notifyAllHelp: "你的消息提及了本群的所有人。",
+  notify: "通知所有人",
+  onlyAdmins: (all) => `只有管理员可以提及所有人。你的“@${all}”不会通知任何人。`,
 };
 
 /** The texts in the language of the user. */
