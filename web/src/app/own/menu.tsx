@@ -2,7 +2,7 @@
 import { useMemo } from "react";
 import { useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
-import { useRole, useSettings } from "../group/live.ts";
+import { useReadSettings, useRole, useSettings } from "../group/live.ts";
 import { useHost } from "../host.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
@@ -27,6 +27,7 @@ export function Leave({
   const { go } = useHost();
   const group = useMemo(() => chat.open(id), [chat, id]);
   const role = useRole(group);
+  useReadSettings(group);
   const settings = useSettings(group);
   const isOn = useFeatures(group);
   const leave = (): void => attempt(() => chat.leave(id).then(() => go({})));
@@ -61,7 +62,8 @@ export function Leave({
       </Dialog>
     );
   }
-  return <Confirm title={t.leaveSure(title)} help={t.leaveHelp} action={t.leave} onClose={onClose} onConfirm={leave} />;
+  const help = settings?.open ? undefined : t.leaveHelp;
+  return <Confirm title={t.leaveSure(title)} help={help} action={t.leave} onClose={onClose} onConfirm={leave} />;
 }
 
 export function ConversationMenu({

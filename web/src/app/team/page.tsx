@@ -6,6 +6,7 @@ import { hasScreenKeyboard } from "../hooks.ts";
 import { isolated, useMe, useName } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { useKnownPeople } from "../people/known.ts";
 import { reason, t } from "../preferences.ts";
 import { useOnline, useWatched } from "../presence.ts";
 import { useRights } from "../rights.ts";
@@ -55,6 +56,18 @@ export function TeamPage({ page }: { page: "people" | "groups" }) {
 
 function People({ text }: { text: string }) {
   const entries = useColleagues(text);
+  if (entries.error?.name === "too_large") return <KnownPeople text={text} error={entries.error} />;
+  return <PeopleRows {...entries} text={text} />;
+}
+
+/** Instead of a team that is too large for the directory. */
+function KnownPeople({ text, error }: { text: string; error: Error }) {
+  const entries = useKnownPeople(text).map(({ user, name }) => ({ user, name, picture: undefined, status: "" }));
+  const found = { entries, next: undefined, total: entries.length };
+  return <PeopleRows found={found} error={error} loadMore={() => {}} text={text} />;
+}
+
+function PeopleRows({ text, ...entries }: ReturnType<typeof useColleagues> & { text: string }) {
   return (
     <List
       {...entries}

@@ -13,7 +13,7 @@ const en = {
   noGroups: "No open groups yet",
   noGroupsHelp: "A group shows here if its owner lets everybody in the team join.",
   joined: "Joined",
-  tooLarge: "This team is too large for a list. Find people by the name with which they sign in.",
+  tooLarge: "This team is too large for a list. This finds people in your groups. For others, begin a conversation with their sign-in name.",
   openToTeam: "Everybody in the team can find and join it",
   guestUntil: (time: string) => `You are a guest here until ${time}.`,
 };
@@ -30,7 +30,7 @@ const zh: typeof en = {
   noGroups: "还没有公开群组",
   noGroupsHelp: "群主允许团队所有人加入后，群组会显示在这里。",
   joined: "已加入",
-  tooLarge: "团队人数太多，无法列出。请用对方的登录名查找。",
+  tooLarge: "团队人数太多，无法列出。这里可以查找你所在群组中的人。要找其他人，请用对方的登录名发起会话。",
   openToTeam: "团队中的所有人都可以找到并加入",
   guestUntil: (time) => `你的访客身份有效至 ${time}。`,
 };

@@ -178,7 +178,7 @@ export const en = {
   removePreview: "Remove the preview",
   shared: "Photos, files, links",
   nobodyRead: "Nobody has read it yet.",
-  manyRead: (read: number, all: number) => `${people(read)} of ${all.toLocaleString("en")} have read it.`,
+  manyRead: (read: number, all: number) => `Read by ${read.toLocaleString("en")} of ${people(all)}.`,
   reactions: "Reactions",
   more: "More",
   // Writing
