@@ -24,7 +24,7 @@ export interface FoundMember extends Member, Candidate {
 function contactsOf({ client, names }: Chat): Map<string, Candidate & { readonly user: string }> {
   const { contacts } = client.people;
   const friends = contacts.list.filter(({ relation }) => relation === "friend");
-  const peers = client.conversations.list.flatMap(({ peer }) => (peer === undefined ? [] : [{ user: peer, name: "" }]));
+  const peers = client.conversations.list.flatMap(({ peer, name }) => (peer ? [{ user: peer, name }] : []));
   return new Map(
     [...peers, ...friends]
       .filter(({ user }) => !contacts.get(user).blocked)
