@@ -8,14 +8,18 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
+use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{group_id, invalid, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member};
 
+/// Number of named members who are read at the same time.
+const AT_ONCE: usize = 16;
+
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
-/// by user it is the last user id; in other orders the cluster creates it.
+/// by user it is the last member's id; in other orders the cluster creates it.
 pub(super) async fn get_members(
     session: &Session,
     request: &GetMembers,
@@ -41,13 +45,14 @@ pub(super) async fn page(
     let sorted = sorted(request)?;
     let read = async {
         match sorted {
+            None if !request.users.is_empty() => named(session, group, &request.users).await,
             None => by_user(session, group, request).await,
             Some(sorted) => by_index(session, group, request, sorted).await,
         }
     };
     // The node has the head of an active group, and so can tell whether a page is outdated.
     let (core, viewer) = (&session.core, session.recipient.id);
-    let is_common = request.prefix.is_empty() && !request.banned;
+    let is_common = request.prefix.is_empty() && request.users.is_empty() && !request.banned;
     let mut page = match core.fanout.members_if_active(viewer, &group) {
         Some(members) if is_common && members > limits::SMALL_GROUP => {
             let head = session.head(group).await?;
@@ -84,6 +89,9 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     if order != MemberOrder::User && request.banned {
         return Err(invalid("banned: requires the order by user"));
     }
+    if (order != MemberOrder::User || request.banned) && !request.users.is_empty() {
+        return Err(invalid("users: requires the order by user, without banned"));
+    }
     match order {
         MemberOrder::User => Ok(None),
         MemberOrder::Role => match Role::try_from(request.role) {
@@ -97,34 +105,66 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     }
 }
 
+/// The members among these users.
+async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
+    if users.len() > limits::MEMBERS_NAMED {
+        return Err(invalid(format!("users: at most {}", limits::MEMBERS_NAMED)));
+    }
+    let cluster_port = &session.core.cluster_port;
+    let mut reads = Vec::with_capacity(users.len());
+    for user in users {
+        reads.push(cluster_port.row(group, RowKey::Member(user_id(user)?)));
+    }
+    let rows = stream::iter(reads).buffered(AT_ONCE);
+    let rows: Vec<Option<Row>> = rows.try_collect().await?;
+    Ok(Members {
+        group: group.to_bytes(),
+        members: users_among(rows.into_iter().flatten().collect(), is_member),
+        ..Members::default()
+    })
+}
+
 async fn by_user(
     session: &Session,
     group: GroupId,
     request: &GetMembers,
 ) -> Result<Members, Fault> {
-    let after = match request.page.len() {
+    let mut after = match request.page.len() {
         0 => Bytes::new(),
         _ => UserId::from_slice(&request.page)
             .map(|user| RowKey::Member(user).to_bytes())
             .map_err(|_| invalid_page())?,
     };
     let cluster_port = &session.core.cluster_port;
-    let kind = Some(RowKind::Member);
-    let (rows, more) = cluster_port
-        .rows(group, kind, after, limit(request))
-        .await?;
-    let last = rows.last().and_then(user_of);
-    let next = match last {
-        Some(user) if !more.is_empty() => user.to_bytes(),
-        _ => Bytes::new(),
+    let (kind, limit) = (Some(RowKind::Member), limit(request));
+    let mut row_limit = limit;
+    let (members, next) = loop {
+        let (rows, more) = cluster_port.rows(group, kind, after, row_limit).await?;
+        if request.banned {
+            let last = rows.last().and_then(user_of).filter(|_| !more.is_empty());
+            break (
+                banned_users(session, rows),
+                last.map(|user| user.to_bytes()),
+            );
+        }
+        // A page ends at a member: its token must not name a user who is banned or has left.
+        let mut members = users_among(rows, is_member);
+        let has_more = !more.is_empty() || members.len() > limit as usize;
+        members.truncate(limit as usize);
+        if !has_more {
+            break (members, None);
+        }
+        if let Some(last) = members.last().map(|member| member.user.clone()) {
+            break (members, Some(last));
+        }
+        (after, row_limit) = (more, limits::PAGE_ROWS);
+        // A local read does not wait for anything, and must let the messages of the node pass.
+        tokio::task::yield_now().await;
     };
     Ok(Members {
         group: group.to_bytes(),
-        members: match request.banned {
-            true => banned_users(session, rows),
-            false => users_among(rows, is_member),
-        },
-        next,
+        members,
+        next: next.unwrap_or_default(),
         counts: Vec::new(),
     })
 }
