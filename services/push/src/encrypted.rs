@@ -7,13 +7,15 @@ use std::collections::BTreeMap;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{DevicesValue, PushDevice, PushTarget, row};
+use folkmoot_wire::proto::{DevicesValue, EntryHeader, OwnKeyCopy, PushDevice, PushTarget, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{DeviceId, Fault, GroupId, UserId};
+use prost::Message as _;
 use serde_json::json;
+use tokio::time::timeout;
 
 use crate::Push;
-use crate::badge::Unread;
+use crate::badge::{HOMES_WAIT, Unread};
 use crate::notification::Notification;
 use crate::unseen::Conversation;
 
@@ -69,6 +71,23 @@ impl Push {
         })
     }
 
+    /// The user's copy of the key of the newest message. A closed app lacks the keys that were made
+    /// since it last ran.
+    pub(crate) async fn key_copy(
+        &self,
+        user: UserId,
+        shown: &BTreeMap<GroupId, Conversation>,
+    ) -> Option<OwnKeyCopy> {
+        let (group, conversation) = shown.first_key_value()?;
+        let (_, message) = conversation.messages.last_key_value()?;
+        let number = EntryHeader::decode(&message.header[..]).ok()?.key;
+        let row = self.cluster_port.row(*group, RowKey::KeyCopies(number));
+        match timeout(HOMES_WAIT, row).await.ok()?.ok()??.value? {
+            row::Value::KeyCopies(copies) => copies.copy_for(number, &user),
+            _ => None,
+        }
+    }
+
     /// What the user has not read, and the devices that count all of it.
     pub(crate) async fn badges(&self, user: UserId) -> Result<(Unread, Readers), Fault> {
         let unread = self.unread(user).await?;
@@ -99,6 +118,18 @@ pub(crate) fn with_message(
         ..notification.clone()
     };
     (complete.to_json().to_string().len() <= WEB_PUSH_MAX).then_some(complete)
+}
+
+/// Adds the copy of its key to the result of [`with_message`], if both fit.
+pub(crate) fn with_copy(notification: Notification, copy: Option<&OwnKeyCopy>) -> Notification {
+    let mut complete = notification.clone();
+    if let (Some(message), Some(copy)) = (&mut complete.encrypted, copy) {
+        message["copy"] = BASE64_STANDARD.encode(copy.encode_to_vec()).into();
+    }
+    match complete.to_json().to_string().len() <= WEB_PUSH_MAX {
+        true => complete,
+        false => notification,
+    }
 }
 
 #[cfg(test)]

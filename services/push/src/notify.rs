@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use crate::Push;
 use crate::audience::OwnChoices;
 use crate::badge::HOMES_WAIT;
-use crate::encrypted::{Readers, with_message};
+use crate::encrypted::{Readers, with_copy, with_message};
 use crate::notification::describe;
 use crate::phones::has_key;
 use crate::quiet;
@@ -268,8 +268,10 @@ impl Push {
         let Some(notification) = describe(shown, &target.language, target.hide_text) else {
             return Sent::Done;
         };
-        let complete = with_message(&notification, &target, shown);
-        let payload = Payload::Plain(complete.unwrap_or(notification));
+        let payload = Payload::Plain(match with_message(&notification, &target, shown) {
+            Some(complete) => with_copy(complete, self.key_copy(user, shown).await.as_ref()),
+            None => notification,
+        });
         self.send_to(user, device, &payload).await
     }
 

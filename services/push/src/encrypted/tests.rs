@@ -78,3 +78,26 @@ fn only_a_browser_that_shows_texts_gets_the_message_and_only_if_it_fits() {
     assert_eq!(sent(browser(), true, 1), None);
     assert_eq!(sent(Service::Fcm("token".into()), false, 1), None);
 }
+
+#[test]
+fn the_copy_of_the_key_goes_with_the_message_only_if_both_fit() {
+    let target = PushTarget {
+        service: Some(Service::Web(WebPush::default())),
+        ..PushTarget::default()
+    };
+    let copy = OwnKeyCopy {
+        number: 3,
+        copy: vec![7; 160].into(),
+        ..OwnKeyCopy::default()
+    };
+    let sent = |bytes| {
+        let all = unseen(bytes);
+        let notification = describe(&all, "en", false).unwrap();
+        let complete = with_message(&notification, &target, &all).unwrap();
+        with_copy(complete, Some(&copy)).encrypted.unwrap()
+    };
+    let expected = BASE64_STANDARD.encode(copy.encode_to_vec());
+    assert_eq!(sent(2_048)["copy"], expected);
+    let long = sent(2_800);
+    assert!(long["body"].is_string() && long["copy"].is_null());
+}
