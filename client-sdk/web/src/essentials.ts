@@ -13,6 +13,7 @@ export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.ts";
 export type {
   ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety,
+  Addition, Newcomer, PushedMessage,
 } from "./encryption/types.ts";
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";

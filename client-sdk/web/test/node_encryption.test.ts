@@ -4,9 +4,11 @@ import { randomBytes } from "node:crypto";
 import { after, before, describe, test } from "node:test";
 import "fake-indexeddb/auto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { ErrorSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { base64Encode } from "@bufbuild/protobuf/wire";
+import { ErrorSchema, GetMessagesSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, EntryHeaderSchema, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
-import { userIdBytes } from "../src/ids.ts";
+import { GetKeyCopiesSchema, OwnKeyCopySchema } from "../src/gen/folkmoot/v1/keys_pb.ts";
+import { groupIdBytes, userIdBytes } from "../src/ids.ts";
 import { Scheduled } from "../src/scheduled.ts";
 import { BrowserStore } from "../src/store/browser.ts";
 import { device, encryption, groupOf, MemoryKeys, person, say, shows, startNode, written } from "./support/devices.ts";
@@ -179,6 +181,90 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     const { changes, readers } = await ann.keys.status(id);
     assert.equal(readers.length, 5);
     assert.ok(changes.some(({ kind, user }) => kind === "joined" && user === eve.user));
+  });
+
+  test("people who are added together share a rekey and the first message; one without keys reads later", async () => {
+    const [[ann, bob], cem, dan] = await Promise.all([two(), person(node), device(node, "gets keys later")]);
+    const { id } = await groupOf(ann);
+    let rekeys = 0;
+    ann.wire.onAnswer = (body) => {
+      if (body.case === "groupKeys") rekeys = Number(body.value.value?.number);
+    };
+    const people = [bob, cem, dan].map(({ user, name }) => ({ user, nick: name }));
+    const [added] = await Promise.all([ann.keys.add(id, people), say(ann, id, "first")]);
+    assert.deepEqual([added.filter(({ error }) => error === undefined).length, rekeys], [3, 2]);
+    await Promise.all([shows(bob, id, "first"), shows(cem, id, "first")]);
+    assert.deepEqual((await ann.keys.status(id)).chosen, [dan.user]);
+    await dan.keys.setUp();
+    await eventually(async () => (await ann.keys.lastStatus(id)).chosen.length === 0, "the rekey for Dan");
+    await say(ann, id, "second");
+    await shows(dan, id, "second");
+  });
+
+  test("a device that is closed while it adds people adds the rest before its next message", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const { id } = await groupOf(ann);
+    ann.wire.onRequest = (request) => request.case === "send" && "cut";
+    const people = [bob, cem].map(({ user, name }) => ({ user, nick: name }));
+    await assert.rejects(ann.keys.add(id, people));
+    ann.client.close();
+    await say(await device(node, ann.name, ann.storage), id, "first");
+    await Promise.all([shows(bob, id, "first"), shows(cem, id, "first")]);
+  });
+
+  test("the inviter's device lets in whom it has invited, and only tells of the others who wait", async () => {
+    const [[ann, bob], [cem, dan]] = await Promise.all([two(), two()]);
+    const group = await groupOf(ann);
+    const { id } = group;
+    const link = await group.invites.link();
+    for (const { user } of [bob, cem]) await group.invites.user(user);
+    await group.invites.withdraw({ link: undefined, user: cem.user });
+    ann.client.closeGroup(id);
+    let waiting: readonly string[] = [];
+    ann.keys.on("status", (status) => {
+      waiting = status.waiting;
+    });
+    await Promise.all([bob.client.joinBy(id), cem.client.joinBy(link), dan.client.joinBy(link)]);
+    const others = [cem.user, dan.user].sort().join();
+    await eventually(() => [...waiting].sort().join() === others, "the news of a group that is not open");
+    await say(ann, id, "welcome");
+    await shows(bob, id, "welcome");
+    const { readers, chosen } = await ann.keys.status(id);
+    assert.deepEqual([[...readers].sort(), chosen], [[ann.user, bob.user].sort(), []]);
+  });
+
+  test("lines about readers end with the log, as after a restore, unless they warn", async () => {
+    const [ann, bob] = await two();
+    const { id } = await groupOf(ann);
+    await ann.keys.status(id);
+    ann.client.close();
+    const name = `group.${id}.notes`;
+    const changes = ["joined", "intruder"].map((kind) => ({ kind, user: bob.user, behind: 99 }));
+    const notes = { ...JSON.parse(new TextDecoder().decode(ann.storage.get(name))), changes };
+    ann.storage.set(name, new TextEncoder().encode(JSON.stringify(notes)));
+    const { keys } = await device(node, ann.name, ann.storage);
+    assert.deepEqual((await keys.status(id)).changes, changes.slice(1));
+  });
+
+  test("a push opens with the copy of its key, on a device that has missed the rekey", async () => {
+    const [[ann, bob], cem] = await Promise.all([two(), person(node)]);
+    const group = await groupOf(ann, bob);
+    const { id } = group;
+    await bob.keys.status(id);
+    const keys = new MemoryKeys(bob.storage);
+    await group.moderation.add(cem.user, "cem");
+    const value = create(GetMessagesSchema, { group: groupIdBytes(id), seqs: [BigInt(await say(ann, id, "pushed"))] });
+    const [entry] = (await bob.client.request({ case: "getMessages", value }, "messages")).entries;
+    assert.ok(entry);
+    const { key } = fromBinary(EntryHeaderSchema, entry.header);
+    const wanted = create(GetKeyCopiesSchema, { group: value.group, from: key, to: key });
+    const [copy] = (await bob.client.request({ case: "getKeyCopies", value: wanted }, "keyCopies")).copies;
+    assert.ok(copy);
+    const worker = await node.client({ keys, encryption, token: () => Promise.reject() }).encryption();
+    const pushed = { header: base64Encode(entry.header), body: base64Encode(entry.body) };
+    assert.notEqual((await worker.openNotification(id, pushed))?.text, "pushed");
+    const withCopy = { ...pushed, copy: base64Encode(toBinary(OwnKeyCopySchema, copy)) };
+    assert.equal((await worker.openNotification(id, withCopy))?.text, "pushed");
   });
 
   test("after a ban by the API while nobody is online, no message leaves under the key of the banned member", async () => {

@@ -7,6 +7,7 @@ import { safeAnswer } from "../src/calls/answer.ts";
 import { Link } from "../src/calls/link.ts";
 import { Sealer } from "../src/calls/sealer.ts";
 import { CallKeys } from "../src/encryption/call_keys.ts";
+import { Chosen } from "../src/encryption/chosen.ts";
 import { Timers } from "../src/encryption/timers.ts";
 import { Trees } from "../src/encryption/trees.ts";
 import { nameOf, Vault } from "../src/encryption/vault.ts";
@@ -107,7 +108,7 @@ async function sendingCall(t: TestContext, lastLeave = 0) {
   const context = { host, vault, core: { call }, timers: new Timers(() => {}), log() {} } as never;
   const nothing = async (): Promise<void> => {};
   const device = { state: "ready", user, own: nothing, refreshOnce: nothing, change: (work: () => unknown) => work() };
-  const trees: Trees = new Trees(context, device as never, {
+  const trees: Trees = new Trees(context, device as never, new Chosen(context), {
     learned: nothing,
     checked() {},
     changed: (group, isUnfit) => calls.changed(group, isUnfit),

@@ -1,27 +1,32 @@
 /** The calls of `client.encryption()`. `types.ts` describes them. */
-import { create } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { Emitter } from "../emitter.ts";
 import { readEntry } from "../entry.ts";
 import { Code, encryptionError, FolkmootError } from "../errors.ts";
 import { SealedEntrySchema } from "../gen/folkmoot/v1/entry_pb.ts";
-import { EncryptionMode } from "../gen/folkmoot/v1/keys_pb.ts";
+import { EncryptionMode, OwnKeyCopySchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { type Message, messageOf } from "../view.ts";
 import { CallKeys } from "./call_keys.ts";
-import type { Device } from "./device.ts";
+import type { Chosen } from "./chosen.ts";
+import { type Device, noKeys } from "./device.ts";
 import { isFromReader } from "./entries.ts";
 import { type Context, needSession } from "./host.ts";
+import type { Keyring } from "./keyring.ts";
 import type { Opener } from "./opener.ts";
 import type { Sweep } from "./sweep.ts";
 import { checkAccess, type Trees } from "./trees.ts";
 import type {
+  Addition,
   ConversationKeys,
   Encryption,
   EncryptionEvents,
   EncryptionState,
   KeyDevice,
   KeyEvent,
+  Newcomer,
+  PushedMessage,
   Safety,
 } from "./types.ts";
 
@@ -39,14 +44,26 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   readonly #trees: Trees;
   readonly #sweep: Sweep;
   readonly #opener: Opener;
+  readonly #keyring: Keyring;
+  readonly #chosen: Chosen;
 
-  constructor(context: Context, device: Device, trees: Trees, sweep: Sweep, opener: Opener) {
+  constructor(
+    context: Context,
+    device: Device,
+    trees: Trees,
+    sweep: Sweep,
+    opener: Opener,
+    keyring: Keyring,
+    chosen: Chosen,
+  ) {
     super();
     this.#context = context;
     this.#device = device;
     this.#trees = trees;
     this.#sweep = sweep;
     this.#opener = opener;
+    this.#keyring = keyring;
+    this.#chosen = chosen;
     this.calls = new CallKeys(context, trees);
   }
 
@@ -202,26 +219,44 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   }
 
   async status(group: string): Promise<ConversationKeys> {
-    return this.#context.host.session() === undefined
-      ? this.#trees.lastStatus(encrypted(group))
-      : this.#trees.update(encrypted(group));
+    return this.#context.host.session() === undefined ? this.lastStatus(group) : this.#trees.update(encrypted(group));
+  }
+
+  async lastStatus(group: string): Promise<ConversationKeys> {
+    return this.#trees.lastStatus(encrypted(group));
+  }
+
+  async add(group: string, people: readonly Newcomer[]): Promise<Addition[]> {
+    // Nothing is awaited before `add`, so that a message after this call waits for it.
+    encrypted(group);
+    if (this.state !== "ready") throw noKeys();
+    try {
+      const results = await this.#chosen.add(group, people);
+      await this.#trees.update(group);
+      return results.filter((result) => people.some(({ user }) => user === result.user));
+    } catch (error) {
+      this.#trees.updateSoon(group);
+      throw error;
+    }
   }
 
   async letIn(group: string, users: readonly string[]): Promise<void> {
-    const { readers } = await this.#trees.update(encrypted(group), { letIn: users });
-    const outsider = users.find((user) => !readers.includes(user));
-    if (outsider !== undefined) throw new FolkmootError(Code.NotFound, "not_found", `${outsider} is no member`, false);
+    const people = users.map((user) => ({ user }));
+    await this.#chosen.note(encrypted(group), people);
+    const { readers } = await this.#trees.update(group, { letIn: users });
+    const outsiders = users.filter((user) => !readers.includes(user));
+    if (outsiders.length === 0) return;
+    await this.#chosen.forget(group, outsiders);
+    throw new FolkmootError(Code.NotFound, "not_found", `${outsiders[0]} is no member`, false);
   }
 
   async restart(group: string): Promise<void> {
     checkAccess(await this.#trees.update(encrypted(group), { restart: true }));
   }
 
-  async openNotification(
-    group: string,
-    { header, body }: { header: string; body: string },
-  ): Promise<Message | undefined> {
+  async openNotification(group: string, { header, body, copy }: PushedMessage): Promise<Message | undefined> {
     try {
+      if (copy) await this.#keyring.take(encrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
       const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
       await this.#opener.open(encrypted(group), [sealed]);
       const entry = readEntry(sealed);

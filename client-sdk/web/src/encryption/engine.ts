@@ -6,6 +6,7 @@ import { FIRST_PAGE } from "../limits.ts";
 import { isSelfGroup } from "../moderator_notice.ts";
 import { isForEncrypted, type PushBody, type Request, type Session } from "../session.ts";
 import { Api } from "./api.ts";
+import { Chosen } from "./chosen.ts";
 import { Core } from "./core.ts";
 import { Device } from "./device.ts";
 import { changesKeys } from "./entries.ts";
@@ -59,6 +60,7 @@ export class Engine {
       },
     };
     const device = new Device(context, (before) => this.#deviceChanged(before));
+    const chosen = new Chosen(context);
     this.#context = context;
     this.#device = device;
     this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
@@ -66,7 +68,7 @@ export class Engine {
     this.#opener = new Opener(context, device, this.#keyring, this.#readers, (group, seq) =>
       this.#trees.sawLeave(group, seq),
     );
-    this.#trees = new Trees(context, device, {
+    this.#trees = new Trees(context, device, chosen, {
       learned: async (group, keys) => {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
       },
@@ -78,10 +80,10 @@ export class Engine {
       changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
       left: (group, seq) => this.encryption.calls.left(group, seq),
     });
-    this.#sweep = new Sweep(context, device, this.#trees, () => this.encryption.emit("change", undefined));
+    this.#sweep = new Sweep(context, device, this.#trees, chosen, () => this.encryption.emit("change", undefined));
     this.#inbound = new Inbound(context, device, this.#opener);
-    this.#outbound = new Outbound(context, device, this.#trees, this.#opener);
-    this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener);
+    this.#outbound = new Outbound(context, device, this.#trees, this.#opener, chosen);
+    this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener, this.#keyring, chosen);
     context.timers.run("load the keys", 0, () => device.load());
   }
 
@@ -114,6 +116,8 @@ export class Engine {
   heard(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
     if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
+    if (body.case === "bump" && body.value.head !== undefined && isEncrypted(body.value.group))
+      this.#trees.bumped(groupIdText(body.value.group), body.value.head);
     if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
     const group = groupIdText(body.value.group);
     this.#trees.changed(group);

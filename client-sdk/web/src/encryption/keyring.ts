@@ -84,6 +84,12 @@ export class Keyring {
     return found;
   }
 
+  /** Takes a copy that has come with a push, if this device lacks its key. */
+  async take(group: string, copy: OwnKeyCopy): Promise<void> {
+    const number = Number(copy.number);
+    if (!(await this.#keysOf(group)).has(number)) await this.keep(group, [[number, await this.#open(group, copy)]]);
+  }
+
   /** Returns whether one of them is new. */
   async keep(group: string, keys: Iterable<[number, Found]>): Promise<boolean> {
     const known = await this.#keysOf(group);

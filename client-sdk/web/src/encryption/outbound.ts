@@ -9,6 +9,7 @@ import { EncryptedBodySchema, EncryptionMode } from "../gen/folkmoot/v1/keys_pb.
 import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import { CALL_TEXT, OUTBOX_MAX } from "../limits.ts";
 import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
+import type { Chosen } from "./chosen.ts";
 import type { Device } from "./device.ts";
 import { boundOf, WRITTEN } from "./entries.ts";
 import { type Context, remember } from "./host.ts";
@@ -23,7 +24,7 @@ import { type Trees, withoutKeys } from "./trees.ts";
 const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
   "history", "getMessages", "getResponses", "markRead", "markThread", "getCursors", "getReceipts", "getReaders",
   "getMembers", "getGroup", "getSettings", "getProfile", "getBan", "digestRows", "updateSelf", "setGroupData",
-  "watchPresence", "typing", "endPoll", "previewGroup", "joinBy", "changeInvite", "getInvites",
+  "watchPresence", "typing", "endPoll", "previewGroup", "joinBy", "getInvites",
   "getBots", "getNotes", "getStickers", "getScheduled", "getGroupKeys", "getKeyCopies", "rekey", "giveUpLeaves",
   "answerRing", "joinCall", "leaveCall",
 ]);
@@ -82,14 +83,16 @@ export class Outbound {
   readonly #device: Device;
   readonly #trees: Trees;
   readonly #opener: Opener;
+  readonly #chosen: Chosen;
   /** The messages that a cut-off region holds, by client message id. `blocks`: no newer key may overtake it. */
   readonly #accepted = new Map<string, { readonly group: string; readonly key: number; blocks: boolean }>();
 
-  constructor(context: Context, device: Device, trees: Trees, opener: Opener) {
+  constructor(context: Context, device: Device, trees: Trees, opener: Opener, chosen: Chosen) {
     this.#context = context;
     this.#device = device;
     this.#trees = trees;
     this.#opener = opener;
+    this.#chosen = chosen;
   }
 
   /** It never changes `request`, which its caller may repeat. */
@@ -139,6 +142,16 @@ export class Outbound {
         return session.forward(request);
       case "answerApplicant":
         return request.value.add ? this.#add(session, group, request.value.user, request) : session.forward(request);
+      case "changeInvite": {
+        const { user, secret, withdraw } = request.value;
+        if (secret.length > 0 || user.length === 0) return session.forward(request);
+        if (withdraw) await this.#chosen.forget(group, [userIdText(user)]);
+        const reply = await session.forward(request);
+        if (withdraw) return reply;
+        await this.#chosen.note(group, [{ user: userIdText(user) }]);
+        this.#trees.updateSoon(group);
+        return reply;
+      }
       case "sendReport": // its quote and its proof are what the user wants to show to the moderators
         return session.forward(request);
       default:
@@ -192,10 +205,12 @@ export class Outbound {
     if (!EVENTS.has(value.kind)) throw unavailable("this kind of entry");
     const request: Request = { case: "send", value };
     if (value.kind === Kind.JOIN && value.subject.length > 0) return this.#add(session, group, value.subject, request);
-    const reply = await session.forward(request);
     const isOther = value.subject.length > 0 && !sameBytes(value.subject, session.welcome.user);
-    if (isOther && (value.kind === Kind.LEAVE || value.kind === Kind.BAN))
-      this.#trees.removed(group, userIdText(value.subject));
+    const removes = isOther && (value.kind === Kind.LEAVE || value.kind === Kind.BAN);
+    // Before the request: a node could withhold its answer.
+    if (removes) await this.#chosen.forget(group, [userIdText(value.subject)]);
+    const reply = await session.forward(request);
+    if (removes) this.#trees.removed(group, userIdText(value.subject));
     return reply;
   }
 
@@ -203,6 +218,7 @@ export class Outbound {
     await this.#device.own();
     if (!(await this.#device.meet(user))) throw withoutKeys(userIdText(user));
     const reply = await session.forward(request);
+    await this.#chosen.note(group, [{ user: userIdText(user) }]);
     await this.#trees.update(group, { letIn: [userIdText(user)] });
     return reply;
   }

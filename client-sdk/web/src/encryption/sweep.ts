@@ -8,6 +8,7 @@ import { ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdText, hex, isEncrypted } from "../ids.ts";
 import { isSelfGroup } from "../moderator_notice.ts";
+import type { Chosen } from "./chosen.ts";
 import type { Device } from "./device.ts";
 import { ask, type Context } from "./host.ts";
 import { checkAccess, type Trees } from "./trees.ts";
@@ -27,13 +28,15 @@ export class Sweep {
   readonly #context: Context;
   readonly #device: Device;
   readonly #trees: Trees;
+  readonly #chosen: Chosen;
   readonly #changed: () => void;
   #marks: Partial<Record<string, string>> = {};
 
-  constructor(context: Context, device: Device, trees: Trees, changed: () => void) {
+  constructor(context: Context, device: Device, trees: Trees, chosen: Chosen, changed: () => void) {
     this.#context = context;
     this.#device = device;
     this.#trees = trees;
+    this.#chosen = chosen;
     this.#changed = changed;
   }
 
@@ -65,8 +68,9 @@ export class Sweep {
     const { vault } = this.#context;
     const [marks, heads] = await Promise.all([vault.getJson<Record<string, string>>(MARKS), this.#latestFirst()]);
     this.#marks = marks;
+    const withChosen = new Set((await this.#chosen.all()).map(({ group }) => group));
     const due = [...new Set([...heads.keys(), ...Object.keys(marks)])].filter(
-      (group) => !heads.get(group) || marks[group] !== `${generation} ${heads.get(group)}`,
+      (group) => !heads.get(group) || withChosen.has(group) || marks[group] !== `${generation} ${heads.get(group)}`,
     );
     this.#show(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
     let obstacle = "";

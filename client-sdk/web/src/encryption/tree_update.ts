@@ -38,7 +38,7 @@ export interface Wish {
 }
 
 /** What the vault keeps beside the state. */
-export interface TreeNotes extends Omit<ConversationKeys, "group"> {
+export interface TreeNotes extends Omit<ConversationKeys, "group" | "chosen"> {
   /** Seq of the last leave that this device knew of when it was last ready. */
   readonly lastLeave: number;
   /** The ids of all who were readers in a tree of this device, without intruders, in hexadecimal. */
@@ -99,6 +99,7 @@ export class TreeUpdate {
   async run({ letIn = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
     await this.#load();
     await this.#readHome();
+    await this.#dropLostChanges();
     let restarts = restart;
     for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
       const members = this.#members.filter((user) => !without.includes(userIdText(user)));
@@ -141,6 +142,15 @@ export class TreeUpdate {
     this.#storedNumber = described?.number ?? 0;
     this.#hasTree = this.#storedNumber > 0;
     this.#conversation = stored && described ? stored : await core.call("newConversation", { group: this.#id });
+  }
+
+  /** After a restored backup, lines behind the last rekey would name readers who are none. A warning stays. */
+  #dropLostChanges(): Promise<void> {
+    const holders = this.#home.holders.map(({ user }) => userIdText(user));
+    const changes = this.#notes.changes.filter(
+      ({ kind, user, behind }) => behind <= this.#home.seq || kind === "intruder" || holders.includes(user),
+    );
+    return this.#note({ changes });
   }
 
   /** Only once: a call answers the news with another update, which would leave no pause between failures. */

@@ -3,12 +3,14 @@ import { create } from "@bufbuild/protobuf";
 import type { GroupKey, Header, Keys } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, type FolkmootError } from "../errors.ts";
 import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import type { Head } from "../gen/folkmoot/v1/entry_pb.ts";
 import { GetGroupKeysSchema } from "../gen/folkmoot/v1/keys_pb.ts";
-import { groupIdBytes, PLACED_LEN } from "../ids.ts";
+import { groupIdBytes, isDirect, PLACED_LEN, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
+import type { Choice, Chosen } from "./chosen.ts";
 import { type Device, noKeys } from "./device.ts";
 import { boundOf } from "./entries.ts";
-import { ask, type Context } from "./host.ts";
+import { ask, type Context, remember } from "./host.ts";
 import { askAgainAfter } from "./timers.ts";
 import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.ts";
 import type { ConversationKeys } from "./types.ts";
@@ -18,6 +20,12 @@ import { nameOf } from "./vault.ts";
 const LOOK_AFTER_MS = 200;
 /** After a leave, members wait up to this long, so that they do not all rekey at once. */
 const REKEY_WITHIN_MS = 5_000;
+
+/** Whoever has added a member needs a moment to let them in. */
+const LOOK_AT_CLOSED_MS = 1_000;
+const GROUPS_IN_MEMORY = 2_000;
+/** No push says that a chosen member has set up keys. Before a message, the last look is at most this old. */
+const CHOSEN_CURRENT_MS = 10_000;
 
 const OBSTACLES = {
   waiting: "no member has let this user into the conversation yet",
@@ -39,6 +47,8 @@ interface Active {
   isCurrent: boolean;
   /** The `performance.now()` since which somebody else has to act before the user can write. */
   waitsSince?: number | undefined;
+  /** The `performance.now()` of the last update. */
+  updatedAt?: number;
 }
 
 export interface TreeHooks {
@@ -53,6 +63,7 @@ export interface TreeHooks {
 export class Trees {
   readonly #context: Context;
   readonly #device: Device;
+  readonly #chosen: Chosen;
   readonly #hooks: TreeHooks;
   /** The groups whose changes a session pushes. */
   readonly #active = new Map<string, Active>();
@@ -60,10 +71,13 @@ export class Trees {
   readonly #lastLeaves = new Map<string, number>();
   /** The groups whose key is known to be unfit, until an update has succeeded. */
   readonly #oldKeys = new Set<string>();
+  /** For groups that are not open: how many entries were no messages at the last bump. */
+  readonly #events = new Map<string, bigint>();
 
-  constructor(context: Context, device: Device, hooks: TreeHooks) {
+  constructor(context: Context, device: Device, chosen: Chosen, hooks: TreeHooks) {
     this.#context = context;
     this.#device = device;
+    this.#chosen = chosen;
     this.#hooks = hooks;
   }
 
@@ -103,6 +117,22 @@ export class Trees {
     });
   }
 
+  /** Finds out who waits in a group that is not open. A further message causes no request. */
+  bumped(group: string, { seq, count }: Head): void {
+    if (isDirect(group) || this.#events.get(group) === seq - count) return;
+    remember(this.#events, group, seq - count, GROUPS_IN_MEMORY);
+    this.#context.timers.run(`see who waits in ${group}`, LOOK_AT_CLOSED_MS, async () => {
+      const status = await this.lastStatus(group);
+      if (status.access !== "ready" || this.#active.has(group)) return;
+      const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+      const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      const waiting = home.value?.waiting.map(userIdText) ?? [];
+      // If they are the same, another tab may have been first.
+      if (waiting.join() === status.waiting.join()) this.#hooks.checked(await this.lastStatus(group));
+      else await this.update(group);
+    });
+  }
+
   /** Also if the group is not open. */
   updateSoon(group: string): void {
     this.#context.timers.run(`renew ${group}`, LOOK_AFTER_MS, () => this.update(group));
@@ -132,11 +162,16 @@ export class Trees {
   }
 
   /** Rejects if a user to let in stays outside. */
-  update(group: string, wish: Wish = {}): Promise<ConversationKeys> {
+  async update(group: string, wish: Wish = {}): Promise<ConversationKeys> {
+    // First, so that they share a rekey. A failure holds messages back, but no rekey.
+    await this.#chosen
+      .add(group)
+      .catch((error) => this.#context.log(`cannot add members: ${asError(error).name}`, group));
     return this.#context.vault.alone(group, () => this.#update(group, wish));
   }
 
-  seal(group: string, header: Header, content: Uint8Array, keepMs: number): Promise<ReturnType<Keys["seal"]>> {
+  async seal(group: string, header: Header, content: Uint8Array, keepMs: number): Promise<ReturnType<Keys["seal"]>> {
+    await this.#chosen.add(group);
     const { core, vault } = this.#context;
     const seal = async () => {
       const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
@@ -171,11 +206,18 @@ export class Trees {
 
   /** The home would refuse an old key, but only after the message has reached its disk. */
   async #beforeWriting(group: string): Promise<void> {
-    const { access, lastLeave } = await readNotes(this.#context, group);
+    const { access, lastLeave, waiting } = await readNotes(this.#context, group);
+    const choices = await this.#chosen.of(group);
     const isUnfit = (): boolean =>
-      access !== "ready" || this.#oldKeys.has(group) || (this.#lastLeaves.get(group) ?? 0) > lastLeave;
+      access !== "ready" ||
+      choices.some(({ isDue }) => isDue) ||
+      this.#oldKeys.has(group) ||
+      (this.#lastLeaves.get(group) ?? 0) > lastLeave;
     const active = this.#active.get(group);
-    if (active?.isCurrent && active.session?.alive && !isUnfit()) return;
+    const mayHaveKeys =
+      choices.some(({ user }) => waiting.includes(user)) &&
+      performance.now() > (active?.updatedAt ?? -Infinity) + CHOSEN_CURRENT_MS;
+    if (active?.isCurrent && active.session?.alive && !isUnfit() && !mayHaveKeys) return;
     try {
       checkAccess(await this.#update(group, {}));
     } catch (error) {
@@ -193,10 +235,16 @@ export class Trees {
     });
     let notes = await readNotes(this.#context, group);
     const update = new TreeUpdate(this.#context, this.#device, group, notes, () => this.#hooks.changed(group, true));
-    if (this.#device.state === "ready") notes = await this.#run(group, update, wish);
-    const status = this.#statusOf(group, notes);
+    const choices = await this.#chosen.of(group);
+    if (this.#device.state === "ready") {
+      const waitedBefore = notes.waiting;
+      notes = await this.#run(group, update, wish, choices);
+      if (notes.access === "ready") await this.#chosen.settle(choices, waitedBefore, notes);
+    }
+    const status = await this.#statusOf(group, notes);
     this.#hooks.checked(status);
     this.#askAgain(status);
+    this.#askAboutChosen(status, choices);
     for (const user of wish.letIn ?? []) {
       checkAccess(status);
       if (update.withoutKeys.has(user)) throw withoutKeys(user);
@@ -214,14 +262,27 @@ export class Trees {
     this.#context.timers.run(`ask about ${group}`, askAgainAfter(active.waitsSince), async () => this.changed(group));
   }
 
-  async #run(group: string, update: TreeUpdate, wish: Wish): Promise<TreeNotes> {
-    const active = this.#active.get(group) ?? { isCurrent: false };
+  /** Looks again, ever more rarely, while somebody who was chosen has no keys or is not added yet. */
+  #askAboutChosen({ group, access, waiting }: ConversationKeys, choices: readonly Choice[]): void {
+    const open = choices.filter(({ user, nick }) => nick !== undefined || waiting.includes(user));
+    if (open.length === 0 || access !== "ready") return;
+    const waitedMs = Date.now() - Math.max(...open.map(({ at }) => at));
+    const pause = askAgainAfter(performance.now() - waitedMs);
+    this.#context.timers.run(`ask about the chosen of ${group}`, pause, () => this.update(group));
+  }
+
+  async #run(group: string, update: TreeUpdate, wish: Wish, choices: readonly Choice[]): Promise<TreeNotes> {
+    const active: Active = this.#active.get(group) ?? { session: undefined, isCurrent: false };
     active.isCurrent = true; // a push during the update takes it back
+    active.updatedAt = performance.now();
     update.isKeyOld = this.#oldKeys.delete(group);
     try {
       const removed = this.#removed.get(group);
-      const without = removed?.filter((user) => !wish.letIn?.includes(user));
-      const notes = await update.run({ ...wish, without }, this.#lastLeaves.get(group) ?? 0);
+      const chosen = choices.filter(({ nick }) => nick === undefined).map(({ user }) => user);
+      const letIn = [...new Set([...(wish.letIn ?? []), ...chosen])];
+      // A removal ends a choice, so one that is there came later.
+      const without = removed?.filter((user) => !letIn.includes(user));
+      const notes = await update.run({ ...wish, letIn, without }, this.#lastLeaves.get(group) ?? 0);
       if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
       return notes;
     } catch (error) {
@@ -233,11 +294,13 @@ export class Trees {
     }
   }
 
-  #statusOf(group: string, { access, waiting, unconfirmed, readers, changes }: TreeNotes): ConversationKeys {
+  async #statusOf(group: string, notes: TreeNotes): Promise<ConversationKeys> {
+    const { access, waiting, unconfirmed, readers, changes } = notes;
     return {
       group,
       access: this.#device.state === "ready" ? access : "no_keys",
       waiting,
+      chosen: (await this.#chosen.of(group)).map(({ user }) => user),
       unconfirmed,
       readers,
       changes,

@@ -1,0 +1,131 @@
+/**
+ * The people whom the user has chosen on this device, and who cannot read yet. The device lets them in without asking
+ * again, so only calls of the application add to this list, and nothing that a node says.
+ */
+import { create, toBinary } from "@bufbuild/protobuf";
+import { asError, Code, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
+import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { JoinBodySchema, Kind } from "../gen/folkmoot/v1/entry_pb.ts";
+import { ChangeInviteSchema } from "../gen/folkmoot/v1/invites_pb.ts";
+import { groupIdBytes, newClientMsgId, userIdBytes } from "../ids.ts";
+import { ask, type Context, needSession } from "./host.ts";
+import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
+
+const NAME = "group.chosen";
+/** In all conversations. Beyond it, the oldest choices end. */
+const CHOICES_MAX = 2_000;
+/** As long as an invitation. */
+const KEPT_MS = 7 * 86_400_000;
+const ADDED_AT_ONCE = 16;
+/** A refusal that lasts longer, such as that of a daily limit, must not hold messages back. */
+const RETRY_MAX_MS = 60_000;
+
+export interface Choice {
+  readonly group: string;
+  readonly user: string;
+  /** In milliseconds since 1970, by the clock of this device: a node could stop its own. */
+  readonly at: number;
+  /** Only while the user still has to be added to the group. */
+  readonly nick?: string | undefined;
+  /** No update of the keys has tried to let the user in yet. */
+  readonly isDue: boolean;
+}
+
+const isAmong = (choices: readonly Choice[], { group, user, at }: Choice): boolean =>
+  choices.some((one) => one.group === group && one.user === user && one.at === at);
+
+export class Chosen {
+  readonly #context: Context;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  async all(): Promise<Choice[]> {
+    const { choices = [] } = await this.#context.vault.getJson<{ choices: Choice[] }>(NAME);
+    return choices.filter(({ at }) => Math.abs(Date.now() - at) < KEPT_MS);
+  }
+
+  async of(group: string): Promise<Choice[]> {
+    return (await this.all()).filter((one) => one.group === group);
+  }
+
+  /** Those with a `nick` are also added to the group. */
+  async note(group: string, people: readonly Pick<Choice, "user" | "nick">[]): Promise<void> {
+    for (const { user } of people) userIdBytes(user); // a stored text that is no id would fail each later update
+    const added = new Map(people.map(({ user, nick }) => [user, { group, user, nick, at: Date.now(), isDue: true }]));
+    return this.#change((all) => [
+      ...all.filter((one) => one.group !== group || !added.has(one.user)),
+      ...added.values(),
+    ]);
+  }
+
+  forget(group: string, users: readonly string[]): Promise<void> {
+    return this.#change((all) => all.filter((one) => one.group !== group || !users.includes(one.user)));
+  }
+
+  /**
+   * Takes the result of an update that has tried these choices. A choice counts once: it ends when its user reads, so it
+   * never covers later keys. It also ends when its user has waited and is gone.
+   */
+  async settle(
+    choices: readonly Choice[],
+    waitedBefore: readonly string[],
+    { readers, waiting }: Pick<ConversationKeys, "readers" | "waiting">,
+  ): Promise<void> {
+    const tried = choices.filter(({ nick }) => nick === undefined);
+    if (tried.length === 0) return;
+    const ends = ({ user, isDue }: Choice): boolean =>
+      !waiting.includes(user) && (readers.includes(user) || (!isDue && waitedBefore.includes(user)));
+    await this.#change((all) =>
+      all.flatMap((one) => (!isAmong(tried, one) ? [one] : ends(one) ? [] : [{ ...one, isDue: false }])),
+    );
+  }
+
+  /** Adds these people to the group, and those whom an earlier call has left over. After an error, the rest stays. */
+  add(group: string, people: readonly Newcomer[] = []): Promise<Addition[]> {
+    return this.#context.vault.alone(`add to ${group}`, async () => {
+      if (people.length > 0) await this.note(group, people);
+      const left = (await this.of(group)).filter(({ nick }) => nick !== undefined);
+      const results: Addition[] = [];
+      while (left.length > 0) {
+        const some = left.splice(0, ADDED_AT_ONCE);
+        results.push(...(await Promise.all(some.map((one) => this.#addOne(one)))));
+        await this.#change((all) => all.map((one) => (isAmong(some, one) ? { ...one, nick: undefined } : one)));
+      }
+      return results;
+    });
+  }
+
+  async #addOne({ group: id, user, nick = "" }: Choice): Promise<Addition> {
+    const [group, subject] = [groupIdBytes(id), userIdBytes(user)];
+    const refusalOf = (request: Promise<unknown>): Promise<FolkmootError | undefined> =>
+      request.then(
+        () => undefined,
+        (thrown) => {
+          const error = asError(thrown);
+          const isFinal = !canSucceedLater(error) || error.code === Code.Muted || error.retryAfterMs > RETRY_MAX_MS;
+          if (!isFinal || error.code === LocalCode.Closed) throw error;
+          return error;
+        },
+      );
+    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
+    const join = create(SendSchema, { group, clientMsgId, kind: Kind.JOIN, subject, body });
+    const refusal = await refusalOf(ask(this.#context, { case: "send", value: join }, "sent"));
+    if (refusal?.code !== Code.Forbidden) return { user, isInvited: false, error: refusal };
+    // Only friends may add this person, but everybody may invite them.
+    const value = create(ChangeInviteSchema, { group, user: subject });
+    const error = await refusalOf(ask(this.#context, { case: "changeInvite", value }, "invites"));
+    return { user, isInvited: error === undefined, error };
+  }
+
+  #change(change: (all: Choice[]) => Choice[]): Promise<void> {
+    const { vault } = this.#context;
+    return vault.alone(NAME, async () => {
+      const before = await this.all();
+      const choices = change(before).slice(-CHOICES_MAX);
+      if (JSON.stringify(choices) !== JSON.stringify(before)) await vault.setJson(NAME, { choices });
+    });
+  }
+}
