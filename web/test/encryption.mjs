@@ -245,7 +245,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await cem.client.group(id).send("two").done;
     await browser.until(`[0, 1].every((tab) => frames[tab].texts("${id}") === "one,two")`, "the texts in both tabs");
     const rekeys = `${first}.entries.filter(({ header, sender }) => header.kind === ${REKEY} && sender === ${first}.me)`;
-    assert.equal(await browser.value(`${rekeys}.length`), 3, "no tab had to enter again");
+    // The two additions may share a rekey.
+    assert.ok([2, 3].includes(await browser.value(`${rekeys}.length`)), "no tab had to enter again");
     await browser.call("Storage.clearDataForOrigin", { origin: page.origin, storageTypes: "indexeddb" });
     await until(() => browser.value("frames[0].client.store.secret('device').then(Boolean, () => false)"));
     await browser.go("about:blank");
@@ -314,6 +315,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads("Bob can read from here on", ".timeline");
     group = await cem.client.joinGroup(await shownGroup(desk), "Cem");
     await desk.reads("Cem is waiting", ".key-bar");
+    await desk.reads("1 person waits to be let into Ward", ".key-notices");
     await desk.press("Info", ".conversation-head");
     await desk.reads("Only the members’ devices", ".panel");
     await look(desk, "info");

@@ -10,6 +10,14 @@ test("the question about a recovery key forgives what the keys forgive, and noth
   for (const typed of ["", "01V", "ABCD", "01VX2", "01VX中"]) assert.ok(!hasPart(key, 1, typed), typed);
 });
 
+test("the recovery key is found in the text of its file", async () => {
+  const { keyIn } = await appModule("encryption/recovery_parts.ts");
+  const key = "ABCD-01VX-2345-6789-EFGH-JKMN-PQRS";
+  for (const text of [`Key of Ann at chat.example\n\n${key}\n\nKeep it secret.\n`, `at host:8443${key}Keep`, key])
+    assert.equal(keyIn(text), key);
+  assert.equal(keyIn("abcd 01vx"), "abcd 01vx");
+});
+
 test("the link of a device is in the fragment, and survives being pasted", async () => {
   const { addressOfLink, linkInAddress, pastedLink } = await appModule("encryption/device_link.ts");
   const address = addressOfLink("https://chat.example/", "a-b_c");

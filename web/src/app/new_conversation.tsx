@@ -3,6 +3,7 @@ import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode 
 import { useChat } from "./chat.ts";
 import { useEncryptedChoice } from "./encryption/choice.tsx";
 import { ENCRYPTED_MEMBERS_MOST } from "./encryption/limits.ts";
+import { AskForKeys, LacksKeys } from "./encryption/newcomers.tsx";
 import { ownWords } from "./encryption/own_texts.ts";
 import { isWithoutKeys, openChosenDirect, openDirect } from "./friends/direct.ts";
 import { hasScreenKeyboard } from "./hooks.ts";
@@ -11,7 +12,7 @@ import { isolated, useMe, useName } from "./names.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
-import { addMember } from "./people/add_member.tsx";
+import { addEncrypted, addMember } from "./people/add_member.tsx";
 import { meantBy, useKnownPeople } from "./people/known.ts";
 import { moveInList, PeopleList } from "./people/list.tsx";
 import { words } from "./people/texts.ts";
@@ -111,6 +112,7 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
       {withoutKeys !== undefined && choice.isOn && (
         <>
           <p className="notice" role="alert">{ownWords().hasNoKeys(isolated(withoutKeys.name))}</p>
+          <AskForKeys user={withoutKeys.user} onAsked={onDone} />
           <button type="button" className="button is-quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)}>{ownWords().openNormal}</button>
         </>
       )}
@@ -166,7 +168,10 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
     if (!(await choice.prepare())) return;
     const memberCap = encrypted ? ENCRYPTED_MEMBERS_MOST : isLarge ? LARGE : USUAL;
     const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap, threadsApart: true, encrypted });
+    // An encrypted group opens only when its people can read: they would never get an earlier message.
+    if (encrypted) await addEncrypted(client, id, [...chosen.values()]);
     onDone(id);
+    if (encrypted) return;
     for (const person of chosen.values()) await addMember(client, await chat.ready(id), person);
   };
   return (
@@ -176,6 +181,7 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
       <label className="check"><input type="checkbox" checked={isOpen} onChange={(event) => setOpen(event.target.checked)} />{hasDirectory ? teamWords().openToTeam : t.openGroup}</label>
       <label className="check"><input type="checkbox" checked={isLarge && !encrypted} disabled={encrypted} onChange={(event) => setLarge(event.target.checked)} />{t.largeGroup}</label>
       {choice.field}
+      <div className="key-lacks" role="status">{encrypted && [...chosen.values()].map((person) => <LacksKeys key={person.user} person={person} />)}</div>
     </Form>
   );
 }

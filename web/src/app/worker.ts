@@ -2,10 +2,9 @@
 import { isEncrypted } from "../../../client-sdk/web/src/ids.ts";
 import { CALL_TEXT } from "../../../client-sdk/web/src/limits.ts";
 import { renewed } from "./account.ts";
-import type { Sealed } from "./encryption/push.ts";
 import { plain } from "./markup_parser.ts";
 import { keptRenewal, type Renewal } from "./push_renewal.ts";
-import type { Folkmoot, PushRegistration } from "./sdk.ts";
+import type { Folkmoot, PushedMessage, PushRegistration } from "./sdk.ts";
 
 declare const FILES: readonly string[];
 declare const VERSION: string;
@@ -32,7 +31,7 @@ interface Push {
   readonly seq?: number;
   readonly messages: number;
   readonly recalled?: boolean;
-  readonly encrypted?: Sealed;
+  readonly encrypted?: PushedMessage;
   readonly call?: { readonly seq: number; readonly ring_ms: number };
 }
 interface Ring {
@@ -116,15 +115,16 @@ worker.addEventListener("fetch", (event) => {
 });
 
 const WITHOUT_TEXT = {
-  en: { message: "Encrypted message", recalled: "This message was deleted." },
-  zh: { message: "加密消息", recalled: "此消息已删除。" },
+  en: { message: "Encrypted message", several: (count: number) => `${count} encrypted messages`, recalled: "This message was deleted." },
+  zh: { message: "加密消息", several: (count: number) => `${count} 条加密消息`, recalled: "此消息已删除。" },
 };
 
 /** Never rejects, and never returns words of the node: they would look like a text that the sender has signed. */
-async function encryptedText({ group, encrypted, recalled }: Push): Promise<string> {
+async function encryptedText({ group, encrypted, recalled, messages }: Push): Promise<string> {
   const renewal = await keptRenewal().catch(() => undefined);
   const words = WITHOUT_TEXT[(renewal?.language ?? navigator.language).startsWith("zh") ? "zh" : "en"];
   if (recalled) return words.recalled;
+  if (Number.isInteger(messages) && messages > 1) return words.several(messages);
   if (renewal === undefined || group === null || encrypted === undefined) return words.message;
   // The worker starts for each visit, and rarely needs the SDK.
   const opened = import("./encryption/push.ts").then(({ openPushed }) => openPushed(renewal.account, group, encrypted, CACHE));

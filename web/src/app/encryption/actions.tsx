@@ -1,5 +1,6 @@
 /** The buttons that change who can read a conversation. */
 import { useState } from "react";
+import { isWithoutKeys } from "../friends/direct.ts";
 import { useRole } from "../group/live.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
@@ -21,7 +22,9 @@ export function LetIn({ encryption, group, user, isShort = false }: Props & { us
   const letIn = async (): Promise<void> => {
     if (isBusy) return;
     setBusy(true);
-    await encryption.letIn(group.id, [user]).catch((error: unknown) => tell(w.notLetIn(name, reason(error))));
+    await encryption
+      .letIn(group.id, [user])
+      .catch((error: unknown) => tell(isWithoutKeys(error) ? w.readsLater(name) : w.notLetIn(name, reason(error))));
     setBusy(false);
   };
   return (

@@ -8,6 +8,7 @@ import { Icon } from "../parts/icon.tsx";
 import type { Encryption, Group } from "../sdk.ts";
 import { LetIn, Restart, useMayRestart } from "./actions.tsx";
 import { useConversationKeys, useEncryption } from "./hooks.ts";
+import { AskForKeys } from "./newcomers.tsx";
 import { SafetyDialog } from "./safety.tsx";
 import { words } from "./texts.ts";
 
@@ -53,7 +54,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
   const mayRestart = useMayRestart(group);
   const [checked, setChecked] = useState<string>();
   if (status === undefined) return null;
-  const { access, waiting, unconfirmed } = status;
+  const { access, waiting, chosen, unconfirmed } = status;
   const [firstWaiting, firstUnconfirmed] = [waiting[0], unconfirmed[0]];
   const restart = mayRestart && <Restart encryption={encryption} group={group} className="button is-quiet" />;
   const bar = (): ReactNode => {
@@ -67,6 +68,13 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
     if (access === "alone") return <Bar text={w.alone(isolated(nameOf(conversation?.peer ?? "")))} />;
     if (access === "stuck") return <Bar text={w.stuck}>{restart}</Bar>;
     if (access !== "ready" || firstWaiting === undefined) return null;
+    if (waiting.length === 1 && chosen.includes(firstWaiting)) {
+      return (
+        <Bar text={w.readsLater(isolated(nameOf(firstWaiting)))}>
+          <AskForKeys user={firstWaiting} />
+        </Bar>
+      );
+    }
     return waiting.length > 1 ? (
       <Bar text={w.manyWaiting(waiting.length)}>
         {button(w.show, () => go({ group: group.id, panel: "encryption" }))}

@@ -24,8 +24,9 @@ export function UnreadableLine({ unreadable, isOwn }: { unreadable: Unreadable; 
 
 /** Stands above a message that may not be what it seems. */
 export function Doubt({ signer }: { signer: Exclude<Signer, "current"> }) {
+  const classes = { former: "doubt", non_reader: "doubt is-warning", unconfirmed: "doubt is-strong" };
   return (
-    <p className={signer === "former" ? "doubt" : "doubt is-strong"}>
+    <p className={classes[signer]}>
       <Icon name="alert" size={14} /> {words().signer[signer]}
     </p>
   );

@@ -1,15 +1,18 @@
 /** Above the list of conversations: what the user has to know or do about their keys. It also takes links of new devices. */
-import { type ReactNode, Suspense, useEffect, useState } from "react";
+import { type ReactNode, Suspense, useEffect, useRef, useState } from "react";
 import { read, write } from "../account.ts";
 import { words as accountWords } from "../accounts/texts.ts";
+import { isQuiet } from "../alerts/quiet_time.ts";
 import { useChat, useConversations } from "../chat.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
+import { showNotification } from "../notifications.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
-import { t } from "../preferences.ts";
-import { type Encryption, isEncrypted } from "../sdk.ts";
+import { preferencesNow, t } from "../preferences.ts";
+import { type Conversation, type Encryption, isDirect, isEncrypted } from "../sdk.ts";
 import { LIST } from "../trail.ts";
 import { linkInAddress } from "./device_link.ts";
 import { useEncryption } from "./hooks.ts";
@@ -22,6 +25,8 @@ const Devices = lazyPart(() => import("../accounts/devices.tsx"), "Devices");
 
 /** Each new conversation is unfinished for a moment. */
 const UNFINISHED_MS = 3_000;
+/** Whoever adds a member lets them in within this time. */
+const WAITING_MS = 3_000;
 
 function Notice({ text, actions = [] }: { text: string; actions?: [string, (() => void) | undefined][] }) {
   return (
@@ -94,16 +99,49 @@ function NewDevices({ encryption, seeDevices }: { encryption: Encryption; seeDev
   return <Notice text={w.newDevices(added.length, names)} actions={[[w.itWasMe, confirm], seeDevices]} />;
 }
 
+/** Members wait in a group where this user can let them in. It also notifies a user who is away. */
+function Waiting({ encryption, conversation }: { encryption: Encryption; conversation: Conversation }) {
+  const { group, name, muted } = conversation;
+  const chat = useChat();
+  const { go } = useHost();
+  useEvents(chat.keys, "status");
+  const { value: stored } = useLoaded(() => encryption.lastStatus(group), group);
+  const status = chat.keys.statuses.get(group) ?? stored;
+  const key = `closed waiting of ${chat.me} in ${group}`;
+  const [closed, setClosed] = useState(() => read<readonly string[]>(key) ?? []);
+  const waiting = status?.access === "ready" ? status.waiting.filter((user) => !status.chosen.includes(user)) : [];
+  const hasNew = waiting.some((user) => !closed.includes(user));
+  const isShown = useLasts(hasNew, WAITING_MS);
+  const text = ownWords().waitToRead(waiting.length, isolated(name || t.noName));
+  const notified = useRef("");
+  useEffect(() => {
+    const isNews = isShown && notified.current !== text;
+    notified.current = isShown ? text : "";
+    if (isNews && chat.client.away && preferencesNow().notifications && !muted && !isQuiet(chat.names.quietTime))
+      showNotification(chat, name, text, { group }).catch(() => {}); // the notice stays
+  }, [chat, group, name, muted, isShown, text]);
+  if (!isShown) return null;
+  const show: [string, () => void] = [words().show, () => go({ group, panel: "encryption" })];
+  const close = (): void => {
+    write(key, waiting);
+    setClosed(waiting);
+  };
+  return <Notice text={text} actions={[show, [t.notNow, close]]} />;
+}
+
 export function KeyNotices() {
   const w = ownWords();
-  const { client } = useChat();
+  const { client, keys } = useChat();
   const { openKeys } = useHost();
+  const groups = useConversations().filter(({ group }) => isEncrypted(group) && !isDirect(group));
   const encryption = useEncryption();
   const lack = useLackOfKeys(encryption);
   const [link, endLink] = useLinkInAddress();
   const [showsDevices, setShowsDevices] = useState(false);
   const isReady = encryption?.state === "ready";
-  const unfinished = isReady ? encryption.unfinished.length : 0;
+  // Where the user waits, only another member can help.
+  const canFinish = (group: string): boolean => keys.statuses.get(group)?.access !== "waiting";
+  const unfinished = isReady ? encryption.unfinished.filter(canFinish).length : 0;
   const isSlow = useLasts(unfinished > 0, UNFINISHED_MS);
   const { withheld } = client.conversations;
   const seeDevices: [string, () => void] = [w.seeDevices, () => setShowsDevices(true)];
@@ -114,6 +152,7 @@ export function KeyNotices() {
         {withheld > 0 && <Notice text={`${w.withheld(withheld)} ${whyMissing()}`} />}
         {encryption?.isRecoveryKeyUnsaved && <Notice text={w.unsaved} actions={[[w.saveOne, openKeys]]} />}
         {isReady && <NewDevices encryption={encryption} seeDevices={seeDevices} />}
+        {isReady && groups.map((one) => <Waiting key={one.group} encryption={encryption} conversation={one} />)}
         {isSlow && <Notice text={w.unfinished(unfinished)} actions={[seeDevices]} />}
       </div>
       <Suspense>

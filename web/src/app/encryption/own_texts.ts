@@ -104,6 +104,8 @@ const en = {
     forgotten: "This browser forgot its keys.",
     ended: "The keys of this device were ended.",
   },
+  waitToRead: (count: number, group: string) =>
+    `${count === 1 ? "1 person waits" : `${count} people wait`} to be let into ${group}, and cannot read until then.`,
   unsaved: "You have not saved a recovery key. Without one, your encrypted messages are lost with this device.",
   saveOne: "Save one",
   newDevices: (count: number, names: readonly string[]) =>
@@ -236,6 +238,7 @@ const zh: typeof en = {
     forgotten: "此浏览器丢失了密钥。",
     ended: "本设备的密钥已被结束。",
   },
+  waitToRead: (count, group) => `${count} 人正在等待获准读取 ${group} 的消息。`,
   unsaved: "你还没有保存恢复密钥。没有它，本设备丢失时加密消息也会丢失。",
   saveOne: "去保存",
   newDevices: (count, names) => `${count === 1 ? "一" : `${count} `}台新设备持有你的密钥：${names.join("、")}。`,

@@ -6,9 +6,10 @@ import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { copy } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import type { Group } from "../sdk.ts";
+import { type Group, isDirect } from "../sdk.ts";
 import { LetIn, Restart, useMayRestart } from "./actions.tsx";
 import { useConversationKeys, useEncryption } from "./hooks.ts";
+import { AskForKeys } from "./newcomers.tsx";
 import { SafetyDialog } from "./safety.tsx";
 import { words } from "./texts.ts";
 
@@ -68,6 +69,7 @@ export function EncryptionPanel({ group }: { group: Group }) {
   const copyEvents = (): Promise<void> =>
     copy(events.map(({ time, what }) => `${new Date(time).toISOString()} ${what}`).join("\n"));
   const reads = status !== undefined && status.access !== "no_keys" && status.access !== "waiting";
+  const absent = status?.chosen.filter((user) => !status.waiting.includes(user)) ?? [];
   return (
     <div className="encryption-panel">
       <p>{w.summary}</p>
@@ -75,9 +77,20 @@ export function EncryptionPanel({ group }: { group: Group }) {
         <section>
           <h3>{w.waitingPeople}</h3>
           <small className="quiet">{w.waitingHelp}</small>
-          {people(status.waiting, (user) => (
-            <LetIn encryption={encryption} group={group} user={user} isShort />
-          ))}
+          {people(status.waiting, (user) =>
+            status.chosen.includes(user) ? (
+              <AskForKeys user={user} />
+            ) : (
+              <LetIn encryption={encryption} group={group} user={user} isShort />
+            ),
+          )}
+        </section>
+      )}
+      {absent.length > 0 && (
+        <section>
+          <h3>{w.chosenPeople}</h3>
+          <small className="quiet">{w.chosenHelp}</small>
+          {people(absent, () => null)}
         </section>
       )}
       <section>
@@ -92,8 +105,8 @@ export function EncryptionPanel({ group }: { group: Group }) {
       <small className="quiet">{w.serverSees}</small>
       {encryption?.state === "ready" && (mayRestart || status?.access !== "ready") && (
         <section>
-          <Restart encryption={encryption} group={group} className="button is-quiet" />
-          <small className="quiet">{w.restartHelp}</small>
+          <Restart encryption={encryption} group={group} className="link-button optional" />
+          <small className="quiet">{isDirect(group.id) ? w.restartChatHelp : w.restartHelp}</small>
         </section>
       )}
       {events.length > 0 && (

@@ -1,17 +1,12 @@
 /** Opens the message of a push in the service worker. */
 import { loadKeys } from "../../../../client-sdk/web/wasm/keys.ts";
 import { type Account, storeName } from "../account.ts";
-import { BrowserStore, type EncryptionModule, Folkmoot, type KeyStorage } from "../sdk.ts";
+import { BrowserStore, type EncryptionModule, Folkmoot, type KeyStorage, type PushedMessage } from "../sdk.ts";
 
 /** A notification without its text is better than a late one. */
 const OPEN_MS = 5_000;
 
 const KEYS_WASM = "keys.wasm";
-
-export interface Sealed {
-  readonly header: string;
-  readonly body: string;
-}
 
 /** The file of this worker's version: the server may have a newer one, and another cache an older one. */
 async function startKeys(cacheName: string): ReturnType<EncryptionModule["startKeys"]> {
@@ -22,12 +17,12 @@ async function startKeys(cacheName: string): ReturnType<EncryptionModule["startK
 
 /**
  * Returns the text, or undefined if the keys on the device do not open it, or its signer is doubtful. Browsers stop a
- * worker at any moment, so this one changes no key and asks no node: a key that no page has fetched yet is missing.
+ * worker at any moment, so this one changes no key and asks no node: the push brings a copy of its key.
  */
 export async function openPushed(
   account: Account,
   group: string,
-  sealed: Sealed,
+  sealed: PushedMessage,
   cacheName: string,
 ): Promise<string | undefined> {
   const store = new BrowserStore({ name: storeName(account) });

@@ -9,7 +9,7 @@ import { copy } from "../parts/popover.tsx";
 import type { Encryption } from "../sdk.ts";
 import { keyProblem, ownWords } from "./own_texts.ts";
 import { Progress } from "./parts.tsx";
-import { hasPart, partsOf } from "./recovery_parts.ts";
+import { hasPart, keyIn, partsOf } from "./recovery_parts.ts";
 
 /** A browser may read the file only after its user has chosen a folder. */
 const FILE_KEPT_MS = 600_000;
@@ -103,7 +103,7 @@ export function DrawRecoveryKey({ encryption, use }: { encryption: Encryption; u
 
 export function EnterRecoveryKey({ action, use }: { action: string; use: (typed: string) => Promise<void> }) {
   return (
-    <Form action={action} work={({ key = "" }) => use(key)} explain={keyProblem}>
+    <Form action={action} work={({ key = "" }) => use(keyIn(key))} explain={keyProblem}>
       <label>
         {ownWords().recoveryKey}
         {/* biome-ignore lint/a11y/noAutofocus: the button that had the focus is gone */}

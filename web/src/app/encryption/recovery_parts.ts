@@ -12,6 +12,9 @@ function normal(typed: string): string {
 
 export const partsOf = (key: string): string[] => normal(key).match(/.{4}/g) ?? [];
 
+/** The key in the text of the downloaded file. Any other text stays as it is. */
+export const keyIn = (text: string): string => text.match(/(?:[0-9A-Z]{4}-){6}[0-9A-Z]{4}/g)?.at(-1) ?? text;
+
 /** A password manager may fill in the whole key. */
 export const hasPart = (key: string, at: number, typed: string): boolean =>
   [partsOf(key)[at], normal(key)].includes(normal(typed));

@@ -1,6 +1,7 @@
 /** One bar above the messages. It steps through those who want to join, the announcement, the latest pinned message and the invitation. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
-import { useChat } from "../chat.ts";
+import { useChat, useConversations } from "../chat.ts";
+import { words as keyWords } from "../encryption/texts.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { words } from "../invites/texts.ts";
@@ -13,7 +14,7 @@ import { lazyPart } from "../parts/lazy.ts";
 import { copy } from "../parts/popover.tsx";
 import { day, t } from "../preferences.ts";
 import { useFeatures, useRights } from "../rights.ts";
-import { Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
 import { useMessage } from "./messages.ts";
@@ -92,7 +93,11 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const managesMembers = useFeatures(group)("members") && isAdmin;
   const invitation = useInvitation(group, useRights().may("invite") && managesMembers, panel);
   const show = (panel: string) => () => go({ group: group.id, panel });
+  const conversations = useConversations();
+  const peer = isEncrypted(group.id) ? undefined : conversations.find((one) => one.group === group.id)?.peer;
+  const encrypted = peer === undefined ? undefined : conversations.find((one) => one.peer === peer && isEncrypted(one.group))?.group;
   const all: (Item | false)[] = [
+    encrypted !== undefined && { key: "encrypted", icon: "alert", title: keyWords().openEncrypted, text: keyWords().openEncryptedHelp, open: () => go({ group: encrypted }) },
     managesMembers && applicants > 0 && { key: `applicants ${applicants}`, icon: "addPerson", title: t.group.applicants(applicants), open: show("invite") },
     text !== "" && text !== closed && {
       key: `announcement ${text}`, icon: "announcement", title: t.group.announcement, text: plain(text), open: show("note-announcement"),

@@ -1,6 +1,7 @@
 /** What somebody sees of a group before joining it: after opening a link, or the address of a group. */
 import { useEffect, useState, type FormEvent } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { words as keyWords } from "../encryption/texts.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useName } from "../names.ts";
@@ -8,7 +9,7 @@ import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { reason as inWords, t } from "../preferences.ts";
-import { Code, FolkmootError } from "../sdk.ts";
+import { Code, FolkmootError, isEncrypted } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { banInWords, useBan } from "./departure.tsx";
 import { words } from "./texts.ts";
@@ -90,6 +91,7 @@ export function Entrance({ link }: { link: string }) {
         : <img className="avatar is-group" src={found.picture} alt="" width={96} height={96} style={{ objectFit: "cover" }} />}
       <h1 dir="auto">{found.name || t.noName}</h1>
       <p>{t.memberCount(found.members)}</p>
+      {isEncrypted(found.group) && <p className="notice">{keyWords().entranceHelp}</p>}
       {found.asked ? <p role="status">{w.asked}</p> : (
         <>
           {found.approval && (

@@ -28,7 +28,7 @@ export function Everywhere({ text, onText, onOpen, onFound }: Props) {
   };
   return (
     <>
-      {!onDevice && <FoundPeople text={text} onOpen={onOpen} />}
+      <FoundPeople text={text} onDevice={onDevice} onOpen={onOpen} />
       <Hits text={text} onDevice={onDevice} onText={filter} onOpen={onFound} />
       {onDevice && (
         <div className="search-server">
