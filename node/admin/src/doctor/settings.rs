@@ -1,5 +1,7 @@
 //! Finds settings that suit a laptop and endanger a server.
 
+use std::net::SocketAddr;
+
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::config::Config;
 use folkmoot_ops::Kind;
@@ -27,8 +29,44 @@ pub(super) fn check(running: &Running, config: &Config, has_login: bool) -> Vec<
         let check = check.so("the files of a node are lost with its disk");
         checks.push(check.next("set `s3_bucket` on all nodes"));
     }
+    if running.calls.is_some() && has_only_local_calls(config, running.at.advertise.addr) {
+        let check = Check::warning(NAME, "this node offers calls at a loopback address");
+        let check = check.so("calls from other machines ring, and then do not connect");
+        checks.push(check.next("set `listen` and `calls_address` to a public UDP port"));
+    }
     if checks.is_empty() {
         checks.push(Check::good(NAME, "no risky setting"));
     }
     checks
+}
+
+/// Whether people open the app from other machines, which the addresses of calls do not lead to.
+fn has_only_local_calls(config: &Config, advertised: SocketAddr) -> bool {
+    let mut addresses = config.calls_addresses().unwrap_or_default();
+    if addresses.is_empty() {
+        addresses.push(advertised);
+    }
+    let is_public = matches!(config.url(), Ok(Some(url)) if !url.is_loopback());
+    is_public && addresses.iter().all(|address| address.ip().is_loopback())
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_node_core::config::Layers;
+
+    use super::*;
+
+    #[test]
+    fn calls_at_loopback_are_a_fault_only_with_a_public_url() {
+        let is_fault = |url: &str, advertised: &str| {
+            let layers = Layers {
+                flags: vec![("url", url.to_owned())],
+                ..Layers::default()
+            };
+            has_only_local_calls(&Config::load(layers).unwrap(), advertised.parse().unwrap())
+        };
+        assert!(is_fault("https://chat.example.org", "127.0.0.1:7443"));
+        assert!(!is_fault("https://chat.example.org", "203.0.113.7:7443"));
+        assert!(!is_fault("http://localhost:7080", "127.0.0.1:7443"));
+    }
 }
