@@ -73,22 +73,30 @@ pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> 
         return refuse(Code::Invalid, detail);
     }
     append.kind = Kind::Message as i32;
+    if let Some(call) = &mut append.call
+        && !group.supports(version::APPLY_RECOVERY)
+    {
+        call.running = 0;
+    }
     match append.call.is_some() && *source == Source::User {
         true => Ok(()),
         false => refuse(Code::Invalid, "a call needs a user and a forwarder"),
     }
 }
 
-/// Refuses a message that would begin a call where none can begin.
+/// Refuses a message that would begin a call, or ring people into one, where that is not allowed.
 pub(super) fn check_start(group: &Group, request: &Request, actor: &Actor) -> Checked<()> {
-    if request.append.call.is_none() {
+    let Some(new) = request.append.call else {
         return Ok(());
-    }
+    };
     let value = &actor.group;
     if value.kind() == GroupKind::Self_ {
         return refuse(Code::Forbidden, "nobody can call themselves");
     }
-    if value.call.is_some() {
+    if new.running != 0 {
+        running_call(value, new.running)?;
+        may_talk(value, &actor.sender.authority, group.proposed().millis())?;
+    } else if value.call.is_some() {
         return refuse(Code::AlreadyExists, "a call is running: join it");
     }
     match value.callers() {
@@ -122,7 +130,30 @@ fn unanswered(value: &GroupValue, request: &Request, now_ms: u64) -> UnansweredC
     value.unanswered.clone().filter(counts).unwrap_or_default()
 }
 
-/// Begins the call of a new message, if it has one.
+/// Lets a caller ring again when somebody writes to them. `before`: the row before that message.
+pub(super) fn end_pause(
+    group: &mut Group,
+    request: &Request,
+    before: &GroupValue,
+    message: &EntryHeader,
+) -> Result<(), ApplyError> {
+    let append = &request.append;
+    let is_for_caller = |calls: &UnansweredCalls| {
+        calls.caller != append.sender
+            && (before.kind() == GroupKind::Direct || append.mentions.contains(&calls.caller))
+    };
+    if !before.unanswered.as_ref().is_some_and(is_for_caller)
+        || append.call.is_some()
+        || !group.supports(version::APPLY_RECOVERY)
+    {
+        return Ok(());
+    }
+    let mut value = group.value()?.unwrap_or_default();
+    value.unanswered = None;
+    group.put_value(Age::of(message), value)
+}
+
+/// Begins the call of a new message, or notes that it rings people into the running one.
 pub(super) fn start(
     group: &mut Group,
     request: &Request,
@@ -131,32 +162,45 @@ pub(super) fn start(
     let Some(new) = request.append.call else {
         return Ok(());
     };
-    let call = RunningCall {
-        seq: message.seq,
-        camera: new.camera,
-        started_ms: group.proposed().millis(),
-        forwarder: new.forwarder,
-        moved_ms: 0,
-    };
+    let now_ms = group.proposed().millis();
     let mut value = group.value()?.unwrap_or_default();
+    let call = match value.call {
+        Some(running) => RunningCall {
+            rang_seq: message.seq,
+            rang_ms: now_ms,
+            ..running
+        },
+        None => RunningCall {
+            seq: message.seq,
+            camera: new.camera,
+            started_ms: now_ms,
+            forwarder: new.forwarder,
+            ..RunningCall::default()
+        },
+    };
     value.call = Some(call);
     if !request.append.mentions.is_empty() {
         value.unanswered = Some(UnansweredCalls {
             caller: request.sender.to_bytes(),
-            count: (unanswered(&value, request, call.started_ms).count).saturating_add(1),
-            last_ms: call.started_ms,
+            count: (unanswered(&value, request, now_ms).count).saturating_add(1),
+            last_ms: now_ms,
         });
     }
     group.put_value(Age::of(message), value)?;
+    let is_new = call.seq == message.seq;
     let line = ReactionsValue {
         call: Some(CallValue {
-            camera: new.camera,
-            people: 1,
+            camera: call.camera,
+            people: u32::from(is_new),
+            ended_ms: if is_new { 0 } else { now_ms },
             ..CallValue::default()
         }),
         ..ReactionsValue::default()
     };
-    reactions::put_of_message(group, call.seq, line)?;
+    reactions::put_of_message(group, message.seq, line)?;
+    if !is_new {
+        return Ok(());
+    }
     let caller = ReactionValue {
         ring_answer: RingAnswer::Accepted as i32,
         ring_device: request.append.device,
@@ -185,7 +229,11 @@ pub(crate) fn change(group: &mut Group, op: ChangeCall) -> Answer {
             put_call(group, value, Some(moved))?;
         }
         (Change::End(end), Ok(call)) if call.forwarder == end.forwarder => {
-            finish(group, value, call.seq, |line| line.ended_ms = now_ms)?;
+            let failed = end.failed && group.supports(version::APPLY_RECOVERY);
+            finish(group, value, call.seq, |line| {
+                line.ended_ms = now_ms;
+                line.failed = failed && line.answered_ms != 0;
+            })?;
         }
         (Change::Check(check), Ok(call)) => {
             // A forwarder that has just taken over was not asked yet.
@@ -266,8 +314,10 @@ fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupVal
         }
     }
     if !answer.accept && value.kind() == GroupKind::Direct {
-        let decline = |line: &mut CallValue| (line.declined, line.ended_ms) = (true, now_ms);
-        finish(group, value, seq, decline)?;
+        let busy = answer.busy && group.supports(version::APPLY_RECOVERY);
+        finish(group, value, seq, |line| {
+            (line.declined, line.busy, line.ended_ms) = (true, busy, now_ms);
+        })?;
     }
     Ok(())
 }

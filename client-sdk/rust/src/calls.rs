@@ -61,7 +61,7 @@ impl Group {
             group,
             seq,
             accept,
-            seals: false,
+            ..AnswerRing::default()
         });
         self.client.call(request).await.map(drop)
     }

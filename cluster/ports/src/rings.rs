@@ -16,6 +16,8 @@ use crate::{ClusterPort, kinds, team};
 /// A call that rings.
 #[derive(Debug, Default)]
 pub struct Ring {
+    /// Of the message that rings: that of the call, or a later one.
+    pub seq: u64,
     pub left_ms: u32,
     pub caller: Bytes,
     pub caller_name: String,
@@ -32,18 +34,24 @@ pub async fn ring_of(
     call: RunningCall,
 ) -> Result<Option<Ring>, Fault> {
     let now_ms = cluster_port.wall_ms();
-    let left_ms = (call.started_ms + RING_MS)
-        .saturating_sub(now_ms)
-        .min(RING_MS);
+    let left_ms = |seq: u64| {
+        let since_ms = match seq == call.seq {
+            true => call.started_ms,
+            false => call.rang_ms,
+        };
+        (since_ms + RING_MS).saturating_sub(now_ms).min(RING_MS)
+    };
+    let mut seqs = vec![call.seq, call.rang_seq];
+    seqs.retain(|seq| *seq != 0 && left_ms(*seq) > 0);
     let authority = member.authority.unwrap_or_default();
     let is_muted = (member.self_.as_ref())
         .is_some_and(|own| own.muted || own.notify() == NotifyAbout::Nothing);
-    if left_ms == 0 || is_muted || may_talk(group, &authority, now_ms).is_err() {
+    if seqs.is_empty() || is_muted || may_talk(group, &authority, now_ms).is_err() {
         return Ok(None);
     }
     let wanted = GetMessages {
         group: id.to_bytes(),
-        seqs: vec![call.seq],
+        seqs,
         ..GetMessages::default()
     };
     let (found, answer, own) = tokio::join!(
@@ -52,10 +60,12 @@ pub async fn ring_of(
         cluster_port.row(id, RowKey::Reaction(call.seq, user)),
         cluster_port.row(user.self_group(), RowKey::Own(id)),
     );
-    let message = found?.entries.pop().filter(|entry| !entry.is_erased());
-    let message = message.and_then(|entry| entry.decode_header().ok());
-    let Some(message) = message.filter(|message| message.mentions.contains(&user.to_bytes()))
-    else {
+    let message = (found?.entries.into_iter())
+        .filter(|entry| !entry.is_erased())
+        .filter_map(|entry| entry.decode_header().ok())
+        .filter(|message| message.mentions.contains(&user.to_bytes()))
+        .max_by_key(|message| message.seq);
+    let Some(message) = message else {
         return Ok(None);
     };
     let is_silenced = [answer?, own?]
@@ -79,7 +89,8 @@ pub async fn ring_of(
         Consent::Stranger => !authority.only_added || is_colleague(cluster_port, caller).await?,
     };
     Ok(is_welcome.then_some(Ring {
-        left_ms: left_ms as u32,
+        seq: message.seq,
+        left_ms: left_ms(message.seq) as u32,
         caller: message.sender,
         caller_name: message.nick,
     }))

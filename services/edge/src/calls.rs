@@ -39,6 +39,8 @@ struct Forwarded {
     seats: BTreeMap<u64, Holder>,
     /// Those who have had a seat here or have given up, as far as the end of the call depends on it.
     arrived: BTreeSet<UserId>,
+    /// Whether two people were connected at the same time.
+    has_connected: bool,
     /// The nodes that this one has chosen for their regions, and when. They may not have a seat yet.
     named: BTreeMap<NodeId, Instant>,
 }
@@ -57,6 +59,11 @@ impl Forwarded {
     /// This node has led the call all the time, so it knows all other nodes with seats.
     fn has_begun_here(&self) -> bool {
         self.caller.is_some() && self.group.call.is_some_and(|call| call.moved_ms == 0)
+    }
+
+    /// Nobody can have heard anything in this direct call.
+    fn has_failed(&self) -> bool {
+        self.is_direct() && self.has_begun_here() && !self.has_connected
     }
 
     fn arrive(&mut self, user: UserId) {

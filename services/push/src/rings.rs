@@ -119,7 +119,10 @@ impl Push {
 
     async fn tell_rung(&self, group: GroupId, seq: u64, users: Vec<Bytes>) -> Result<(), Fault> {
         let value = group_of(self.cluster_port.row(group, RowKey::Group).await?);
-        if value.call.is_none_or(|call| call.seq != seq) {
+        if value
+            .call
+            .is_none_or(|call| call.seq != seq && call.rang_seq != seq)
+        {
             return Ok(());
         }
         let placement = self.cluster_port.placement();
@@ -178,7 +181,7 @@ impl Push {
         }
         let since = Instant::now();
         let ringing = Ringing {
-            seq,
+            seq: call.seq,
             camera: call.camera,
             left_ms: ring.left_ms,
         };
@@ -199,7 +202,7 @@ impl Push {
         sleep_until(since + 2 * GATHER).await;
         self.rings.followed.lock().remove(&(user, group, seq));
         // Without an answer, the call counts as missed.
-        if self.is_missed(user, group, seq).await.unwrap_or(true) {
+        if self.is_missed(user, group, call.seq).await.unwrap_or(true) {
             self.inbox.lock().tell(user, group, &news, Instant::now());
         }
         Ok(())
@@ -214,11 +217,11 @@ impl Push {
         let cluster_port = &*self.cluster_port;
         let group = group_of(cluster_port.row(id, RowKey::Group).await?);
         let member = member_of(cluster_port.row(id, RowKey::Member(user)).await?);
-        let (Some(call), Ok(member)) = (group.call.filter(|call| call.seq == seq), member) else {
+        let (Some(call), Ok(member)) = (group.call, member) else {
             return Ok(None);
         };
         let ring = ring_of(cluster_port, (id, &group), (user, &member), call).await?;
-        Ok(ring.map(|ring| (call, ring)))
+        Ok(ring.filter(|ring| ring.seq == seq).map(|ring| (call, ring)))
     }
 
     /// Makes one attempt: a later one would ring for a call that is over.

@@ -16,12 +16,24 @@ fn ring(home: &mut Home, caller: UserId) -> Got {
 }
 
 fn start(home: &mut Home, caller: UserId, mentions: Vec<bytes::Bytes>) -> Got {
+    ring_into(home, caller, mentions, 0)
+}
+
+fn end_by(forwarder: u32) -> Change {
+    Change::End(EndCall {
+        forwarder,
+        failed: false,
+    })
+}
+
+fn ring_into(home: &mut Home, caller: UserId, mentions: Vec<bytes::Bytes>, running: u64) -> Got {
     let append = Append {
         kind: APPEND_CALL,
         mentions,
         call: Some(NewCall {
             forwarder: 1,
             camera: true,
+            running,
         }),
         ..home.fresh(caller, Kind::Message)
     };
@@ -55,6 +67,7 @@ fn answer(home: &mut Home, who: u8, device: u64, accept: bool, joins: bool) -> G
         device,
         accept,
         joins,
+        busy: false,
     };
     apply(home, Change::Answer(answer))
 }
@@ -116,9 +129,9 @@ fn one_call_runs_at_a_time_and_only_its_forwarder_ends_it() {
     for (from, to) in [(1, 2), (1, 3), (2, 3)] {
         apply(&mut home, Change::MoveTo(MoveCall { from, to }));
     }
-    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    apply(&mut home, end_by(1));
     assert_eq!(running(&home).unwrap().forwarder, 2);
-    apply(&mut home, Change::End(EndCall { forwarder: 2 }));
+    apply(&mut home, end_by(2));
     assert_eq!(running(&home), None);
     assert!(line(&home).unwrap().ended_ms > 0);
     let late = answer(&mut home, 1, 7, true, true);
@@ -127,7 +140,7 @@ fn one_call_runs_at_a_time_and_only_its_forwarder_ends_it() {
     assert_eq!(ring(&mut home, user(1)), Got::Seq(CALL + 1));
     let late = Op::ChangeCall(ChangeCall {
         seq: CALL,
-        change: Some(Change::End(EndCall { forwarder: 1 })),
+        change: Some(end_by(1)),
     });
     home.quiet(Some(group(1)), late);
     assert!(
@@ -160,7 +173,7 @@ fn a_call_outlasts_the_recall_of_its_message_which_nobody_can_edit() {
     let recall = home.on(group(1), Kind::Recall, user(2), CALL);
     assert_eq!(recall, Got::Seq(CALL + 1));
     assert_eq!(answer(&mut home, 1, 7, true, true), Got::Done);
-    apply(&mut home, Change::End(EndCall { forwarder: 1 }));
+    apply(&mut home, end_by(1));
     assert_eq!((running(&home), line(&home)), (None, None));
     assert_eq!(home.row(group(1), RowKey::Reaction(CALL, user(1))), None);
     check_laws(&*home.store);
@@ -191,7 +204,7 @@ fn a_muted_member_starts_no_call_and_only_listens() {
 }
 
 fn end(home: &mut Home) {
-    apply(home, Change::End(EndCall { forwarder: 1 }));
+    apply(home, end_by(1));
 }
 
 #[test]
@@ -231,6 +244,47 @@ fn a_caller_who_rings_in_vain_waits_longer_each_time_until_somebody_answers() {
     answer(&mut home, 3, 7, true, true);
     end(&mut home);
     assert!(matches!(ring(&mut home, user(2)), Got::Seq(_)));
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_message_to_the_caller_ends_the_pause() {
+    for apply_version in [version::APPLY_CALLS, version::APPLY_RECOVERY] {
+        let mut home = new_home(apply_version);
+        for _ in 0..UNANSWERED {
+            ring(&mut home, user(2));
+            end(&mut home);
+        }
+        let write = |home: &mut Home, from: u8, to: u8| {
+            let append = Append {
+                mentions: vec![user(to).to_bytes()],
+                ..home.fresh(user(from), Kind::Message)
+            };
+            seq(home.one(group(1), append));
+            ring(home, user(2)) != Got::No(Code::SlowMode)
+        };
+        assert!(!write(&mut home, 2, 2), "the caller's own message");
+        assert!(!write(&mut home, 3, 1), "a message to somebody else");
+        let is_new = apply_version == version::APPLY_RECOVERY;
+        assert_eq!(write(&mut home, 3, 2), is_new);
+        check_laws(&*home.store);
+    }
+}
+
+#[test]
+fn a_ring_into_a_call_begins_none_and_counts_as_unanswered() {
+    let mut home = ringing();
+    let invite = |home: &mut Home, call| ring_into(home, user(2), vec![user(1).to_bytes()], call);
+    assert_eq!(invite(&mut home, CALL), Got::No(Code::AlreadyExists));
+    home.raise(version::APPLY_RECOVERY);
+    assert_eq!(invite(&mut home, CALL + 9), Got::No(Code::TargetNotFound));
+    assert_eq!(invite(&mut home, CALL), Got::Seq(CALL + 1));
+    let call = running(&home).unwrap();
+    assert_eq!((call.seq, call.rang_seq), (CALL, CALL + 1));
+    assert_eq!(line(&home).unwrap().people, 1);
+    assert_eq!(invite(&mut home, CALL), Got::No(Code::SlowMode));
+    let edit = home.on(group(1), Kind::Edit, user(2), CALL + 1);
+    assert_eq!(edit, Got::No(Code::Forbidden));
     check_laws(&*home.store);
 }
 
@@ -313,6 +367,7 @@ fn a_member_takes_part_in_a_call_only_after_a_rekey_has_let_them_in() {
             device: 1,
             accept: true,
             joins: true,
+            busy: false,
         })),
     });
     assert_eq!(chat.run(join.clone()), FORBIDDEN);

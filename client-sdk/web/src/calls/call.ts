@@ -15,7 +15,7 @@ import { type CallSeat, JoinCallSchema, LeaveCallSchema } from "../gen/folkmoot/
 import { groupIdBytes, isEncrypted } from "../ids.ts";
 import { Link, type LinkHooks } from "./link.ts";
 import { personOf } from "./read.ts";
-import { type NewCall, startCall } from "./requests.ts";
+import { type NewCall, ringInto, startCall } from "./requests.ts";
 import { Sealer } from "./sealer.ts";
 import type {
   CallEnd,
@@ -160,6 +160,11 @@ export class Call extends Emitter<CallEvents> {
     if (this.#tracks[source] === track) return;
     this.#tracks = { ...this.#tracks, [source]: track };
     this.#sendOwn();
+  }
+
+  /** Rings at most 50 members into this call, unless they have answered it before. Rejects like `start`. */
+  ring(users: readonly string[]): Promise<void> {
+    return ringInto(this.#client, this.group, this.seq, users);
   }
 
   raiseHand(isRaised: boolean): void {

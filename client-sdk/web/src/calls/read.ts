@@ -11,6 +11,8 @@ export interface CallInfo {
   readonly group: string;
   /** Seq of its message. */
   readonly seq: number;
+  /** Seq of the last message that has rung people into the call. */
+  readonly rangSeq?: number;
   /** A video call. */
   readonly camera: boolean;
   /** The first 50 who are in it. */
@@ -36,6 +38,7 @@ export async function readCall(client: Folkmoot, group: string): Promise<CallInf
   return {
     ...{ group, seq: Number(call.seq), camera: call.camera, people: people.map(personOf), seats },
     ...{ ringMs, caller: caller.length === 0 ? "" : userIdText(caller), callerName },
+    ...(call.rangSeq > 0n && { rangSeq: Number(call.rangSeq) }),
   };
 }
 

@@ -25,9 +25,15 @@ async function insist<T>(work: () => Promise<T>, random?: () => number): Promise
 }
 
 /** Resolves with false if the call has ended, or another device of this user has answered first. */
-export async function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean): Promise<boolean> {
+export async function answerRing(
+  client: Folkmoot,
+  group: string,
+  seq: number,
+  accept: boolean,
+  busy = false,
+): Promise<boolean> {
   const seals = accept && isEncrypted(group);
-  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals });
+  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
   try {
     if (seals) await insist(() => checkSealing(client, group));
     await insist(() => client.request({ case: "answerRing", value }, "ok"));
@@ -37,6 +43,17 @@ export async function answerRing(client: Folkmoot, group: string, seq: number, a
     if (code === Code.AlreadyExists || code === Code.TargetNotFound) return false;
     throw error;
   }
+}
+
+async function serverStamp(client: Folkmoot, random?: () => number): Promise<bigint> {
+  const ping = { $typeName: "folkmoot.v1.Ping" } as const;
+  return (await insist(() => client.request({ case: "ping", value: ping }, "pong"), random)).stamp;
+}
+
+export async function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void> {
+  const clientMsgId = newClientMsgId(await serverStamp(client));
+  const wanted = { group: groupIdBytes(group), running: BigInt(seq), ring: users.map(userIdBytes), clientMsgId };
+  await insist(() => client.request({ case: "startCall", value: create(StartCallSchema, wanted) }, "sent"));
 }
 
 export interface NewCall {
@@ -59,8 +76,7 @@ export async function startCall(
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
   if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
-  const ping = { $typeName: "folkmoot.v1.Ping" } as const;
-  const { stamp } = await insist(() => client.request({ case: "ping", value: ping }, "pong"), random);
+  const stamp = await serverStamp(client, random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
   let clientMsgId = newClientMsgId(stamp);
   return insist(async () => {

@@ -42,7 +42,7 @@ export class Rings extends Emitter<RingsEvents> {
    * By group: the last call whose ring has ended, and when. A slow answer of a node must not begin it again. It counts
    * only while it is fresh, because a restored backup gives seqs out again.
    */
-  readonly #ended = new Map<string, { seq: number; time: number }>();
+  readonly #ended = new Map<string, { seq: number; rangSeq: number | undefined; time: number }>();
   /** The groups about which this session was asked since their last mention. */
   readonly #asked = new Set<string>();
   /** The groups with a mention that the list of conversations does not show yet, with the head that it has for them. */
@@ -88,16 +88,16 @@ export class Rings extends Emitter<RingsEvents> {
     return this.#answer(call, true);
   }
 
-  /** Ends the ring on all devices of the user, and a direct call with it. */
-  async decline(call: CallInfo): Promise<void> {
-    await this.#answer(call, false);
+  /** Ends the ring on all devices of the user, and a direct call with it. `busy` tells its caller that the user is in another one. */
+  async decline(call: CallInfo, { busy = false }: { readonly busy?: boolean } = {}): Promise<void> {
+    await this.#answer(call, false, busy);
   }
 
   /** Ends the ring only here. The caller does not notice. */
-  ignore({ group, seq }: Pick<CallInfo, "group" | "seq">): void {
+  ignore({ group, seq, rangSeq }: Pick<CallInfo, "group" | "seq" | "rangSeq">): void {
     const ringing = this.#ringing.get(group);
     if (ringing !== undefined && ringing.call.seq !== seq) return;
-    this.#ended.set(group, { seq, time: this.#client.now() });
+    this.#ended.set(group, { seq, rangSeq: ringing?.call.rangSeq ?? rangSeq, time: this.#client.now() });
     if (ringing === undefined) return;
     ringing.stop();
     this.#ringing.delete(group);
@@ -111,10 +111,10 @@ export class Rings extends Emitter<RingsEvents> {
   }
 
   /** If the answer fails, the caller still waits: so the ring returns. */
-  async #answer(call: CallInfo, accept: boolean): Promise<boolean> {
+  async #answer(call: CallInfo, accept: boolean, busy = false): Promise<boolean> {
     this.ignore(call);
     try {
-      return await answerRing(this.#client, call.group, call.seq, accept);
+      return await answerRing(this.#client, call.group, call.seq, accept, busy);
     } catch (error) {
       if (asError(error).temporary) {
         this.#ended.delete(call.group);
@@ -170,7 +170,8 @@ export class Rings extends Emitter<RingsEvents> {
   #ring(call: CallInfo, until: number): void {
     const known = this.#ringing.get(call.group)?.call;
     const ended = this.#ended.get(call.group);
-    const isOld = (ended?.seq === call.seq && this.#isFresh(ended.time)) || call.seq <= (known?.seq ?? 0);
+    const hasRung = ended?.seq === call.seq && (ended.rangSeq ?? 0) >= (call.rangSeq ?? 0) && this.#isFresh(ended.time);
+    const isOld = hasRung || call.seq <= (known?.seq ?? 0);
     if (this.#isClosed || isOld || Date.now() >= until) return;
     if (known !== undefined) this.ignore(known);
     const group = this.#open(call.group);

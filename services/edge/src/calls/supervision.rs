@@ -63,7 +63,8 @@ impl Calls {
             Ending::Everywhere(NodeId(forwarder)) => {
                 // The people must not stay connected while a distant home takes its time.
                 self.forwarder.end(call, SeatEnd::CallEnded);
-                let end = call.change(Change::End(EndCall { forwarder }));
+                let failed = (self.forwarded.lock().get(&call)).is_some_and(Forwarded::has_failed);
+                let end = call.change(Change::End(EndCall { forwarder, failed }));
                 if let Err(fault) = cluster_port.propose(call.group, end).await {
                     tracing::debug!(%fault, "cannot end a call: its home does so later");
                 }
@@ -175,6 +176,9 @@ impl Calls {
                 for seat in seats.iter().filter(|seat| !present.contains(seat)) {
                     forwarded.seats.remove(seat);
                 }
+                let mut connected = roster.people.iter().filter(|person| !person.reconnecting);
+                let first = connected.next().map(|person| &person.user);
+                forwarded.has_connected |= connected.any(|person| Some(&person.user) != first);
             }
             let has_left = |user: &UserId| {
                 (roster.people.iter()).all(|person| person.user != user.as_bytes()[..])

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::running_call;
@@ -22,7 +23,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 use prost::Message;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use super::ok_or_refusal;
@@ -35,6 +36,10 @@ use crate::session::send_queue::reply_to;
 const FALLBACK_TEXT: &str = "📞 Call";
 /// The members of a larger group do not all ask its home whether a call has just begun.
 const CROWD: u32 = 1_000;
+/// How long `LeaveCall` waits for the end of a direct call, which another device can keep going...
+const END_WAIT: Duration = Duration::from_secs(2);
+/// ...and how often it looks.
+const END_LOOK: Duration = Duration::from_millis(150);
 
 fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
     let off = || Fault::new(Code::Forbidden, "the operator has turned calls off");
@@ -62,11 +67,14 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
         call: Some(NewCall {
             forwarder: session.core.cluster_port.node().0,
             camera: request.camera,
+            running: request.running,
         }),
         ..new_append(session)?
     };
     let reply = reply_to(session.post(group, append).await?)?;
-    if let Body::Sent(sent) = &reply {
+    if let Body::Sent(sent) = &reply
+        && request.running == 0
+    {
         let seq = sent.seq;
         calls.note_start(CallId { group, seq }, session.user).await;
     }
@@ -166,12 +174,11 @@ async fn propose(session: &Session, call: CallId, change: Change) -> Result<Body
     )
 }
 
-fn answer_of(session: &Session, accept: bool, joins: bool) -> Change {
+fn answer_of(session: &Session, answer: AnswerCall) -> Change {
     Change::Answer(AnswerCall {
         user: session.user.to_bytes(),
         device: session.device.0,
-        accept,
-        joins,
+        ..answer
     })
 }
 
@@ -183,7 +190,12 @@ pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Bo
     };
     // Accepting ends the ring on the user's other devices, which might have been able to join.
     check_seals(call.group, request.seals || !request.accept)?;
-    propose(session, call, answer_of(session, request.accept, false)).await
+    let answer = AnswerCall {
+        accept: request.accept,
+        busy: request.busy,
+        ..AnswerCall::default()
+    };
+    propose(session, call, answer_of(session, answer)).await
 }
 
 pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, Fault> {
@@ -238,7 +250,12 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
         let detail = format!("a call has at most {SEATS} seats");
         return Err(Fault::new(Code::GroupFull, detail));
     }
-    propose(session, call, answer_of(session, true, true)).await?;
+    let answer = AnswerCall {
+        accept: true,
+        joins: true,
+        ..AnswerCall::default()
+    };
+    propose(session, call, answer_of(session, answer)).await?;
     if described.as_ref().is_err_and(is_silent) {
         let (from, to) = (former.0, cluster_port.node().0);
         propose(session, call, Change::MoveTo(MoveCall { from, to })).await?;
@@ -327,9 +344,28 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
     };
     match left.await {
         // The other one may have hung up first.
-        Err(fault) if fault.code != Code::TargetNotFound => Err(fault),
-        _ => Ok(Body::Ok(Done {})),
+        Err(fault) if fault.code == Code::TargetNotFound => Ok(Body::Ok(Done {})),
+        Err(fault) => Err(fault),
+        Ok(_) => {
+            // The seat is free, whatever becomes of this.
+            _ = timeout(END_WAIT, until_direct_call_ends(session, call)).await;
+            Ok(Body::Ok(Done {}))
+        }
     }
+}
+
+/// Waits for the commit of the end, so that the user's next `StartCall` does not meet this call.
+async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let mut value = group_of(cluster_port.row(call.group, RowKey::Group).await?);
+    // A copy that does not have the call yet cannot know of its end.
+    while value.kind() == GroupKind::Direct
+        && (value.seq < call.seq || running_call(&value, call.seq).is_ok())
+    {
+        sleep(END_LOOK).await;
+        value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
+    }
+    Ok(())
 }
 
 pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fault> {

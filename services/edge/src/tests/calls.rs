@@ -191,7 +191,7 @@ async fn answer(client: &mut Client, CallId { group, seq }: CallId, accept: bool
         group,
         seq,
         accept,
-        seals: false,
+        ..AnswerRing::default()
     });
     assert!(matches!(client.call(answer).await, Body::Ok(_)));
 }
@@ -252,7 +252,7 @@ async fn a_direct_call_rings_until_it_is_answered_and_ends_with_either_person() 
     leave(&mut bob, call, seat).await;
     assert!(lists.calls.lock().is_empty());
     let line = line(&mut ann, call).await;
-    assert!(line.answered_ms > 0 && line.ended_ms > line.answered_ms);
+    assert!(line.answered_ms > 0 && line.ended_ms > line.answered_ms && !line.failed);
     assert_eq!(join(&mut bob, call, seat).await, Err(Code::TargetNotFound));
 }
 
@@ -287,6 +287,64 @@ async fn a_direct_call_ends_without_an_answer_when_declined_and_when_given_up() 
     start(&mut bob, group, Vec::new()).await;
     sleep(SEAT_KEPT + CHECKED).await;
     assert_eq!(info(&mut bob, group).await.call, None, "he never came");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_caller_learns_of_a_failure_and_of_a_busy_person_and_can_call_again() {
+    let (_world, _lists, mut ann, mut bob) = two_people().await;
+    let group = open_direct(&mut ann, &bob).await;
+    let failed = start(&mut ann, group, Vec::new()).await;
+    answer(&mut bob, failed, true).await;
+    let give_up = LeaveCall {
+        group: group.to_bytes(),
+        seq: failed.seq,
+        seat: 0,
+    };
+    ann.call(Request::LeaveCall(give_up)).await;
+    for _ in 0..2 {
+        let call = start(&mut ann, group, Vec::new()).await;
+        let busy = AnswerRing {
+            group: group.to_bytes(),
+            seq: call.seq,
+            busy: true,
+            ..AnswerRing::default()
+        };
+        bob.call(Request::AnswerRing(busy)).await;
+        let ended = line(&mut ann, call).await;
+        assert!(ended.declined && ended.busy && !ended.failed);
+    }
+    assert!(line(&mut ann, failed).await.failed);
+
+    let too_soon = try_start(&mut ann, group, Vec::new()).await;
+    assert_eq!(error(too_soon).0, Code::SlowMode);
+    bob.say(group, "call again").await;
+    start(&mut ann, group, Vec::new()).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_member_is_rung_into_a_running_call() {
+    let (_world, _lists, mut ann, mut bob) = two_people().await;
+    let group = ann.create("tea", |_| {}).await;
+    bob.join(group, "bob").await;
+    let call = start(&mut ann, group, Vec::new()).await;
+    join(&mut ann, call, 0).await.unwrap();
+    sleep(Duration::from_millis(RING_MS) + CHECKED).await;
+    assert_eq!(info(&mut bob, group).await.ring_ms, 0);
+
+    let ring = StartCall {
+        group: group.to_bytes(),
+        client_msg_id: ann.new_id(),
+        ring: vec![bob.user()],
+        running: call.seq,
+        ..StartCall::default()
+    };
+    ann.call(Request::StartCall(ring)).await;
+    let ringing = info(&mut bob, group).await;
+    assert!(ringing.ring_ms > 0);
+    assert_eq!(ringing.call.unwrap().seq, call.seq);
+    answer(&mut bob, call, true).await;
+    assert_eq!(info(&mut bob, group).await.ring_ms, 0);
+    assert_eq!(line(&mut ann, call).await.people, 2);
 }
 
 #[tokio::test(start_paused = true)]
@@ -501,6 +559,7 @@ async fn only_a_client_that_seals_takes_part_in_a_call_of_an_encrypted_conversat
             seq,
             accept: true,
             seals,
+            busy: false,
         };
         let join = JoinCall {
             group: group.to_bytes(),
