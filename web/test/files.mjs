@@ -130,10 +130,10 @@ test("a video and a voice message play from an edge with another name", { timeou
   await browser.until("document.querySelector('.recorder [role=timer]')?.innerText.endsWith('2')", "two seconds of sound");
   await browser.click("[aria-label='Send the voice message']");
   await browser.until("document.querySelector('.timeline .message:not(.is-pending) .waves')", "the voice message");
-  for (const [kind, button] of [["video", ".video button"], ["audio", ".file:has(.waves) button"]]) {
+  for (const [kind, button] of [[".timeline video", ".video button"], ["body > audio", ".file:has(.waves) button"]]) {
     await browser.click(`.timeline ${button}`);
-    await browser.until(`document.querySelector(".timeline ${kind}")?.currentTime > 0`, `the ${kind} plays`);
-    assert.equal(await browser.value(`new URL(document.querySelector(".timeline ${kind}").src).host`), edge.host);
+    await browser.until(`(window.played = document.querySelector("${kind}")?.currentTime > 0 && document.querySelector("${kind}").src)`, `${kind} plays`);
+    assert.equal(await browser.value(`new URL(played).host`), edge.host);
   }
   assert.deepEqual(browser.faults, []);
 });

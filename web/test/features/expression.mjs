@@ -98,10 +98,10 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await other.sees(`document.querySelector(".voice .waves")`, "the voice message");
     // On a busy machine, the sound can end between two looks of the test.
     await other.browser.value(`void (window.hasPlayed = false, new MutationObserver(() => {
-      window.hasPlayed ||= !document.querySelector(".voice audio").paused && document.querySelector(".waves i:not(.is-ahead) + .is-ahead") !== null;
+      window.hasPlayed ||= document.querySelector("body > audio")?.paused === false && document.querySelector(".voice-bar") !== null && document.querySelector(".waves i:not(.is-ahead) + .is-ahead") !== null;
     }).observe(document.querySelector(".voice"), { attributes: true, subtree: true }))`);
     // Firefox plays a sound only if it is muted, or if the machine has a speaker.
-    await other.browser.value(`void (document.querySelector(".voice audio").muted = true)`);
+    await other.browser.value(`{ const { play } = HTMLMediaElement.prototype; HTMLMediaElement.prototype.play = function () { this.muted = true; return play.call(this); }; } void 0`);
     await other.click(".voice .file-icon");
     await other.sees("window.hasPlayed", "the waveform while it plays");
     await other.shot(`voice-${other.sub}`);

@@ -65,7 +65,7 @@ export function Attachments({ group, files, message, asSticker = false }: { grou
       )}
       {files.map((file) => {
         if (isPicture(file)) return null;
-        if (file.waveform !== undefined) return <Suspense key={file.object} fallback={<div className="file voice" />}><Voice group={group} file={file} /></Suspense>;
+        if (file.waveform !== undefined) return <Suspense key={file.object} fallback={<div className="file voice" />}><Voice group={group} file={file} seq={message?.seq} /></Suspense>;
         const isVideo = file.type.startsWith("video/") && file.width !== undefined;
         return isVideo || file.type.startsWith("audio/")
           ? <Player key={file.object} group={group} file={file} isVideo={isVideo} />

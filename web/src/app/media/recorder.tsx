@@ -6,6 +6,7 @@ import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { length, t } from "../preferences.ts";
 import type { UploadOptions } from "../sdk.ts";
+import { announce } from "./audio_focus.ts";
 
 const TYPES = ["audio/webm;codecs=opus", "audio/mp4", "audio/ogg;codecs=opus"];
 /** The loudness is measured this often. */
@@ -70,6 +71,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
       finish.current = () => recorder.state === "recording" && recorder.stop();
       recorder.start();
     };
+    announce({ kind: "recording" });
     record().catch(() => {
       if (isEnded) return;
       tell(t.noMicrophone);
@@ -78,6 +80,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     return () => {
       isEnded = true;
       stop();
+      announce({ kind: "recorded" });
     };
   }, []);
   return (
