@@ -44,6 +44,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await ann.reads("Ringing…", ".call");
     await third.sees("document.title.includes('Ann is calling')", "the ring in the title");
     await third.sees("tones.includes(988)", "the melody on an untouched page that may play by itself");
+    await third.sees("!document.querySelector(':modal, .incoming:focus-within')", "a ring that leaves the focus alone");
     await bob.audit("a ring");
     await Promise.all([ann.shot("call-ringing"), bob.shot("call-ring-phone"), third.shot("call-ring")]);
     await bob.press("With video", ".incoming");
@@ -75,6 +76,13 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.say("Can you read this?");
     await ann.reads("Can you read this?", ".timeline");
     await bob.shot("call-bar-phone");
+    await ann.click(".composer [aria-label^=Record]");
+    await bob.press("Show the call", ".call");
+    const annIsMuted = ".call-tile:not(.is-own) [aria-label=Muted]";
+    await bob.sees(`document.querySelector("${annIsMuted}")`, "that Ann is muted while she records");
+    await ann.click(".recorder .icon-button");
+    await bob.lacks(annIsMuted);
+    await bob.press("Minimize the call", ".call");
     await bob.browser.value(`(window.broken = peer).close(); broken.dispatchEvent(new Event("connectionstatechange"))`);
     await bob.sees("peer !== broken && peer.connectionState === 'connected'", "a new connection");
     await hears(bob);
@@ -135,6 +143,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.shot("call-preview-phone");
     await bob.press("Start the call", "dialog");
     await ann.reads("Bob is calling in Office", ".incoming");
+    await bob.reads("Ann", ".call-tile.is-awaited");
     await ann.browser.value("void (window.permissionPrompt = new Promise((resolve) => (window.allow = resolve)))");
     await ann.press("Accept", ".incoming");
     await hears(ann);
@@ -144,6 +153,10 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await cem.choose(".entry", "Office");
     await cem.reads("Call: Bob and Ann", ".call-banner");
     await cem.shot("call-banner");
+    await bob.press("Ring more people", ".call");
+    await bob.choose(".known-person", "Cem");
+    await bob.press("Ring", "dialog");
+    await ann.reads("Invitation to the call", ".timeline");
     await cem.browser.value("window.refusesDevices = true");
     await cem.press("Join", ".call-banner");
     await cem.reads("The microphone is not allowed.", "dialog");
@@ -202,10 +215,33 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.reads("1 chosen", "dialog");
     await bob.press("Start the call", "dialog");
     await ann.reads("Bob is calling in Office", ".incoming");
-    await ann.browser.press("Escape");
+    await ann.press("Ignore", ".incoming");
     await ann.reads("Call started by Bob", ".call-banner");
     await bob.press("Hang up", ".call");
     await ann.lacks(".call-banner");
+  });
+
+  await step("a call in another tab ends this one, and so does a block", async () => {
+    await ann.browser.value(`void (location.hash = "#/${direct}")`);
+    // A message ends the pause after the two unanswered calls.
+    await post("Call again", {}, direct);
+    await ann.reads("Call again", ".timeline");
+    const talk = async () => {
+      await ann.press("Voice call", ".conversation-head");
+      await bob.press("Accept", ".incoming");
+      await hears(ann);
+    };
+    await talk();
+    await ann.browser.value(`new BroadcastChannel("folkmoot audio").postMessage({ kind: "call", group: "${group}" })`);
+    await Promise.all([isOut(ann), isOut(bob)]);
+    await ann.lacks(".call-line.is-running");
+    await talk();
+    const blocker = await server.node.connect("bob");
+    const caller = await server.node.connect("ann");
+    await blocker.people.block(userIdText(caller.welcome.user), true);
+    await Promise.all([isOut(ann), isOut(bob)]);
+    await ann.reads("The call has ended.", ".notes");
+    for (const client of [blocker, caller]) client.close();
   });
 
   await step("Ann tests calls", async () => {

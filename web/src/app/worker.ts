@@ -1,5 +1,5 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
-import { isEncrypted } from "../../../client-sdk/web/src/ids.ts";
+import { isDirect, isEncrypted } from "../../../client-sdk/web/src/ids.ts";
 import { CALL_TEXT } from "../../../client-sdk/web/src/limits.ts";
 import { renewed } from "./account.ts";
 import type { Sealed } from "./encryption/push.ts";
@@ -116,14 +116,16 @@ worker.addEventListener("fetch", (event) => {
 });
 
 const WITHOUT_TEXT = {
-  en: { message: "Encrypted message", recalled: "This message was deleted." },
-  zh: { message: "加密消息", recalled: "此消息已删除。" },
+  en: { message: "Encrypted message", recalled: "This message was deleted.", missed: "Missed call" },
+  zh: { message: "加密消息", recalled: "此消息已删除。", missed: "未接来电" },
 };
+
+const wordsFor = (renewal: Renewal | undefined) => WITHOUT_TEXT[(renewal?.language ?? navigator.language).startsWith("zh") ? "zh" : "en"];
 
 /** Never rejects, and never returns words of the node: they would look like a text that the sender has signed. */
 async function encryptedText({ group, encrypted, recalled }: Push): Promise<string> {
   const renewal = await keptRenewal().catch(() => undefined);
-  const words = WITHOUT_TEXT[(renewal?.language ?? navigator.language).startsWith("zh") ? "zh" : "en"];
+  const words = wordsFor(renewal);
   if (recalled) return words.recalled;
   if (renewal === undefined || group === null || encrypted === undefined) return words.message;
   // The worker starts for each visit, and rarely needs the SDK.
@@ -167,8 +169,10 @@ async function notify(push: Push): Promise<void> {
     return worker.registration.active?.postMessage({ ring: { group, seq: call.seq, ringMs: call.ring_ms } });
   }
   const text = encrypted !== undefined || isEncrypted(group ?? "") ? await encryptedText(push) : body;
+  // The message of a direct call is pushed only if the user has not answered.
+  const isMissed = text === CALL_TEXT && group !== null && isDirect(group);
   // Only the text of a message has markup.
-  const line = seq === undefined ? text : plain(text) || text;
+  const line = isMissed ? wordsFor(await keptRenewal().catch(() => undefined)).missed : seq === undefined ? text : plain(text) || text;
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
   await worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } });
   // The browser may have ended the worker that followed the ring.

@@ -138,7 +138,7 @@ export async function hangUp(user, other) {
 export async function startGroupCall(user) {
   await user.press("Voice call", ".conversation-head");
   await user.press("Start the call", "dialog");
-  await user.reads("Nobody else is here yet", ".call");
+  await user.sees(`/Nobody else is here yet|Ringing/.test(document.querySelector(".call")?.innerText)`, "the call");
 }
 
 export async function joinGroupCall(user) {

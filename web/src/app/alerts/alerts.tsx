@@ -40,8 +40,8 @@ async function isRinging(client: Chat["client"], group: string): Promise<boolean
 async function isWanted({ client, me, openGroups }: Chat, news: News, sizes: Map<string, number>): Promise<boolean> {
   const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
-  // A ring needs no banner. A user who is away gets a notification, which outlasts the ring.
-  if (message?.text === CALL_TEXT && (muted || (!client.away && (await isRinging(client, group))))) return false;
+  // A ring has its own card and notification.
+  if (message?.text === CALL_TEXT && (muted || (await isRinging(client, group)))) return false;
   const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
   // An unread message among the saved ones is a reminder.
   const isOwn = message !== undefined && message.sender === me && !isMarkedAsSaved(conversation);

@@ -8,7 +8,7 @@ import { words } from "./texts.ts";
 /** Whether a reload would lose nothing. The device keeps drafts and unsent messages. */
 function isIdle({ uploads, typed, client }: Chat): boolean {
   const isPlaying = [...document.querySelectorAll<HTMLMediaElement>("audio, video")].some(({ paused }) => !paused);
-  const isInUse = document.querySelector("dialog[open], .recorder, .panel, .call") !== null;
+  const isInUse = document.querySelector("dialog[open], .recorder, .panel, .call, .incoming") !== null;
   const hasStore = (client.store as { problem?: string } | undefined)?.problem === undefined;
   return (
     hasStore &&

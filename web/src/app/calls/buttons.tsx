@@ -19,7 +19,7 @@ import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
 import { words } from "./texts.ts";
 
 /** Who may post may call, unless the owner has decided otherwise. */
-function useMayCall(group: Group): boolean {
+export function useMayCall(group: Group): boolean {
   const conversation = useConversation(group.id);
   const { blocked } = useContact(conversation?.peer ?? "");
   const [hasCalls, mayWrite, mute, settings] = [useHasCalls(), useMayWrite(group), useMute(group), useSettings(group)];

@@ -1,5 +1,6 @@
-/** Waits for calls. What shows and carries them loads at the first ring or click. */
+/** Waits for calls, and has the bar of a voice message. The rest loads at the first ring or click. */
 import { Component, type ReactNode, Suspense } from "react";
+import { VoiceBar } from "../media/voice.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
@@ -38,6 +39,7 @@ export function Calls() {
           <CallScreen own={current} />
         </Part>
       )}
+      <VoiceBar />
       {preview && (
         <Part key={`before ${preview.group}`} onFailed={() => phone.setPreview(undefined)}>
           <Preview id={preview.group} camera={preview.camera} />

@@ -1,26 +1,35 @@
-/** A call rings. */
-import { useEffect, useRef } from "react";
+/** A call rings: a card that takes no focus and blocks nothing. */
+import { type RefObject, useEffect, useRef } from "react";
 import { createPortal } from "react-dom";
-import type { CallInfo } from "../../../../client-sdk/web/src/calls/read.ts";
+import { type CallInfo, readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import { isQuiet } from "../alerts/quiet_time.ts";
-import { useConversation } from "../chat.ts";
+import { useChat, useConversation } from "../chat.ts";
+import { hasScreenKeyboard } from "../hooks.ts";
 import { useHost } from "../host.ts";
+import { onEscape } from "../keys.ts";
 import { isolated, useName, useNames } from "../names.ts";
+import { showNotification } from "../notifications.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
-import { useModal } from "../parts/popover.tsx";
 import { preferencesNow, t } from "../preferences.ts";
 import { registration } from "../push_subscription.ts";
 import { isDirect } from "../sdk.ts";
 import { useTitle } from "../title.ts";
 import { CallIcon, type CallIconName } from "./icon.tsx";
+import { lineWords } from "./line_texts.ts";
+import { isMissed } from "./outcome.ts";
 import { usePhone } from "./phone.ts";
+import { useBrowserInCall } from "./tabs.ts";
 import { words } from "./texts.ts";
 import { playRing } from "./tones.ts";
 
 /** The app writes its own title whenever a count changes. */
 const TITLE_MS = 500;
+/** It types nothing, and browsers have no other use for it. */
+const FOCUS_KEY = "F8";
+/** A user who is in another call has so long to accept. Then the caller gets the busy signal. */
+const BUSY_AFTER_MS = 20_000;
 
 function useRingInTitle(text: string): void {
   useEffect(() => {
@@ -40,25 +49,49 @@ function useRingInTitle(text: string): void {
 }
 
 /** A page that nobody has touched may play no sound, and one in the background is not seen. */
-function useRingNotification({ group, seq }: CallInfo, title: string, body: string, isWanted: boolean): void {
+function useRingNotification(
+  { group, seq }: CallInfo,
+  title: string,
+  body: string,
+  caller: string,
+  isWanted: boolean,
+): void {
+  const chat = useChat();
   // Names can arrive later. Closing the first notification then could close the second too.
-  const texts = useRef({ title, body }).current;
+  const texts = useRef({ title, body, caller }).current;
   useEffect(() => {
-    const { title, body } = texts;
-    if (!isWanted || !preferencesNow().notifications || document.hasFocus()) return;
+    const { title, body, caller } = texts;
+    const isSeen = (): boolean => document.hasFocus() && !chat.client.away;
+    if (!isWanted || !preferencesNow().notifications || isSeen()) return;
     const tag = `call in ${group}`;
     const options = { body, tag, requireInteraction: true, icon: "icon-192.png", data: { group, call: seq } };
     const shown = registration().then(async (worker) => {
       await worker?.showNotification(title, options);
       return worker;
     });
-    const close = async (): Promise<void> => {
+    const end = async (): Promise<void> => {
       for (const one of (await (await shown)?.getNotifications({ tag })) ?? []) one.close();
+      // With a subscription, the push service tells of a missed call.
+      if (!preferencesNow().isPushRefused || isSeen()) return;
+      const call = await readCallSummary(chat.client, group, seq);
+      if (call && isMissed(call)) await showNotification(chat, caller, lineWords().missed, { group, seq });
     };
-    // The title and the dialog remain.
+    // The title and the card remain.
     shown.catch(() => {});
-    return () => void close().catch(() => {});
-  }, [group, seq, texts, isWanted]);
+    return () => void end().catch(() => {});
+  }, [chat, group, seq, texts, isWanted]);
+}
+
+/** Shows the card above everything. Only the user leads the focus there. */
+function useCard(): RefObject<HTMLElement | null> {
+  const card = useRef<HTMLElement>(null);
+  useEffect(() => {
+    card.current?.showPopover?.();
+    const keys = ({ key }: KeyboardEvent): void => void (key === FOCUS_KEY && card.current?.focus());
+    addEventListener("keydown", keys);
+    return () => removeEventListener("keydown", keys);
+  }, []);
+  return card;
 }
 
 export function Incoming({ call }: { call: CallInfo }) {
@@ -73,52 +106,58 @@ export function Incoming({ call }: { call: CallInfo }) {
     isDirect(call.group) || title === "" ? w.calls(isolated(caller)) : w.callsIn(isolated(caller), isolated(title));
   const kind = call.camera ? w.videoCall : w.voiceCall;
   const ignore = (): void => phone.rings.ignore(call);
-  const dialog = useModal(ignore);
+  const card = useCard();
   const mayDisturb = !isQuiet(names.quietTime);
   // Another device may have turned it on.
   useEffect(() => void names.renewOwn(), [names]);
-  const isInCall = phone.current !== undefined;
-  // Not a button: the user may be typing, and the next space would press it.
-  useEffect(() => dialog.current?.focus(), [dialog]);
+  const isInCall = useBrowserInCall() || phone.current !== undefined;
   useEffect(() => (mayDisturb ? playRing(isInCall) : undefined), [mayDisturb, isInCall]);
+  useEffect(() => {
+    if (!isInCall || !isDirect(call.group)) return;
+    // If it fails, the ring ends by its time.
+    const timer = setTimeout(() => phone.rings.decline(call, { busy: true }).catch(() => {}), BUSY_AFTER_MS);
+    return () => clearTimeout(timer);
+  }, [phone, call, isInCall]);
   useRingInTitle(`📞 ${text}`.replace(/\s+/g, " "));
-  useRingNotification(call, text, kind, mayDisturb);
+  useRingNotification(call, text, kind, title || caller, mayDisturb);
   const answer = (icon: CallIconName, label: string, look: string, run: () => Promise<void>) => (
     <button type="button" className="incoming-answer" onClick={() => attempt(run)}>
       <span className={`call-button ${look}`}>
-        <CallIcon name={icon} size={26} />
+        <CallIcon name={icon} size={22} />
       </span>
       {label}
     </button>
   );
   return createPortal(
-    <dialog
-      ref={dialog}
-      className="dialog incoming"
-      role="alertdialog"
+    <section
+      ref={card}
+      className="incoming"
+      popover="manual"
       tabIndex={-1}
       aria-label={text}
-      aria-describedby="incoming-kind"
-      onCancel={(event) => {
-        event.preventDefault();
-        ignore();
-      }}
+      aria-keyshortcuts={FOCUS_KEY}
+      onKeyDown={onEscape(ignore)}
+      // A click leaves the focus where the user is typing.
+      onMouseDown={(event) => event.preventDefault()}
     >
-      <div className="dialog-body">
-        <IconButton icon="close" label={w.ignore} onClick={ignore} />
-        <Avatar id={call.caller} name={caller} size={88} />
-        <h2>{text}</h2>
-        <p id="incoming-kind" className="quiet">
-          {kind}
-          {isInCall && ` · ${w.leavesOther}`}
-        </p>
-        <div className="incoming-answers">
-          {answer("hangUp", w.decline, "is-danger", () => phone.rings.decline(call))}
-          {answer("phone", w.accept, "is-good", () => phone.accept(call, false))}
-          {call.camera && answer("video", w.acceptVideo, "is-good", () => phone.accept(call, true))}
+      <header>
+        <Avatar id={call.caller} name={caller} size={48} />
+        <div className="grow" role={mayDisturb ? "alert" : undefined}>
+          <h2>{text}</h2>
+          <p className="quiet">
+            {kind}
+            {isInCall && ` · ${w.leavesOther}`}
+            {!hasScreenKeyboard() && ` · ${w.keyToAnswer(FOCUS_KEY)}`}
+          </p>
         </div>
+        <IconButton icon="close" label={w.ignore} onClick={ignore} />
+      </header>
+      <div className="incoming-answers">
+        {answer("hangUp", w.decline, "is-danger", () => phone.decline(call, isInCall))}
+        {answer("phone", w.accept, "is-good", () => phone.accept(call, false))}
+        {call.camera && answer("video", w.acceptVideo, "is-good", () => phone.accept(call, true))}
       </div>
-    </dialog>,
+    </section>,
     overlays,
   );
 }

@@ -21,12 +21,17 @@ function lengthInWords(ms: number): string {
   return minutes < 60 ? w.minutes(minutes) : w.hours(Math.floor(minutes / 60), minutes % 60);
 }
 
+/** For a user whom the call has rung. */
+export const isMissed = ({ own, busy }: CallSummary): boolean => own === undefined || (own === "declined" && !!busy);
+
 export function outcomeOf(call: CallSummary, { isCaller, isDirect, wasRung }: Reader): Outcome {
   const w = lineWords();
   const name = call.camera ? w.video : w.call;
   const named = (...parts: (string | false)[]): string => [name, ...parts].filter(Boolean).join(w.comma);
-  if (call.people === 0) return { kind: "unknown", text: name };
+  if (call.people === 0) return { kind: "unknown", text: call.endedAt === 0 ? name : w.invitation };
   if (call.endedAt === 0) return { kind: "running", text: `${name} · ${w.running}` };
+  if (call.busy) return isCaller ? { kind: "declined", text: w.busy } : { kind: "missed", text: w.missed };
+  if (call.failed) return { kind: "unanswered", text: w.failed };
   if (call.declined || call.own === "declined") return { kind: "declined", text: w.declined };
   if (!isCaller && call.own === undefined && (isDirect || wasRung)) return { kind: "missed", text: w.missed };
   if (call.answeredAt === 0) return { kind: "unanswered", text: w.noAnswer };

@@ -3,13 +3,15 @@ import { Call } from "../../../../client-sdk/web/src/calls/call.ts";
 import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import type { Chat } from "../chat.ts";
 import { PHONE, TOUCH } from "../hooks.ts";
+import { type AudioUse, announce, onAudioUse } from "../media/audio_focus.ts";
 import { retract, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { type CallSummary, Code, Emitter, FolkmootError, type Group, isDirect } from "../sdk.ts";
 import { Devices } from "./devices.ts";
 import { Speakers } from "./speakers.ts";
+import { holdCallLock } from "./tabs.ts";
 import { words } from "./texts.ts";
-import { playRinging } from "./tones.ts";
+import { playRinging, playSignal } from "./tones.ts";
 
 export interface Plan {
   readonly group: string;
@@ -28,13 +30,33 @@ export interface Plan {
 /** `half` leaves room for the conversation, except on phones. */
 export type Size = "bar" | "half" | "full";
 
-function explainFailure(error: unknown): string {
+/** How long the devices of others ring. */
+const RING_MS = 45_000;
+/** In a larger call, people come without a tone. */
+const TONE_SEATS_MOST = 10;
+/** In a direct chat, these can mean a block, of which the user must not learn. */
+const SHUT_OUT: readonly number[] = [Code.Muted, Code.Forbidden, Code.Banned];
+
+/** A browser takes the lock back whenever the page is hidden. */
+function keepScreenOn(until: AbortSignal): void {
+  const ask = async (): Promise<void> => {
+    // A weak battery is a reason to refuse.
+    const lock = document.hidden ? undefined : await navigator.wakeLock?.request("screen").catch(() => undefined);
+    if (until.aborted) await lock?.release();
+    else until.addEventListener("abort", () => void lock?.release());
+  };
+  void ask();
+  document.addEventListener("visibilitychange", () => void ask(), { signal: until });
+}
+
+function explainFailure(error: unknown, isDirect: boolean): string {
   if (!(error instanceof FolkmootError)) return t.somethingFailed(reason(error));
   const w = words();
   if (error.code === Code.SlowMode) return w.mustWait(Math.ceil(error.retryAfterMs / 60_000));
   if (error.code === Code.GroupFull) return w.full;
   const notSealed: Record<string, string> = w.notSealed;
-  return notSealed[error.name] ?? t.somethingFailed(reason(error));
+  const isShutOut = isDirect && SHUT_OUT.includes(error.code);
+  return notSealed[error.name] ?? (isShutOut ? w.cannotCall : t.somethingFailed(reason(error)));
 }
 
 export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
@@ -55,6 +77,12 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   readonly #speakers = new Speakers(() => this.setSilent(true));
   readonly #listeners: (() => void)[];
   readonly #hungUp = new AbortController();
+  /** Until when these users are rung from here. */
+  readonly #rung = new Map<string, number>();
+  #seats = 0;
+  /** This device and somebody else were connected at the same time. */
+  #hasMet = false;
+  #isMutedToRecord = false;
   #maySend = true;
   #lacksMicrophone = false;
   #endRinging: (() => void) | undefined;
@@ -71,13 +99,17 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
       this.devices.on("change", () => this.#follow()),
       this.group.view.on("change", () => this.#follow()),
       chat.client.on("state", (state) => state === "closed" && this.hangUp()),
+      onAudioUse((use) => this.#giveWay(use)),
     ];
+    announce({ kind: "call", group: plan.group });
+    holdCallLock(this.#hungUp.signal);
+    keepScreenOn(this.#hungUp.signal);
     // A reload hangs up, and a direct call has no way back.
     const askFirst = (event: Event): void => void (this.isDirect && event.preventDefault());
     addEventListener("beforeunload", askFirst, { signal: this.#hungUp.signal });
     for (const text of Object.values(words().microphoneProblem)) retract(text);
     this.#begin(plan).catch((error: unknown) => {
-      if (!this.isOver) tell(explainFailure(error));
+      if (!this.isOver) tell(explainFailure(error, this.isDirect));
       this.hangUp();
     });
   }
@@ -86,6 +118,11 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   get isRinging(): boolean {
     const isAnswered = this.#summary?.answeredAt || this.call?.people.some(({ user }) => user !== this.#chat.me);
     return this.isDirect && this.#isCaller && this.call !== undefined && this.since === undefined && !isAnswered;
+  }
+
+  /** Those who are rung from here, and have not come yet. */
+  get rung(): string[] {
+    return [...this.#rung].filter(([, until]) => until > Date.now()).map(([user]) => user);
   }
 
   get #summary(): CallSummary | undefined {
@@ -102,6 +139,13 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     this.#follow();
   }
 
+  ring(users: readonly string[]): void {
+    this.call?.ring(users).then(
+      () => this.#expect(users),
+      (error: unknown) => tell(explainFailure(error, this.isDirect)),
+    );
+  }
+
   hangUp(): void {
     if (this.isOver) return;
     this.isOver = true;
@@ -109,6 +153,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     for (const remove of this.#listeners) remove();
     this.call?.leave();
     this.#endRinging?.();
+    if (this.since !== undefined) playSignal("ended");
     this.#speakers.play([], "");
     this.devices.close();
     this.emit("ended", undefined);
@@ -144,11 +189,38 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     this.#listeners.push(
       call.on("change", () => this.#follow()),
       call.on("muted", () => {
+        this.#isMutedToRecord = false;
         devices.setMuted(true);
         tell(words().mutedByAdmin);
       }),
     );
+    this.#expect(seq === undefined ? (ring ?? []) : []);
+  }
+
+  #expect(users: readonly string[]): void {
+    for (const user of users) this.#rung.set(user, Date.now() + RING_MS);
+    setTimeout(() => this.#follow(), RING_MS + 100);
     this.#follow();
+  }
+
+  /** The microphone serves one purpose at a time, in all tabs. A second tab in the same call is a second device. */
+  #giveWay(use: AudioUse): void {
+    if (use.kind === "call" && use.group !== this.group.id) {
+      tell(words().otherTab);
+      this.hangUp();
+    } else if (use.kind === "recording" && !this.devices.isMuted) {
+      this.devices.setMuted(true);
+      this.#isMutedToRecord = true;
+      tell(words().mutedToRecord);
+    } else if (use.kind === "recorded" && this.#isMutedToRecord) this.devices.setMuted(false);
+  }
+
+  #followPeople({ people, seats, state }: Call): void {
+    for (const { user } of people) this.#rung.delete(user);
+    const others = people.filter(({ user, reconnecting }) => user !== this.#chat.me && !reconnecting);
+    this.#hasMet ||= state === "connected" && others.length > 0;
+    if (this.#seats > 0 && seats > this.#seats && seats <= TONE_SEATS_MOST && !this.isSilent) playSignal("joined");
+    this.#seats = seats;
   }
 
   /** Passes each change on: from the devices to the call, and from the call to the speakers. */
@@ -161,6 +233,9 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
       this.hangUp();
       return;
     }
+    if (call !== undefined) this.#followPeople(call);
+    // After the user has unmuted it, the microphone is theirs to set.
+    if (!devices.isMuted) this.#isMutedToRecord = false;
     if (call !== undefined && call.maySend !== this.#maySend) {
       this.#maySend = call.maySend;
       if (!call.maySend) this.#stopSending();
@@ -181,6 +256,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
 
   /** Otherwise the others would hear and see the user again, without a click, when the right to send returns. */
   #stopSending(): void {
+    this.#isMutedToRecord = false;
     this.devices.setMuted(true);
     this.devices.turnOff("camera");
     this.devices.stopSharing();
@@ -189,10 +265,14 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   async #explainEnd({ end = "over", error, group, seq }: Call): Promise<string | undefined> {
     const w = words();
     if (end === "left") return undefined;
-    if (end === "refused") return explainFailure(error);
-    if (end !== "over" || !this.isRinging) return w[end];
+    if (end === "refused") return explainFailure(error, this.isDirect);
+    // Nobody removes anybody from a direct call, but a block ends it.
+    if (end === "removed" && this.isDirect) return w.over;
+    if (end !== "over") return w[end];
+    if (!this.isRinging) return this.isDirect && !this.#hasMet ? w.notConnected : w.over;
     const known = this.#summary;
     const summary = known?.endedAt ? known : await readCallSummary(this.#chat.client, group, seq).catch(() => known);
-    return summary?.declined ? w.declined : w.noAnswer;
+    playSignal(summary?.busy ? "busy" : "ended");
+    return summary?.busy ? w.busy : summary?.declined ? w.declined : w.noAnswer;
   }
 }

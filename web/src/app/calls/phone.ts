@@ -8,6 +8,7 @@ import { go } from "../route.ts";
 import { Emitter, type Group, isDirect } from "../sdk.ts";
 import type { OwnCall, Plan } from "./own_call.ts";
 import { callIn } from "./running.ts";
+import { isBrowserInCall } from "./tabs.ts";
 
 /** With more people in a call, one joins muted. */
 export const TALKING_MOST = 4;
@@ -38,8 +39,9 @@ export class Phone extends Emitter<{ change: undefined }> {
   /** What the buttons do. Only a new call to one person begins without a preview. */
   async open(group: Group, camera: boolean): Promise<void> {
     const isNew = callIn(group) === undefined;
-    if (this.current?.group.id === group.id) this.current.setSize("half");
-    else if (isDirect(group.id) && isNew && this.current === undefined) await this.enter({ group: group.id, camera });
+    if (this.current?.group.id === group.id) return this.current.setSize("half");
+    const isFree = this.current === undefined && !(await isBrowserInCall());
+    if (isDirect(group.id) && isNew && isFree) await this.enter({ group: group.id, camera });
     else this.setPreview({ group: group.id, camera });
   }
 
@@ -53,6 +55,14 @@ export class Phone extends Emitter<{ change: undefined }> {
     const accepted = ignorable(this.rings.accept(call));
     go({ group });
     await this.enter({ group, seq, camera, accepted, isMuted: seats > TALKING_MOST });
+  }
+
+  /** Reads the line of the call too, unless that would skip other messages. */
+  async decline(call: CallInfo, busy: boolean): Promise<void> {
+    const { group, seq, rangSeq = seq } = call;
+    await this.rings.decline(call, { busy });
+    const { unread, last } = this.#chat.client.conversations.list.find((one) => one.group === group) ?? {};
+    if (unread === 1 && last?.seq === rangSeq) await (await this.#chat.ready(group)).markRead(rangSeq);
   }
 
   /** Leaves the current call for another one. */

@@ -13,6 +13,7 @@ import { Devices } from "./devices.ts";
 import { DeviceChoice, facesUser, problemsOf, Switches, Video } from "./own_devices.tsx";
 import { TALKING_MOST, usePhone } from "./phone.ts";
 import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
+import { useBrowserInCall } from "./tabs.ts";
 import { words } from "./texts.ts";
 import { useRung, Whom } from "./whom.tsx";
 
@@ -28,6 +29,7 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
   const running = useRunningCall(group, seq);
   const whoIsIn = useWhoIsIn(group, running);
   const rung = useRung(group);
+  const isInCall = useBrowserInCall() || phone.current !== undefined;
   const [devices] = useState(() => new Devices());
   const isHandedOver = useRef(false);
   useEvents(devices, "change");
@@ -60,7 +62,7 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
     const ring = isDirect(id) ? [] : rung.users;
     attempt(() => phone.enter({ group: id, seq, camera: devices.isOn("camera"), ring, devices, isSilent: isSecond }));
   };
-  const hints = [phone.current !== undefined && w.leavesOther, isSecond ? w.secondDevice : isCrowded && w.joinsMuted];
+  const hints = [isInCall && !isSecond && w.leavesOther, isSecond ? w.secondDevice : isCrowded && w.joinsMuted];
   const joinText = devices.problems.microphone === undefined ? w.join : w.joinToListen;
   return (
     <Dialog title={w.callWith(title)} onClose={close} focusField={false}>

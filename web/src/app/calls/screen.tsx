@@ -9,6 +9,7 @@ import { Dialog, tell, useBackCloses } from "../parts/popover.tsx";
 import { length } from "../preferences.ts";
 import { go, onRoute, routeNow } from "../route.ts";
 import { useTitle } from "../title.ts";
+import { useMayCall } from "./buttons.tsx";
 import { canShareScreen } from "./devices.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
 import type { OwnCall } from "./own_call.ts";
@@ -16,6 +17,10 @@ import { DeviceChoice, problemsOf, Switches } from "./own_devices.tsx";
 import { People } from "./people.tsx";
 import { words } from "./texts.ts";
 import { Tiles } from "./tiles.tsx";
+import { RingMore } from "./whom.tsx";
+
+/** A phone, upright or turned. The styles have the same height. */
+const SMALL = `${PHONE}, (max-height: 480px)`;
 
 function Clock({ since }: { since: number }) {
   const [, tick] = useReducer((count: number) => count + 1, 0);
@@ -37,7 +42,7 @@ function Cover({ onEnd }: { onEnd: () => void }) {
 }
 
 /** Empty while all is well. */
-function stateInWords({ call, devices, isRinging, isDirect }: OwnCall): string {
+function stateInWords({ call, devices, isRinging, isDirect, rung }: OwnCall): string {
   const w = words();
   const isAsking = devices.isOn("microphone") && devices.tracks.microphone === undefined;
   if (isAsking) return w.waitsForMicrophone;
@@ -46,7 +51,7 @@ function stateInWords({ call, devices, isRinging, isDirect }: OwnCall): string {
   if (isRinging) return w.ringing;
   if (call.state !== "connected") return w.connecting;
   if (call.waitsForKey) return w.waitsForKey;
-  return call.seats > 1 ? "" : isDirect ? w.connecting : w.alone;
+  return call.seats > 1 ? "" : isDirect ? w.connecting : rung.length > 0 ? w.ringing : w.alone;
 }
 
 /** What the user has to know: why somebody is not heard or seen. */
@@ -120,9 +125,10 @@ export function CallScreen({ own }: { own: OwnCall }) {
   const { call, group, size, since } = own;
   const w = words();
   const title = useTitle(useConversation(group.id));
-  const isNarrow = useMedia(PHONE);
+  const isNarrow = useMedia(SMALL);
+  const mayRing = useMayCall(group);
   const box = useRef<HTMLElement>(null);
-  const [dialog, setDialog] = useState<"people" | "devices">();
+  const [dialog, setDialog] = useState<"people" | "devices" | "ring">();
   const [chosenLayout, chooseLayout] = useState<"grid" | "speaker">();
   const hasScreen = call?.people.some(({ seat, screen }) => screen && seat !== call.seat) === true;
   const showsSpeaker = chosenLayout === undefined ? hasScreen : chosenLayout === "speaker";
@@ -179,6 +185,14 @@ export function CallScreen({ own }: { own: OwnCall }) {
               label={showsSpeaker ? w.showGrid : w.showSpeaker}
               onClick={() => chooseLayout(showsSpeaker ? "grid" : "speaker")}
             />
+            {mayRing && (
+              <IconButton
+                icon="addPerson"
+                label={w.ringMore}
+                disabled={call === undefined}
+                onClick={() => setDialog("ring")}
+              />
+            )}
             <IconButton
               icon="people"
               label={w.people(call?.seats ?? 0)}
@@ -201,6 +215,7 @@ export function CallScreen({ own }: { own: OwnCall }) {
       <Controls own={own} />
       {covers && <Cover onEnd={uncover} />}
       {dialog === "people" && call !== undefined && <People group={group} call={call} onClose={close} />}
+      {dialog === "ring" && <RingMore own={own} onClose={close} />}
       {dialog === "devices" && (
         <Dialog title={w.devices} onClose={close}>
           <DeviceChoice devices={own.devices} />

@@ -23,6 +23,9 @@ const en = {
   everybody: "Everybody",
   nobody: "Nobody",
   findMember: "Find a member",
+  ringMore: "Ring more people",
+  ringNow: "Ring",
+  ringsOnce: "Those who have declined or left this call are not rung again.",
   leavesOther: "Joining ends the call that you are in.",
   joinsMuted: "Many people are in this call, so your microphone is off at first.",
   secondDevice: "You are in this call on another device. This one is muted and silent, so that there is no echo.",
@@ -33,6 +36,7 @@ const en = {
   acceptVideo: "With video",
   decline: "Decline",
   ignore: "Ignore",
+  keyToAnswer: (key: string) => `${key} leads here`,
   tooLate: "The call has ended, or you have answered it on another device.",
 
   waitsForMicrophone: "Waiting for the microphone…",
@@ -75,6 +79,7 @@ const en = {
   onlyListens: "You can only listen at the moment.",
   weakNetwork: "The network is weak, so some pictures have stopped.",
   mutedByAdmin: "An admin has turned your microphone off.",
+  mutedToRecord: "The call does not hear you while you record.",
 
   devices: "Microphone, camera and speaker",
   microphone: "Microphone",
@@ -98,7 +103,12 @@ const en = {
 
   declined: "The call was declined.",
   noAnswer: "Nobody has answered.",
-  mustWait: (minutes: number) => `You can call here again in ${minutes > 1 ? `${minutes} minutes` : "a minute"}.`,
+  busy: "This person is in another call.",
+  cannotCall: "You cannot call this person.",
+  notConnected: "The call did not connect.",
+  otherTab: "The call has ended, because you have begun another one in a different tab.",
+  mustWait: (minutes: number) =>
+    `You can ring here again in ${minutes > 1 ? `${minutes} minutes` : "a minute"}. After unanswered calls, a message or a call to you ends the wait.`,
   over: "The call has ended.",
   removed: "You were removed from the call.",
   full: "The call is full.",
@@ -146,6 +156,9 @@ const zh: typeof en = {
   everybody: "所有人",
   nobody: "不呼叫",
   findMember: "查找成员",
+  ringMore: "邀请更多人",
+  ringNow: "呼叫",
+  ringsOnce: "已拒绝或已退出这次通话的人不会再次响铃。",
   leavesOther: "加入后会退出当前的通话。",
   joinsMuted: "通话人数较多，你的麦克风会先保持关闭。",
   secondDevice: "你已在另一台设备上参加这次通话。为避免回声，本设备已关闭麦克风和声音。",
@@ -156,6 +169,7 @@ const zh: typeof en = {
   acceptVideo: "视频接听",
   decline: "拒绝",
   ignore: "忽略",
+  keyToAnswer: (key) => `按 ${key} 跳到这里`,
   tooLate: "通话已结束，或你已在另一台设备上处理。",
 
   waitsForMicrophone: "正在等待麦克风…",
@@ -198,6 +212,7 @@ const zh: typeof en = {
   onlyListens: "你目前只能收听。",
   weakNetwork: "网络较差，部分画面已暂停。",
   mutedByAdmin: "管理员关闭了你的麦克风。",
+  mutedToRecord: "录音期间，通话中的其他人听不到你。",
 
   devices: "麦克风、摄像头和扬声器",
   microphone: "麦克风",
@@ -220,7 +235,11 @@ const zh: typeof en = {
   notShared: "无法共享屏幕。系统可能不允许此浏览器录制屏幕。",
 
   declined: "对方已拒绝。",
-  mustWait: (minutes) => `${minutes} 分钟后才能在这里再次发起通话。`,
+  busy: "对方正在通话中。",
+  cannotCall: "你无法呼叫对方。",
+  notConnected: "通话未能接通。",
+  otherTab: "你在另一个标签页中开始了新的通话，这次通话已结束。",
+  mustWait: (minutes) => `${minutes} 分钟后才能在这里再次呼叫。若因无人接听而等待，对方给你发消息或来电后即可再拨。`,
   noAnswer: "无人接听。",
   over: "通话已结束。",
   removed: "你已被移出通话。",

@@ -14,6 +14,8 @@ import { words } from "./texts.ts";
 const STRIP_MOST = 3;
 /** So many of the latest speakers keep their tiles. */
 const SPOKEN_MOST = 4;
+/** Those who are rung get tiles until the others have so many. */
+const AWAITED_MOST = 8;
 
 interface FaceProps {
   user: string;
@@ -85,8 +87,10 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
   const main = all.find(({ screen }) => screen) ?? all.find(({ person }) => person.seat === spoken[0]) ?? all[0];
   const tiles = showsSpeaker && main !== undefined ? [main, ...all.filter((tile) => tile !== main)] : all;
   // Until the other person of a direct call is there, they have a tile anyway.
-  const awaited = isDirect && tiles.length === 0 ? peer : undefined;
-  const count = tiles.length + (awaited === undefined ? 1 : 2);
+  const expected = peer === undefined ? own.rung : [peer];
+  const most = isDirect ? 1 : showsSpeaker ? 1 + STRIP_MOST : AWAITED_MOST;
+  const awaited = expected.slice(0, Math.max(0, most - tiles.length));
+  const count = tiles.length + awaited.length + 1;
   const hidden = (call?.seats ?? 0) - 1 - tiles.filter(({ screen }) => !screen).length;
 
   useEffect(() => {
@@ -129,15 +133,16 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
             />
           );
         })}
-        {awaited !== undefined && (
+        {awaited.map((user) => (
           <Face
-            user={awaited}
-            name={nameOf(awaited)}
-            label={nameOf(awaited)}
+            key={user}
+            user={user}
+            name={nameOf(user)}
+            label={nameOf(user)}
             track={undefined}
             className="is-awaited"
           />
-        )}
+        ))}
         <Face
           user={me}
           name={nameOf(me)}

@@ -1,8 +1,9 @@
-/** The ring of an incoming call, and the tone that the caller hears meanwhile. */
+/** The ring of an incoming call, the tone that the caller hears meanwhile, and the signals of a call. */
 import { withOutput } from "../alerts/sound.ts";
 
 interface Melody {
-  readonly everyMs: number;
+  /** Without it, the melody plays once. */
+  readonly everyMs?: number;
   readonly volume: number;
   /** The pitch in Hz, then start and length in seconds. */
   readonly tones: readonly (readonly [number, number, number])[];
@@ -23,6 +24,12 @@ const WAITING: Melody = {
   ],
 };
 const RINGING: Melody = { everyMs: 4_000, volume: 0.07, tones: [[425, 0, 1]] };
+const SIGNALS = {
+  joined: [523, 784],
+  ended: [784, 523],
+  busy: [425, 0, 425, 0, 425],
+};
+const SIGNAL_SECONDS = 0.2;
 /** A tone without a soft start and end clicks. */
 const EDGE_SECONDS = 0.03;
 
@@ -42,7 +49,7 @@ async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, 
     }
   };
   play();
-  const timer = setInterval(play, everyMs);
+  const timer = everyMs === undefined ? undefined : setInterval(play, everyMs);
   await new Promise((resolve) => signal.addEventListener("abort", resolve));
   clearInterval(timer);
   all.disconnect();
@@ -80,6 +87,13 @@ export function playRing(isInCall: boolean): () => void {
       navigator.locks?.request("folkmoot ring", { signal }, () => repeat(output, melody, signal)) ??
       repeat(output, melody, signal),
   );
+}
+
+export function playSignal(name: keyof typeof SIGNALS): void {
+  const pitches = SIGNALS[name]; // 0 is a pause
+  const tones = pitches.map((pitch, at) => [pitch, at * SIGNAL_SECONDS, SIGNAL_SECONDS] as const);
+  const end = begin((output, signal) => repeat(output, { volume: 0.1, tones }, signal));
+  setTimeout(end, 1_000 * (1 + pitches.length * SIGNAL_SECONDS));
 }
 
 export const playRinging = (): (() => void) => begin((output, signal) => repeat(output, RINGING, signal));

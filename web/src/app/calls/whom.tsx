@@ -5,8 +5,10 @@ import { useCandidates } from "../group/members.ts";
 import { useEvents } from "../hooks.ts";
 import { contains } from "../matching.ts";
 import { useAllNames, useMe, useNames } from "../names.ts";
+import { Dialog } from "../parts/popover.tsx";
 import { moveInList, PeopleList } from "../people/list.tsx";
 import type { Group } from "../sdk.ts";
+import type { OwnCall } from "./own_call.ts";
 import { words } from "./texts.ts";
 
 /** A call in a group of up to this size rings everybody, unless the caller chooses otherwise. */
@@ -17,6 +19,8 @@ export interface Rung {
   /** Of a large group, only some. */
   readonly others: readonly string[];
   readonly choose: (users: readonly string[]) => void;
+  /** Those who are in the call already. */
+  readonly inside?: readonly string[];
 }
 
 export function useRung(group: Group): Rung {
@@ -28,7 +32,30 @@ export function useRung(group: Group): Rung {
   return { users: chosen ?? (isSmall ? others : []), others, choose };
 }
 
-export function Whom({ group, rung: { users, others, choose } }: { group: Group; rung: Rung }) {
+/** Rings members into the running call. */
+export function RingMore({ own, onClose }: { own: OwnCall; onClose: () => void }) {
+  const w = words();
+  const [users, choose] = useState<readonly string[]>([]);
+  const inside = own.call?.people.map(({ user }) => user) ?? [];
+  const others = useRung(own.group).others.filter((user) => !inside.includes(user));
+  const ring = (): void => {
+    own.ring(users);
+    onClose();
+  };
+  return (
+    <Dialog title={w.ringMore} onClose={onClose} focusField={false}>
+      <Whom group={own.group} rung={{ users, others, choose, inside }} />
+      <small className="quiet">{w.ringsOnce}</small>
+      <div className="dialog-buttons call-enter">
+        <button type="button" className="button" disabled={users.length === 0} onClick={ring}>
+          {w.ringNow}
+        </button>
+      </div>
+    </Dialog>
+  );
+}
+
+export function Whom({ group, rung: { users, others, choose, inside = [] } }: { group: Group; rung: Rung }) {
   const w = words();
   const me = useMe();
   const names = useNames();
@@ -38,6 +65,7 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
     .filter((member) => member.user !== me && namesOf(member).some((name) => contains(name, wanted)))
     .map(({ user, nick }) => ({ user, name: names.known(user) || nick, isFriend: false, group: undefined }))
     .sort((a, b) => a.name.localeCompare(b.name));
+  const absent = people.filter(({ user }) => !inside.includes(user));
   const toggle = ({ user }: { user: string }): void =>
     choose(users.includes(user) ? users.filter((one) => one !== user) : [...users, user].slice(0, RUNG_MAX));
   return (
@@ -67,7 +95,7 @@ export function Whom({ group, rung: { users, others, choose } }: { group: Group;
           onChange={({ target }) => setWanted(target.value)}
         />
       )}
-      <PeopleList people={people} chosen={new Map(users.map((user) => [user, true]))} onPick={toggle} />
+      <PeopleList people={absent} chosen={new Map(users.map((user) => [user, true]))} onPick={toggle} />
       <small className="quiet">{w.whomHelp}</small>
     </fieldset>
   );

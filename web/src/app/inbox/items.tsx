@@ -1,6 +1,11 @@
 /** The mentions, answers and followed threads of the user: first the unread ones. */
 import { useEffect, useState } from "react";
+import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
+import { CallIcon } from "../calls/icon.tsx";
+import { lineWords } from "../calls/line_texts.ts";
+import { isMissed, outcomeOf } from "../calls/outcome.ts";
 import { useChat, useConversations } from "../chat.ts";
+import { useLoaded } from "../hooks.ts";
 import { useParser } from "../markup.ts";
 import { isolated, useMe, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -15,6 +20,24 @@ import { words } from "./texts.ts";
 
 const SHOWN_AT_ONCE = 50;
 
+const keyOf = ({ group, seq }: InboxItem): string => `${group} ${seq}`;
+const isCall = ({ message, thread }: InboxItem): boolean => message?.call !== undefined && thread === undefined;
+
+/** What to say about the calls that the user has not answered, by `keyOf`. */
+function useMissedCalls(items: readonly InboxItem[]): ReadonlyMap<string, string> | undefined {
+  const { client } = useChat();
+  const calls = items.filter(isCall);
+  const read = async (item: InboxItem): Promise<[string, string][]> => {
+    const call = await readCallSummary(client, item.group, item.seq).catch(() => undefined);
+    // A call whose state is unknown stays in the list.
+    if (call === undefined || call.endedAt === 0) return call?.own ? [] : [[keyOf(item), lineWords().call]];
+    const { text } = outcomeOf(call, { isCaller: false, isDirect: false, wasRung: true });
+    return isMissed(call) ? [[keyOf(item), text]] : [];
+  };
+  const load = async () => new Map((await Promise.all(calls.map(read))).flat());
+  return useLoaded(load, calls.map((item) => `${keyOf(item)} ${item.unread}`).join()).value;
+}
+
 export function Items() {
   const { client } = useChat();
   const { contacts } = client.people;
@@ -25,7 +48,9 @@ export function Items() {
   const [shown, setShown] = useState(SHOWN_AT_ONCE);
   useParser();
   const byId = new Map(conversations.map((one) => [one.group, one]));
+  const missed = useMissedCalls(page?.items ?? []);
   const items = (page?.items ?? [])
+    .filter((item) => !isCall(item) || item.unread > 0 || missed?.has(keyOf(item)))
     .filter(
       ({ group, message, unread }) => byId.has(group) && (unread > 0 || !contacts.get(message?.sender ?? "").blocked),
     )
@@ -42,6 +67,7 @@ export function Items() {
                 key={`${item.group} ${item.thread === undefined ? item.seq : `thread ${item.thread}`}`}
                 item={item}
                 conversation={byId.get(item.group)}
+                call={isCall(item) ? (missed?.get(keyOf(item)) ?? lineWords().call) : undefined}
               />
             ))}
           </ul>
@@ -85,7 +111,14 @@ export function Items() {
   );
 }
 
-function Item({ item, conversation }: { item: InboxItem; conversation: Conversation | undefined }) {
+interface ItemProps {
+  item: InboxItem;
+  conversation: Conversation | undefined;
+  /** What became of the call, if the message is one. */
+  call: string | undefined;
+}
+
+function Item({ item, conversation, call }: ItemProps) {
   const { group, kind, seq, message, first, unread } = item;
   const names = useNames();
   const me = useMe();
@@ -123,9 +156,13 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
             {message !== undefined && <time>{short(message.time)}</time>}
           </span>
           <span className="line">
-            <Icon name={kind === "mention" ? "at" : kind === "answer" ? "reply" : "thread"} size={14} />
+            {call === undefined ? (
+              <Icon name={kind === "mention" ? "at" : kind === "answer" ? "reply" : "thread"} size={14} />
+            ) : (
+              <CallIcon name="phone" size={14} />
+            )}
             <small className="last">
-              {words()[kind]} {place}
+              {call ?? words()[kind]} {place}
             </small>
             {unread > 0 && (
               <span
@@ -142,7 +179,7 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
               ? t.originalGone
               : contacts.get(sender).blocked
                 ? t.friends.collapsed
-                : excerptOf(message)}
+                : call === undefined && excerptOf(message)}
           </span>
         </span>
       </button>
