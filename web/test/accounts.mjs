@@ -227,25 +227,31 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.reads("Welcome", ".sidebar");
   });
 
-  await step("a password link ends the open page, and leads back in", async () => {
+  await step("a password link ends the open page, and leads back in to what was not sent", async () => {
     await bob.choose(".entry", "Engine room");
     await bob.write("too late");
     server.cut = true;
     await bob.say("too late");
     await bob.sees(`document.querySelector(".ticks.is-waiting")`, "the waiting message");
+    await bob.write("half a thought");
     const { link } = await node.post(`/v1/people/${bobId}/password-link`, {});
     server.cut = false;
     await bob.browser.value(`void dispatchEvent(new Event("online"))`);
     await bob.reads("You were signed out on this device", PAGE);
-    await bob.reads("You had messages that were not sent yet", PAGE);
-    await forgetsMessages(bob);
+    const count = `(db, table) => new Promise((resolve) => (db.transaction(table).objectStore(table).count().onsuccess = ({ target }) => resolve(target.result)))`;
+    await bob.sees(`window.rows === "0,1" || void (indexedDB.open("folkmoot of ${bobId}").onsuccess = async ({ target: { result: db } }) => {
+      window.rows = String(await Promise.all(["entries", "outbox"].map((table) => (${count})(db, table))));
+      db.close();
+    })`, "a store with only the unsent message");
     await open(bob, link);
     await bob.reads("You sign in as “bob”", PAGE);
-    await bob.reads("You had messages that were not sent yet", PAGE);
     await inspect(bob, "password-link");
     await submit(bob, { password: PASSWORDS.linked });
     await bob.choose(".entry", "Engine room");
     await bob.reads("Welcome", ".timeline");
+    await bob.holds("half a thought");
+    await ada.reads("too late", ".sidebar");
+    await bob.reads("too late", ".message:not(.is-pending)");
   });
 
   await step("the open page of a disabled person ends", async () => {

@@ -151,9 +151,9 @@ export function forgetInTab({ subject }: Account): void {
   if (remembered()?.subject === subject) write(ACCOUNT, undefined);
 }
 
-/** Notes which store has the keys of a user who is no longer signed in. */
-export const rememberStore = ({ subject, generation }: Account, hasKeys: boolean): void =>
-  write(KEPT_STORE + subject, hasKeys ? generation : undefined);
+/** Notes which store has the keys or unsent messages of a user who is no longer signed in. */
+export const rememberStore = ({ subject, generation }: Account, isKept: boolean): void =>
+  write(KEPT_STORE + subject, isKept ? generation : undefined);
 export const withKeptStore = (account: Account): Account => ({ ...account, generation: account.generation ?? read(KEPT_STORE + account.subject) });
 
 /** A cookie that scripts cannot read stands for an account of the server, so the browser stores none of its tokens. */

@@ -210,10 +210,10 @@ export class Chat {
   }
 
   /** Deletes what the browser keeps under `keptAs`, except whether it has keys: that goes with the store. */
-  async forget(): Promise<void> {
-    const uploads = this.uploads.close();
+  async forget(keepsUnsent = false): Promise<void> {
+    const uploads = this.uploads.close(keepsUnsent);
     this.names.forget();
-    this.drafts.forget();
+    if (!keepsUnsent) this.drafts.forget();
     this.receipts.forget();
     this.places.forget();
     this.departures.forget();

@@ -24,6 +24,7 @@ const STARTED = "started ";
 interface Farewell {
   readonly ending: Ending;
   readonly at: number;
+  readonly keepsUnsent?: boolean;
 }
 
 export class Session {
@@ -53,7 +54,7 @@ export class Session {
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
       // A frozen tab hears of it late, when the store may belong to a newer session of the user.
-      (read<number>(STARTED + this.store.name) ?? 0) > data.at ? location.reload() : this.#end(data.ending, true);
+      (read<number>(STARTED + this.store.name) ?? 0) > data.at ? location.reload() : this.#end(data.ending, data);
     const isPlain = location.protocol === "http:";
     const here = new URL("v1/ws", document.baseURI).href.replace(/^http/, "ws");
     const client = Folkmoot.connect({
@@ -110,14 +111,16 @@ export class Session {
     return this.#account.token ?? "";
   }
 
-  #end(ending: Ending, isFromOtherTab = false): void {
+  #end(ending: Ending, farewell?: Farewell): void {
     if (this.#isSignedOut) return;
+    // After a new password or a long absence, the same person signs in again.
+    const keepsUnsent = farewell === undefined ? ending === "signed out" && this.#deletion === undefined : farewell.keepsUnsent === true;
     const { admission, client, uploads } = this.chat;
     const { until } = admission.get("own") ?? {};
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
-    if (hasUnsent && this.#deletion === undefined) write(LOST_UNSENT, true);
+    if (hasUnsent && !keepsUnsent && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
-    const forgotten = isFromOtherTab ? this.#follow() : this.forget(ending, ending !== "deleted");
+    const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(keepsUnsent);
     void forgotten.then(() => ending === "replaced" && location.reload());
     const why = ending === "disabled" && until !== undefined ? "expired" : ending;
     if (this.#deletion === undefined) return this.#onEnded(why);
@@ -146,30 +149,46 @@ export class Session {
   /**
    * Forgets the user in all tabs, with everything that the browser has stored for them. With `sparesKeys`, their keys stay
    * for their next sign-in: no device can know that another one still has them, or that the user has the recovery key.
+   * With `keepsUnsent`, so do their unsent messages and drafts.
    */
-  async forget(ending: Ending = "signed out", sparesKeys = false): Promise<void> {
+  async forget(ending: Ending = "signed out", sparesKeys = false, keepsUnsent = false): Promise<void> {
     const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.#keysNote));
     this.#isSignedOut = true;
     remember(undefined);
     write(STARTED + this.store.name, undefined);
-    rememberStore(this.#account, keepsKeys);
+    rememberStore(this.#account, keepsKeys || keepsUnsent);
     await endNotifications(this.chat.client); // first: another tab may have the connection
-    this.#tabs.postMessage({ ending, at: Date.now() } satisfies Farewell);
-    await Promise.all([this.#close(), keepsKeys ? this.store.closeKeepingKeys().catch(reportError) : this.#deleteStore()]);
+    this.#tabs.postMessage({ ending, at: Date.now(), keepsUnsent } satisfies Farewell);
+    const clear = async (): Promise<void> => {
+      const hasUnsent = (keepsKeys || keepsUnsent) && (await this.#clearStore(keepsUnsent));
+      if (!keepsKeys && !hasUnsent) await this.#deleteStore();
+    };
+    await Promise.all([this.#close(keepsUnsent), clear()]);
+  }
+
+  /** Closes the store, and deletes the conversations in it. Resolves with whether something unsent remains. */
+  async #clearStore(keepsUnsent: boolean): Promise<boolean> {
+    try {
+      if (keepsUnsent) return await this.store.closeKeepingUnsent();
+      await this.store.closeKeepingKeys();
+    } catch (error) {
+      reportError(error);
+    }
+    return false;
   }
 
   /** Deletes what this tab has written since another one forgot the user. Never keys: a frozen tab hears of it late. */
-  async #follow(): Promise<void> {
+  async #follow(keepsUnsent: boolean): Promise<void> {
     this.#isSignedOut = true;
     forgetInTab(this.#account);
-    await Promise.all([this.#close(), this.store.closeKeepingKeys().catch(reportError)]);
+    await Promise.all([this.#close(keepsUnsent), this.#clearStore(keepsUnsent)]);
   }
 
-  #close(): Promise<void> {
+  #close(keepsUnsent = false): Promise<void> {
     this.#tabs.onmessage = null;
     forgetClosedBars();
     forgetEmoji();
-    const forgotten = this.chat.forget();
+    const forgotten = this.chat.forget(keepsUnsent);
     this.chat.client.close();
     return forgotten;
   }

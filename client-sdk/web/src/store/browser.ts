@@ -1,8 +1,9 @@
 /** The store of browsers: IndexedDB, which all tabs share. */
 import { hex, randomBytes } from "../ids.ts";
 import { STORE_SCAN } from "../limits.ts";
+import { HANDED_OVER } from "../outbox.ts";
 import { livingTabs, liveAs } from "../platform/browser.ts";
-import { Store, type StoreLimits } from "./store.ts";
+import { Store, UNSENT_VALUES, type StoreLimits } from "./store.ts";
 import { SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
 
 export interface StoreOptions extends StoreLimits {
@@ -26,18 +27,36 @@ export class BrowserStore extends Store {
    * device may have the user's last keys. The next client with a store of this name is the same device.
    */
   async closeKeepingKeys(): Promise<void> {
+    await this.#closeAndClear(false);
+  }
+
+  /**
+   * The same, but unsent messages, drafts, reactions and edits of notes stay too, for the next client of this user.
+   * Resolves with whether there are any.
+   */
+  async closeKeepingUnsent(): Promise<boolean> {
+    await this.written;
+    return this.#closeAndClear(true);
+  }
+
+  async #closeAndClear(keepsUnsent: boolean): Promise<boolean> {
     this.close();
     const request = indexedDB.open(this.name);
     request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
     const db = await result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
-    if (db === undefined) return;
+    if (db === undefined) return false;
     const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
     db.close(); // after the transaction
-    transaction.objectStore("outbox").clear();
+    const outbox = transaction.objectStore("outbox");
+    if (!keepsUnsent) outbox.clear();
     transaction.objectStore("entries").clear();
     const state = transaction.objectStore("state");
-    for (const key of await result(state.getAllKeys())) if (!belongsToKeys(String(key))) state.delete(key);
+    const [messages, keys] = await Promise.all([result(outbox.count()), result(state.getAllKeys())]);
+    const isUnsent = (key: string): boolean => keepsUnsent && UNSENT_VALUES.some((start) => key.startsWith(start));
+    const stays = (key: string): boolean => belongsToKeys(key) || isUnsent(key) || (keepsUnsent && key.startsWith(HANDED_OVER));
+    for (const key of keys) if (!stays(String(key))) state.delete(key);
     await done(transaction);
+    return messages > 0 || keys.map(String).some(isUnsent);
   }
 
   /** @internal */

@@ -153,10 +153,12 @@ export class KeptMessages {
     });
   }
 
-  /** Deletes everything: the user signs out. */
-  async forget(): Promise<void> {
+  /** Deletes everything, unless `keepsUnsent` is set and messages wait: the user's next sign-in adopts those. */
+  async close(keepsUnsent: boolean): Promise<void> {
+    const stays = keepsUnsent && (await this.#change((messages) => result(messages.count()))) !== 0;
     await this.#last;
     (await this.#db?.catch(() => undefined))?.close();
-    await result(indexedDB.deleteDatabase(this.#name)).catch(() => undefined);
+    for (const release of this.#held.values()) release();
+    if (!stays) await result(indexedDB.deleteDatabase(this.#name)).catch(() => undefined);
   }
 }

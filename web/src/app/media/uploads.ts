@@ -278,11 +278,12 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     this.#advance();
   }
 
-  /** Ends everything: the user signs out. */
-  async close(): Promise<void> {
-    for (const one of [...this.#chosen.values()].flat()) this.#drop(one);
+  /** Ends all uploads. With `keepsUnsent`, the stored messages stay for the user's next sign-in. */
+  async close(keepsUnsent = false): Promise<void> {
+    const all = [...this.#chosen.values(), ...this.#waiting.map(({ files }) => files)].flat();
     this.#chosen.clear();
-    for (const message of this.#waiting) this.#forget(message);
-    await this.#kept?.forget();
+    this.#waiting = [];
+    for (const one of all) this.#drop(one);
+    await this.#kept?.close(keepsUnsent);
   }
 }
