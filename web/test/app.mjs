@@ -129,6 +129,10 @@ for (const [Ann, Bob] of casts(WholeBrowser, Firefox)) test(`ann in ${Ann.title}
     await ann.browser.value(`${sun}.click()`);
     await ann.sees(`document.querySelector(${JSON.stringify(WRITE)}).value.endsWith(${JSON.stringify(first)})`, "the emoji in the text");
     await ann.browser.press("Escape");
+    await ann.hasFocus(WRITE);
+    await ann.browser.value(`void document.execCommand("undo")`);
+    await ann.sees(`!document.querySelector(${JSON.stringify(WRITE)}).value.includes(${JSON.stringify(first)})`, "the text without the emoji");
+    await ann.browser.value(`void document.execCommand("redo")`);
     await ann.press("Send", ".conversation .composer");
     await bob.reads(`@bob look 🌿 ${first}`, ".message.is-for-me");
     await shot(bob, "phone");

@@ -35,6 +35,15 @@ test("nothing before a join is unread, and threads are unread as the server coun
   assert.deepEqual(unread([[1, 8], [2, 8]], [{ root: 6, unread: 1, lastReply: 9 }, { root: 1, unread: 0, lastReply: 8 }]), [9]);
 });
 
+test("the quote of a draft returns after an edit, and only then", async () => {
+  const { turnTo } = await appModule("composer/drafts.ts");
+  const [reply, edit] = [(seq) => ({ kind: "reply", seq }), (seq) => ({ kind: "edit", seq })];
+  const after = (...steps) => [...steps, undefined].reduce((draft, about) => ({ ...draft, ...turnTo(draft, about) }), {}).about;
+  assert.deepEqual([after(reply(1), edit(2)), after(reply(1), edit(2), edit(3))], [reply(1), reply(1)]);
+  for (const steps of [[reply(1)], [edit(2)], [reply(1), edit(2), reply(3)], [reply(1), edit(2), undefined]]) assert.equal(after(...steps), undefined);
+  assert.deepEqual(turnTo({ scheduled: "7", quote: 1 }, undefined).about, reply(1));
+});
+
 test("each error code has a text in both languages", async () => {
   const { CODES } = await sdkModule("gen/codes.ts");
   const [{ errorsEn }, { errorsZh }] = [await appModule("texts/errors.ts"), await appModule("texts/errors_zh.ts")];

@@ -41,6 +41,12 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await open("Kitchen");
     await open("Office");
     await ann.reads("Reply to Bob", ".about");
+    await ann.menu(".message", "日本語");
+    await ann.press("Edit", ".menu");
+    await ann.holds("日本語");
+    await browser.press("Escape");
+    await ann.reads("Reply to Bob", ".about");
+    await ann.holds("你好@Daniel ");
     await browser.insert("has it");
     const { mentions, reply_to } = await sent("你好@Daniel has it");
     assert.equal(reply_to, question);

@@ -24,7 +24,7 @@ import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
-import { draftKey, NO_EDIT } from "./drafts.ts";
+import { draftKey, NO_EDIT, quoteOf } from "./drafts.ts";
 import { useField } from "./field.ts";
 import { removedByEdit } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
@@ -174,7 +174,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     const [from, to] = emojiPlace.current;
     const addition = one.startsWith(":") && /\w/.test(text.charAt(from - 1)) ? ` ${one}` : one;
     emojiPlace.current = [from + addition.length, from + addition.length];
-    field.write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+    // The focus would open the keyboard over the picker.
+    if (hasScreenKeyboard()) return field.write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+    const inPicker = root.activeElement?.shadowRoot?.activeElement ?? root.activeElement;
+    field.change({ from, to, insert: addition, selected: emojiPlace.current });
+    if (inPicker instanceof HTMLElement) inPicker.focus({ preventScroll: true });
   };
   const closeEmoji = (): void => {
     setEmoji(undefined);
@@ -195,8 +199,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const editScheduled = (message: ScheduledMessage, isRestored: boolean): void => {
     if (!isRestored) {
+      const quote = quoteOf(drafts.get(key));
       onAbout(undefined);
-      drafts.update(key, { ...NO_EDIT, scheduled: String(message.id) });
+      drafts.update(key, { ...NO_EDIT, about: undefined, quote, scheduled: String(message.id) });
       requestAnimationFrame(() => area.current?.focus()); // after their list has closed
     }
     setScheduled(message);
