@@ -64,3 +64,11 @@ test("addresses are links as they were written, and names of files are not", () 
 test("nothing is lost in a text that is nested very deeply", () => {
   for (const mark of ["> ", "- ", "1. a\n"]) assert.ok(flat(parse(`${mark.repeat(4_000)}end`)).some(({ content }) => content.endsWith("end")), mark);
 });
+
+test("a message has the direction of its first word, whatever mentions, code and addresses precede it", async () => {
+  const { directionOf } = await appModule("direction.ts");
+  const direction = (text) => directionOf(text, /(@(?:Ann Lee|שרה לוי))/giu);
+  const rightToLeft = ["שלום", "@Ann Lee שלום", "@bob مرحبا", "1. `make` שלום", "> https://example.org שלום\n- ok"];
+  for (const text of rightToLeft) assert.equal(direction(text), "rtl", text);
+  for (const text of ["", "12:30", "你好", "hello שלום", "@שרה לוי hello"]) assert.equal(direction(text), "ltr", text);
+});

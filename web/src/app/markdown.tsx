@@ -3,6 +3,7 @@
  * only to web pages and mail addresses. Pictures are links: loading them would tell others who reads a message.
  */
 import { createElement, Fragment, memo, Suspense, type ReactNode } from "react";
+import { directionOf } from "./direction.ts";
 import { useHost } from "./host.ts";
 import { mayHaveMarkup, useParser } from "./markup.ts";
 import type { Token } from "./markup_parser.ts";
@@ -37,17 +38,21 @@ const isInApp = (href: string): boolean => href.startsWith(`${location.origin}${
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
-/** Emphasises the names of mentioned people in a text. */
-function withMentions(text: string, names: readonly string[], own: readonly string[]): ReactNode {
-  if (names.length === 0 || !/[@＠]/.test(text)) return text;
+/** Finds these names behind an `@`. */
+function mentionsOf(names: readonly string[]): RegExp | undefined {
   const longestFirst = [...names].sort((a, b) => b.length - a.length).map(escaped);
-  const parts = text.split(new RegExp(`([@＠](?:${longestFirst.join("|")}))`, "giu"));
-  return parts.map((part, at) => (at % 2 === 0 ? part : (
-    <span key={at} className={own.includes(part.slice(1).toLowerCase()) ? "mention is-me" : "mention"}>{part}</span>
+  return names.length === 0 ? undefined : new RegExp(`([@＠](?:${longestFirst.join("|")}))`, "giu");
+}
+
+/** Emphasises the names of mentioned people in a text. */
+function withMentions(text: string, mentions: RegExp | undefined, own: readonly string[]): ReactNode {
+  if (mentions === undefined) return text;
+  return text.split(mentions).map((part, at) => (at % 2 === 0 ? part : (
+    <span key={at} dir="auto" className={own.includes(part.slice(1).toLowerCase()) ? "mention is-me" : "mention"}>{part}</span>
   )));
 }
 
-function elements(tokens: readonly Token[], text: (content: string) => ReactNode, bareLink: (href: string, link: ReactNode) => ReactNode): ReactNode[] {
+function elements(tokens: readonly Token[], dir: string, text: (content: string) => ReactNode, bareLink: (href: string, link: ReactNode) => ReactNode): ReactNode[] {
   /** The open elements: the children of each, and how to finish it. */
   const stack: { children: ReactNode[]; finish: (children: ReactNode[]) => ReactNode }[] = [];
   const root: ReactNode[] = [];
@@ -68,19 +73,19 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
           const link = <a href={href} target={isInApp(href) ? undefined : "_blank"} rel="noopener noreferrer nofollow">{children}</a>;
           return token.markup === "" ? link : bareLink(href, link);
         });
-      } else if (token.type === "heading_open") open((children) => <p className="heading"><strong>{children}</strong></p>);
-      else if (token.type === "list_item_open") open((children) => <li dir="auto" value={token.info || undefined}>{children}</li>);
+      } else if (token.type === "heading_open") open((children) => <p dir={dir} className="heading"><strong>{children}</strong></p>);
+      else if (token.type === "list_item_open") open((children) => <li value={token.info || undefined}>{children}</li>);
       else if (token.hidden || !TAGS.has(token.tag)) open((children) => children);
-      else if (token.tag === "table") open((children) => <div className="table"><table>{children}</table></div>);
+      else if (token.tag === "table") open((children) => <div dir={dir} className="table"><table>{children}</table></div>);
       else {
         const { tag } = token;
-        const props = tag === "p" ? { dir: "auto" } : null;
+        const props = token.block ? { dir } : null;
         open((children) => createElement(tag, props, children));
       }
       continue;
     }
     switch (token.type) {
-      case "inline": add(elements(token.children ?? [], text, bareLink)); break;
+      case "inline": add(elements(token.children ?? [], dir, text, bareLink)); break;
       case "text": add(text(token.content)); break;
       case "code_inline": add(<code>{token.content}</code>); break;
       case "fence":
@@ -129,9 +134,11 @@ export const Markdown = memo(function Markdown({ group, text, names, own }: {
     if (seq === undefined || isEncrypted(group.id) || messageAddress?.(id, Number(seq)) !== href || quotes++ >= QUOTES_MOST) return link;
     return <Suspense fallback={link}><MessageLink href={href} group={id} seq={Number(seq)} inside={group.id}>{link}</MessageLink></Suspense>;
   };
-  const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, lines(names), lines(own.toLowerCase())));
+  const mentions = mentionsOf(lines(names));
+  const dir = directionOf(text, mentions);
+  const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, mentions, lines(own.toLowerCase())));
   if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
-  if (!mayHaveMarkup(text)) return <p dir="auto">{shown(text)}</p>;
-  if (parser === undefined) return <p dir="auto" className="as-written">{shown(text)}</p>;
-  return <>{elements(parser.parse(text), shown, bareLink)}</>;
+  if (!mayHaveMarkup(text)) return <p dir={dir}>{shown(text)}</p>;
+  if (parser === undefined) return <p dir={dir} className="as-written">{shown(text)}</p>;
+  return <>{elements(parser.parse(text), dir, shown, bareLink)}</>;
 });
