@@ -112,7 +112,7 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   await mia.reads("Reply in a thread", ".popover");
   await picture("menu");
   await browser.press("Escape");
-  await mia.press("Info", ".conversation-head");
+  await mia.click(".conversation-title");
   await mia.reads("Layla", ".member-list");
   await picture("info");
   await mia.press("Invite people", ".panel");

@@ -78,7 +78,10 @@ export function Conversation({ group, route, target, onReached }: {
   const { departures } = useChat();
   useEvents(departures, "change");
   const formerName = conversation === undefined ? departures.get(id)?.name : undefined;
-  const title = useTitle(conversation) || formerName || settings?.name || "";
+  const isOutside = conversation === undefined && group.entries.length === 0;
+  /** The name of an open group, before the user joins it. */
+  const [offeredName, setOfferedName] = useState<string>();
+  const title = useTitle(conversation) || formerName || settings?.name || offeredName || "";
   const isDeparted = group.lost !== undefined || formerName !== undefined;
   const [hit, setHit] = useState<OpenHit>();
   const openHit = (next: OpenHit | undefined): void => {
@@ -90,7 +93,6 @@ export function Conversation({ group, route, target, onReached }: {
   const peer = conversation?.peer;
   const blockedPeer = useContact(peer ?? "").blocked ? peer : undefined;
   useWriters(group, me);
-  const isOutside = conversation === undefined && group.entries.length === 0;
   useEffect(() => {
     if (ownsPage && (route.panel === undefined || route.panel === "thread")) focusComposer(root);
   }, [isOutside]);
@@ -123,8 +125,8 @@ export function Conversation({ group, route, target, onReached }: {
   return (
     <ActionsProvider value={actions}>
       <Frame className={bubbles === "" || isOutside ? "conversation" : "conversation has-ground"}>
-        {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} />}
-        {isOutside ? <Outside group={group} /> : (
+        {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} isVisitor={isOutside && offeredName !== undefined} />}
+        {isOutside ? <Outside group={group} onName={setOfferedName} /> : (
           <>
             <Suspense>{calls && <calls.Banner group={group} />}</Suspense>
             <Suspense>{hit === undefined ? <Above key={id} group={group} panel={route.panel} /> : <SearchSteps group={group} hit={hit} onHit={openHit} />}</Suspense>
@@ -153,7 +155,11 @@ export function Conversation({ group, route, target, onReached }: {
   );
 }
 
-function Head({ group, conversation, title, route }: { group: Group; conversation: Summary | undefined; title: string; route: Route }) {
+function Head({ group, conversation, title, route, isVisitor }: {
+  group: Group; conversation: Summary | undefined; title: string; route: Route;
+  /** The user has not joined, and can open nothing of the group. */
+  isVisitor: boolean;
+}) {
   useEvents(group, "members");
   const { go, back, ownsPage, calls } = useHost();
   const menu = useConversationMenu(group);
@@ -161,7 +167,9 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
   const isOnline = useOnline().has(peer);
   const settings = useSettings(group);
   const status = useStatus(peer);
-  const isOn = useFeatures(group);
+  const hasFeature = useFeatures(group);
+  const isOn = (feature: Parameters<typeof hasFeature>[0]): boolean => !isVisitor && hasFeature(feature);
+  const hasMenu = conversation !== undefined && isOn("settings");
   const isSaved = isOnlyForOwner(settings);
   const elsewhere = attentionInAll(useConversations().filter((one) => ownsPage && one.group !== group.id));
   const below = peer !== undefined ? [isOnline && t.online, isolated(status)] : isSaved ? [t.onlyForYou]
@@ -185,11 +193,11 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
         </span>
       </button>
       <Suspense>{calls && <calls.Buttons group={group} />}</Suspense>
-      {isOn("search") && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
-      {isOn("threads") && <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />}
-      {isOn("notes") && <IconButton icon="note" className="no-phone" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />}
-      {isOn("members") && <IconButton icon="info" label={t.info} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />}
-      {conversation !== undefined && isOn("settings") && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
+      {isOn("search") && <IconButton icon="search" className={hasMenu ? "no-phone" : ""} label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
+      {isOn("threads") && <IconButton icon="thread" className="no-phone has-text" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")}><span>{t.threads}</span></IconButton>}
+      {isOn("notes") && <IconButton icon="note" className="no-phone has-text" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")}><span>{t.notes}</span></IconButton>}
+      {isOn("members") && <IconButton icon="info" className="no-phone" label={t.info} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />}
+      {conversation !== undefined && hasMenu && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
       {menu.shown}
     </header>
   );
@@ -213,10 +221,10 @@ export function Typing({ group }: { group: Group }) {
 }
 
 /** The address leads to a group to which this user does not belong. */
-function Outside({ group }: { group: Group }) {
+function Outside({ group, onName }: { group: Group; onName: (name: string) => void }) {
   const conversations = useConversations();
   // Until the list is there, a member must not ask what outsiders see.
   const isUnknown = !useChat().client.conversations.loaded && group.lost === undefined;
   if (isUnknown || conversations.some((one) => one.group === group.id)) return <div className="empty"><p>{t.loading}</p></div>;
-  return <Suspense><Entrance link={group.id} /></Suspense>;
+  return <Suspense><Entrance link={group.id} onName={onName} /></Suspense>;
 }

@@ -63,7 +63,9 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
       })()`, "the message on the screen");
     });
     await step(`${user.name} uses a filter in one conversation`, async () => {
-      await user.press("Search in this conversation", ".conversation-head");
+      const isPhone = await user.browser.value("innerWidth <= 720");
+      if (isPhone) await user.press("More", ".conversation-head");
+      await user.press("Search in this conversation", isPhone ? ".menu" : ".conversation-head");
       await user.press("Links", ".panel");
       await user.reads("1 message", ".panel");
       await user.reads("The plan", ".panel .hit");

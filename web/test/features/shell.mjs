@@ -90,7 +90,8 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
   await step("the search keeps its words, and arrows lead to the other hits", async () => {
     await ann.choose(".entry", "Office");
     await ann.reads("yours?", ".timeline");
-    await ann.press("Search in this conversation");
+    await ann.press("More", ".conversation-head");
+    await ann.press("Search in this conversation", ".menu");
     await ann.write("printer", ".panel .field");
     await ann.reads("2 messages", ".panel");
     await ann.choose(".hit", "yours?");

@@ -38,7 +38,7 @@ export function LinkPage({ link }: { link: string }) {
 }
 
 /** `link`: a group's id, with a secret if it comes from a link. */
-export function Entrance({ link }: { link: string }) {
+export function Entrance({ link, onName }: { link: string; onName?: (name: string) => void }) {
   const { client, subject } = useChat();
   const { go } = useHost();
   const w = words();
@@ -57,6 +57,9 @@ export function Entrance({ link }: { link: string }) {
     // Without a secret, the address already names the group, and maybe a thread in it.
     if (isMember && secret !== undefined) go({ group });
   }, [isMember, group, secret]);
+  useEffect(() => {
+    if (found !== undefined && !found.member) onName?.(found.name);
+  }, [found]);
   const join = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setBusy(true);

@@ -3,6 +3,7 @@ import { useMemo } from "react";
 import { useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
 import { useRole, useSettings } from "../group/live.ts";
+import { PHONE, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
@@ -93,6 +94,8 @@ export function ConversationMenu({
   const title = useTitle(conversation);
   const known = opened ?? chat.openGroups.find((one) => one.id === conversation.group);
   const isOn = useFeatures(known);
+  // The head of a phone has no room for its button.
+  const hasSearch = useMedia(PHONE) && opened !== undefined && isOn("search");
   const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
   const isOwn = peer === undefined && known?.members.get(chat.me ?? "")?.role === Role.OWNER;
   const mayReport = isOn("reports") && !isOwn && !chat.names.isErased(peer ?? "");
@@ -105,6 +108,14 @@ export function ConversationMenu({
       label={title}
       onClose={onClose}
       items={[
+        hasSearch && { icon: "search", text: t.searchHere, run: () => go({ group: id, panel: "search" }) },
+        isOn("threads") && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
+        peer === undefined && {
+          icon: "settings",
+          text: t.group.settings,
+          run: () => go({ group: id, panel: "settings" }),
+        },
+        "separator",
         isUnread(conversation)
           ? {
               icon: "check",
@@ -121,21 +132,17 @@ export function ConversationMenu({
                 }),
             }
           : { icon: "unread", text: t.markUnread, run: set({ markedUnread: true }) },
-        isOn("threads") && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
         { icon: "pin", text: pinned ? t.unpin : t.pin, run: set({ pinned: !pinned }) },
         { icon: "folder", text: t.moveToFolder, run: onFolder },
+        { icon: hidden ? "eye" : "eyeOff", text: hidden ? t.show : t.hide, run: set({ hidden: !hidden }) },
+        "separator",
         { icon: muted ? "bell" : "bellOff", text: muted ? t.unmute : t.mute, run: set({ muted: !muted }) },
         !muted && { icon: "moon", text: t.muteHours(MUTE_HOURS), run: set({ mutedFor: MUTE_HOURS * 3_600_000 }) },
         peer === undefined && { icon: "at", text: t.chooseNotifications, run: onNotify },
-        { icon: hidden ? "eye" : "eyeOff", text: hidden ? t.show : t.hide, run: set({ hidden: !hidden }) },
-        peer === undefined && {
-          icon: "settings",
-          text: t.group.settings,
-          run: () => go({ group: id, panel: "settings" }),
-        },
+        "separator",
         listsNotices && { icon: "moderators", text: words().notices, run: onNotices },
-        mayReport && { icon: "report", text: t.report, run: () => onReport(title), danger: true },
-        { icon: "trash", text: t.clearMessages, run: () => onClear(title), danger: true },
+        mayReport && { icon: "report", text: t.report, run: () => onReport(title) },
+        { icon: "trash", text: t.clearMessages, run: () => onClear(title), danger: peer !== undefined },
         peer === undefined && { icon: "leave", text: t.leave, run: () => onLeave(title), danger: true },
       ]}
     />

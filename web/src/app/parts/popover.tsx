@@ -122,13 +122,13 @@ export interface MenuItem {
 
 /** A list of commands. `head` is shown above them. */
 export function Menu({ anchor, items, onClose, head, label }: {
-  anchor: Anchor; items: readonly (MenuItem | false | undefined)[]; onClose: () => void; head?: ReactNode; label: string;
+  anchor: Anchor; items: readonly (MenuItem | "separator" | false | undefined)[]; onClose: () => void; head?: ReactNode; label: string;
 }) {
   return (
     <Popover anchor={anchor} onClose={onClose} className="menu" label={label}>
       {head}
       <div role="menu" aria-label={label}>
-        {items.map((item) => item && (
+        {items.map((item, at) => item === "separator" ? <hr key={at} /> : item && (
           <button
             key={item.text} role="menuitem" className={item.danger ? "menu-item is-danger" : "menu-item"}
             onClick={() => { onClose(); item.run(); }}
