@@ -163,11 +163,13 @@ async function findsMembers({ server, api }, app, room) {
   await step("an admin is offered only those who are not in the group", async () => {
     await api("POST", "users", { sub: "otto", name: "Otto Outside" });
     const client = await server.node.connect(room.subs.app);
-    for (const sub of ["zelda", "otto"]) await client.openDirect(await idOf(sub));
+    await client.openDirect(await idOf("otto"));
+    await (await client.openDirect(await idOf("zelda"))).send("Hello").done;
     await api("PATCH", `groups/${room.id}/members/sub:${room.subs.app}`, { role: "admin" });
     await app.reads("Zelda Quiet", ".sidebar");
     await app.write("", ".add-member .field");
     await app.reads("Otto Outside", ".add-member");
+    assert.doesNotMatch(await app.browser.value(`document.querySelector(".sidebar").innerText`), /Otto/, "an empty chat is not listed");
     await app.sees(`document.querySelectorAll(".known-person").length === 1`, "nobody else");
   });
 }

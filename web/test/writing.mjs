@@ -112,5 +112,16 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await ann.reads("unmuted Ann", ".timeline");
     await ann.lacks(".composer-muted");
   });
+
+  await step("the settings have a 24-hour clock and a compact list", async () => {
+    const hasHalfDays = `/[ap]m/i.test(document.querySelector(".message-head time")?.textContent)`;
+    await ann.click(".sidebar .avatar-button");
+    await ann.press("12-hour", "dialog");
+    await ann.sees(hasHalfDays, "the 12-hour clock");
+    await ann.press("24-hour", "dialog");
+    await ann.sees(`!${hasHalfDays}`, "the 24-hour clock");
+    await ann.click("dialog [name=compact]");
+    await ann.sees(`document.querySelector(".entries").offsetHeight === 64 && document.querySelector(".entry").offsetHeight === 32`, "two low rows");
+  });
   assert.deepEqual(ann.faults, []);
 });

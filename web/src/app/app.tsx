@@ -7,6 +7,7 @@ import { Conversation } from "./conversation.tsx";
 import { attentionInAll } from "./counts.ts";
 import { PHONE } from "./hooks.ts";
 import { HostProvider, useHost } from "./host.ts";
+import { isBegun } from "./list_entries.tsx";
 import { useParser } from "./markup.ts";
 import { useUnsentNotes } from "./notes/resume.ts";
 import { Boundary } from "./parts/boundary.tsx";
@@ -54,7 +55,7 @@ export function App() {
   const session = useSession();
   const team = useRights().team || session.config.title;
   const page = useHost();
-  const { notifications } = usePreferences();
+  const { notifications, hourCycle } = usePreferences();
   const host = useMemo(() => ({
     ...page, calls, editProfile: () => setDialog("settings"), openKeys: () => setDialog("keys"),
     enableNotifications: canNotify && !notifications ? () => void import("./notifications.ts").then(({ setNotifications }) => setNotifications(session, true)) : undefined,
@@ -73,7 +74,7 @@ export function App() {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       if (!event.altKey || step === undefined) return;
       event.preventDefault();
-      const shown = conversations.filter((one) => !one.hidden);
+      const shown = conversations.filter((one) => !one.hidden && isBegun(one, route.group));
       const at = shown.findIndex((one) => one.group === route.group);
       const next = shown[Math.max(0, Math.min(shown.length - 1, at + step))];
       if (next !== undefined) go({ group: next.group });
@@ -103,7 +104,7 @@ export function App() {
           : route.link !== undefined ? <Boundary key={route.link}><Suspense><LinkPage link={route.link} /></Suspense></Boundary> : route.group === undefined
           ? <main className="empty"><Icon name="thread" size={48} /><strong>{t.noneChosen}</strong><p>{t.noneChosenHelp}</p></main>
           : (
-            <Boundary key={route.group}>
+            <Boundary key={`${route.group} ${hourCycle}`}>
               <Shown id={route.group} route={route} target={target?.group === route.group ? target.seq : undefined} onReached={() => setTarget(undefined)} />
             </Boundary>
           )}

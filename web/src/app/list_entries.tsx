@@ -1,11 +1,11 @@
 /** The rows of a list of conversations. */
 import { useVirtualizer } from "@tanstack/react-virtual";
-import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useRef } from "react";
+import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useLayoutEffect, useRef } from "react";
 import { useChat } from "./chat.ts";
 import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
 import { Lock } from "./encryption/lock.tsx";
 import { useContact } from "./friends/contacts.ts";
-import { useEvents } from "./hooks.ts";
+import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { plain } from "./markup.ts";
 import { lastInWords } from "./media/files.ts";
@@ -14,7 +14,7 @@ import { Avatar } from "./parts/avatar.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { optionalPart } from "./parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "./parts/popover.tsx";
-import { short, t } from "./preferences.ts";
+import { short, t, usePreferences } from "./preferences.ts";
 import { useOnline } from "./presence.ts";
 import { badge, CALL_TEXT, type Conversation } from "./sdk.ts";
 import { isMarkedAsSaved, useTitle } from "./title.ts";
@@ -24,6 +24,20 @@ const LastCall = optionalPart(() => import("./calls/line.tsx"), "LastCall");
 
 /** Height of a conversation in the list. */
 const ENTRY_PX = 68;
+const COMPACT_PX = 32;
+
+/** Fingers need the high rows. */
+function useCompact(): boolean {
+  const isPhone = useMedia(PHONE);
+  return usePreferences().isCompact && !isPhone;
+}
+
+/** A direct chat that somebody has only opened stays out of the list, unless the user looks at it or has marked it. */
+export function isBegun(conversation: Conversation, current: string | undefined): boolean {
+  const { group, peer, isEmpty, draft, unsent, pinned, folder } = conversation;
+  const isUsed = pinned || (draft ?? unsent ?? folder) !== undefined || isUnread(conversation);
+  return peer === undefined || isEmpty !== true || group === current || isUsed;
+}
 
 /** A conversation that the user has hidden comes back while it is unread. */
 export const isListed = (conversation: Conversation): boolean => !conversation.hidden || isUnread(conversation);
@@ -39,15 +53,18 @@ interface EntriesProps {
 /** Only the rows on screen are elements. */
 export function Entries({ conversations, entry, onKeyDown, children }: EntriesProps) {
   const box = useRef<HTMLDivElement>(null);
+  const isCompact = useCompact();
   const virtualizer = useVirtualizer({
     count: conversations.length,
     getScrollElement: () => box.current,
-    estimateSize: () => ENTRY_PX,
+    estimateSize: () => (isCompact ? COMPACT_PX : ENTRY_PX),
     overscan: 6,
   });
+  // It remembers the heights of the rows.
+  useLayoutEffect(() => virtualizer.measure(), [virtualizer, isCompact]);
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the rows
-    <div ref={box} className="conversation-list" onKeyDown={onKeyDown}>
+    <div ref={box} className={isCompact ? "conversation-list is-compact" : "conversation-list"} onKeyDown={onKeyDown}>
       <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
         {virtualizer.getVirtualItems().map(({ index, start }) => {
           const one = conversations[index];
@@ -92,6 +109,7 @@ export function Entry({
   const { uploads } = useChat();
   useEvents(uploads, "change");
   const isOnline = useOnline().has(peer);
+  const isCompact = useCompact();
   const isSaved = isMarkedAsSaved(conversation);
   const time = last?.time ?? conversation.changedAt;
   const mentions = mentionsIn(conversation);
@@ -127,7 +145,7 @@ export function Entry({
       <Avatar
         id={peer ?? group}
         name={title}
-        size={50}
+        size={isCompact ? 22 : 50}
         group={peer === undefined}
         online={isOnline}
         picture={conversation.picture}

@@ -7,9 +7,14 @@ import { replaceTexts, type OwnTexts } from "./texts/replace.ts";
 
 export type Theme = "system" | "light" | "dark";
 export type Language = "en" | "zh";
+/** "auto": as is usual in the language. */
+export type HourCycle = "auto" | "h12" | "h23";
 export interface Preferences {
   readonly theme: Theme;
   readonly language: Language;
+  readonly hourCycle: HourCycle;
+  /** On wide screens, a conversation has one line in the list. */
+  readonly isCompact: boolean;
   readonly notifications: boolean;
   /** The app has asked whether the user wants notifications. */
   readonly askedToNotify: boolean;
@@ -32,7 +37,7 @@ async function loadChinese(): Promise<void> {
   }
 }
 
-let preferences: Preferences = { theme: "system", language: "en", notifications: false, askedToNotify: false, isPushRefused: false, sound: true, banners: true };
+let preferences: Preferences = { theme: "system", language: "en", hourCycle: "auto", isCompact: false, notifications: false, askedToNotify: false, isPushRefused: false, sound: true, banners: true };
 /** The texts in the user's language. */
 export let t: Texts = en;
 let ownTexts: OwnTexts = {};
@@ -91,9 +96,10 @@ export function reason(error: unknown): string {
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 function format(key: string, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
-  const full = `${t.language} ${key}`;
+  const { hourCycle } = preferences;
+  const full = `${t.language} ${hourCycle} ${key}`;
   let made = formats.get(full);
-  if (made === undefined) formats.set(full, (made = new Intl.DateTimeFormat(t.language === "zh" ? "zh-CN" : navigator.language.startsWith("en") ? navigator.language : "en-GB", options)));
+  if (made === undefined) formats.set(full, (made = new Intl.DateTimeFormat(t.language === "zh" ? "zh-CN" : navigator.language.startsWith("en") ? navigator.language : "en-GB", hourCycle === "auto" ? options : { ...options, hourCycle })));
   return made;
 }
 

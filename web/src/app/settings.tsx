@@ -9,15 +9,16 @@ import { useHost } from "./host.ts";
 import { DownloadData } from "./own/download.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { Confirm, Dialog } from "./parts/popover.tsx";
+import { Switch } from "./parts/switch.tsx";
 import { OwnCard, ReceiptsSetting } from "./people/own.tsx";
-import { setPreferences, t, usePreferences, type Language, type Theme } from "./preferences.ts";
+import { setPreferences, t, usePreferences, type HourCycle, type Language, type Theme } from "./preferences.ts";
 import { NoticesSetting } from "./reports/notices.tsx";
 import { useSession } from "./session.ts";
 
 export function Settings({ onClose }: { onClose: () => void }) {
   const session = useSession();
   const { chat: { subject }, store, account: { profile } } = session;
-  const { theme, language } = usePreferences();
+  const { theme, language, hourCycle, isCompact } = usePreferences();
   const { openKeys } = useHost();
   const encryption = useEncryption();
   const hasKeySettings = encryption !== undefined && (encryption.mode !== "off" || encryption.state !== "none");
@@ -40,6 +41,8 @@ export function Settings({ onClose }: { onClose: () => void }) {
       <NoticesSetting />
       {choice<Theme>(t.theme, theme, [["system", t.system], ["light", t.light], ["dark", t.dark]], (value) => setPreferences({ theme: value }))}
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}
+      {choice<HourCycle>(t.clockLabel, hourCycle, [["auto", t.system], ["h12", t.clock12], ["h23", t.clock24]], (value) => setPreferences({ hourCycle: value }))}
+      <div className="no-phone"><Switch name="compact" label={t.compactList} isOn={isCompact} onChange={(isOn) => void setPreferences({ isCompact: isOn })} /></div>
       <AlertSettings />
       <ReceiptsSetting />
       <CallSetting />

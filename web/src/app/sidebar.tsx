@@ -9,7 +9,7 @@ import { isMarkedAsSaved, SAVED_NAMES } from "./title.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { isComposing, moveFocus } from "./keys.ts";
-import { Entries, Entry, isListed } from "./list_entries.tsx";
+import { Entries, Entry, isBegun, isListed } from "./list_entries.tsx";
 import { useListFilter } from "./list_filter.tsx";
 import { contains } from "./matching.ts";
 import { useMe, useName, useNames } from "./names.ts";
@@ -32,13 +32,13 @@ const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMa
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
 }) {
-  const { client, subject } = useChat();
+  const { client, subject, uploads } = useChat();
   const { config } = useSession();
   const { team, until, hasDirectory, reachesPeople, may } = useRights();
   const mayBegin = reachesPeople || may("create") || may("join");
   const me = useMe();
   const name = useName(me) ?? subject;
-  const conversations = useConversations();
+  const conversations = useConversations().filter((one) => isBegun(one, current) || uploads.waiting({ id: one.group }).length > 0);
   const [text, setText] = useState("");
   const [showsHidden, setShowsHidden] = useState(false);
   const menu = useConversationMenu();
