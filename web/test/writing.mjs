@@ -113,6 +113,12 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await ann.lacks(".composer-muted");
   });
 
+  await step("a HEIC photo that the browser can read leaves as a JPEG", async () => {
+    await ann.give("paste", "garden.HEIC"); // its bytes are a PNG: Chromium reads no real one
+    await ann.say("The garden");
+    await ann.sees(`document.querySelector('.picture[aria-label$="garden.jpg"]')`, "the photo");
+  });
+
   await step("the settings have a 24-hour clock and a compact list", async () => {
     const hasHalfDays = `/[ap]m/i.test(document.querySelector(".message-head time")?.textContent)`;
     await ann.click(".sidebar .avatar-button");

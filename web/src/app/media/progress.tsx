@@ -15,9 +15,9 @@ import type { Chosen, Waiting } from "./uploads.ts";
 function stateOf({ upload, file, error: refused }: Chosen): string {
   const error = refused ?? (upload?.error?.name === "disconnected" ? undefined : upload?.error);
   if (error !== undefined) return (error instanceof FolkmootError && t.fileErrors[error.name]) || reason(error);
-  if (upload?.state === "done") return bytes(file.size);
+  if (upload?.state === "done") return bytes(upload.size);
   if (upload?.state === "waiting") return t.uploadWaits;
-  return `${Math.floor((100 * (upload?.sent ?? 0)) / file.size)}%`;
+  return `${Math.floor((100 * (upload?.sent ?? 0)) / (upload ?? file).size)}%`;
 }
 
 /** A photo shows as itself. Other files, refused ones, and pictures that the browser cannot draw show as a card. */
@@ -42,7 +42,7 @@ function ChosenFile({ chosen, onRemove }: { chosen: Chosen; onRemove: ((one: Cho
         <strong dir="auto">{file.name}</strong>
         <small role={error === undefined ? undefined : "alert"}>{stateOf(chosen)}</small>
       </span>
-      {isRunning && <progress max={file.size} value={upload?.sent ?? 0} aria-label={file.name} />}
+      {isRunning && <progress max={(upload ?? file).size} value={upload?.sent ?? 0} aria-label={file.name} />}
       {onRemove !== undefined && (
         <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={() => onRemove(chosen)} />
       )}

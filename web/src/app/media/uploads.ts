@@ -125,8 +125,9 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   async #upload(group: Group, one: Omit<Chosen, "done">): Promise<Attachment> {
     try {
       const about = one.about ?? (await describe(one.file));
+      const file = /\.hei[cf]$/i.test(one.file.name) ? await import("./heic.ts").then(({ asJpeg }) => asJpeg(one.file)).catch(() => one.file) : one.file;
       if (one.isRemoved) throw new Error("removed");
-      const upload = (one.upload = group.media.upload(one.file, { ...about, begun: one.begun }));
+      const upload = (one.upload = group.media.upload(file, { ...about, begun: file === one.file ? one.begun : undefined }));
       upload.on("change", ({ address }) => {
         if (address !== one.begun) {
           one.begun = address;
