@@ -11,6 +11,7 @@ mod bounds;
 mod devices;
 mod encrypted;
 mod gathered;
+mod marks;
 mod members;
 mod notification;
 mod notify;

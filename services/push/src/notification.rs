@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use folkmoot_wire::GroupId;
 use serde_json::{Value, json};
 
+use crate::marks;
 use crate::unseen::{Conversation, MESSAGES};
 
 /// Names of conversations in a notification about several.
@@ -42,6 +43,15 @@ pub(crate) struct Ringing {
 }
 
 impl Notification {
+    /// The form for phones. The worker of a browser removes the Markdown itself.
+    pub fn without_marks(mut self) -> Self {
+        let plain = marks::plain(&self.body);
+        if self.quotes.is_some() && !plain.trim().is_empty() {
+            self.body = plain;
+        }
+        self
+    }
+
     /// The form for programs: browsers and the application's own push service.
     pub fn to_json(&self) -> Value {
         let mut json = json!({

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use folkmoot_ports::push::Connected;
 use folkmoot_ports::{ReadState, kinds, member_of};
+use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, hiding, retry};
@@ -267,6 +268,10 @@ impl Push {
         let target = device.target.clone().unwrap_or_default();
         let Some(notification) = describe(shown, &target.language, target.hide_text) else {
             return Sent::Done;
+        };
+        let notification = match target.service {
+            Some(Service::Web(_)) => notification,
+            _ => notification.without_marks(),
         };
         let complete = with_message(&notification, &target, shown);
         let payload = Payload::Plain(complete.unwrap_or(notification));

@@ -98,7 +98,7 @@ impl Sealer<'_> {
         badge: Option<u64>,
     ) -> Option<Payload> {
         let (language, hides) = (&self.target.language, self.target.hide_text);
-        let described = describe_newest(group, conversation, language, hides)?;
+        let described = describe_newest(group, conversation, language, hides)?.without_marks();
         let (mut content, quotes) = (described.to_json(), described.group.zip(described.quotes));
         let (seq, newest) = conversation.messages.last_key_value()?;
         let sender = UserId::from_slice(&newest.sender).ok();
@@ -127,7 +127,12 @@ impl Sealer<'_> {
         badge: Option<u64>,
     ) -> Option<Payload> {
         let summary = describe(unseen, &self.target.language, self.target.hide_text)?;
-        self.notification(summary.to_json(), COMMON_TAG.to_owned(), badge, None)
+        self.notification(
+            summary.without_marks().to_json(),
+            COMMON_TAG.to_owned(),
+            badge,
+            None,
+        )
     }
 
     /// A notification about no conversation.

@@ -50,6 +50,20 @@ fn one_message_shows_its_text() {
 }
 
 #[test]
+fn only_the_text_of_a_message_loses_its_marks() {
+    let body = |quotes| {
+        let notification = Notification {
+            body: "*Tea*".into(),
+            quotes,
+            ..Notification::default()
+        };
+        notification.without_marks().body
+    };
+    assert_eq!(body(Some(1)), "Tea");
+    assert_eq!(body(None), "*Tea*");
+}
+
+#[test]
 fn several_messages_are_counted() {
     let now = Instant::now();
     let tea = conversation("Tea", 3, now);
