@@ -9,6 +9,7 @@ import { gzipSync } from "node:zlib";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
 import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
+import { laterEntries, onlyStart } from "./later_entries.mjs";
 import { plainDescriptors } from "./plain_descriptors.mjs";
 import { startInOneFile } from "./start_in_one_file.mjs";
 import { buildConsole } from "./build_console.mjs";
@@ -40,9 +41,11 @@ copyFileSync("src/demo/index.html", join(out, "index.html"));
 await buildConsole(build, options, join(out, "console"));
 
 rmSync(app, { recursive: true, force: true });
+const { inputs } = (await build({ ...options, entryPoints: ["src/app/main.tsx"], write: false, plugins: [onlyStart] })).metafile;
+const startFiles = Object.keys(inputs).filter((file) => file.startsWith("src/app/"));
 const made = await build({
   ...options, entryPoints: { app: "src/app/main.tsx", style: "src/app/styles/all.css", later: "src/app/styles/later.css" }, outdir: app,
-  splitting: true, chunkNames: "part-[hash]", plugins: [startInOneFile("src/app/app.tsx"), plainDescriptors], alias: { entities: "./src/app/character_references.ts" },
+  splitting: true, chunkNames: "part-[hash]", plugins: [startInOneFile("src/app/app.tsx"), laterEntries(startFiles), plainDescriptors], alias: { entities: "./src/app/character_references.ts" },
 });
 const compressed = (file) => gzipSync(readFileSync(file)).length;
 /** The script and what it imports at once. */

@@ -1,4 +1,5 @@
 import { relative, resolve } from "node:path";
+import { LATER_ENTRIES } from "./later_entries.mjs";
 
 /**
  * A plugin for esbuild, which makes a file for each set of lazy parts that share some code. That cuts the start into
@@ -16,7 +17,7 @@ export function startInOneFile(start) {
         kind === "dynamic-import" ? { path: relative(".", resolve(resolveDir, path)), namespace } : undefined,
       );
       build.onLoad({ filter: /./, namespace }, ({ path }) => ({
-        contents: `import ${JSON.stringify(`./${start}`)}; export * from ${JSON.stringify(`./${path}`)};`,
+        contents: `import ${JSON.stringify(`./${start}`)}; import "${LATER_ENTRIES}"; export * from ${JSON.stringify(`./${path}`)};`,
         resolveDir: resolve("."),
       }));
     },

@@ -2,8 +2,8 @@ import { useState } from "react";
 import { signInLink } from "./account.ts";
 import { ConnectionState } from "./connection_state.tsx";
 import { useEvents } from "./hooks.ts";
+import { Confirm } from "./parts/early_confirm.tsx";
 import { Icon } from "./parts/icon.tsx";
-import { Confirm } from "./parts/popover.tsx";
 import { t } from "./preferences.ts";
 import { useSession } from "./session.ts";
 

@@ -16,7 +16,6 @@ import { useHost, type Route } from "./host.ts";
 import { useParser } from "./markup.ts";
 import { isolated, useMe, useNamesIn, useStatus } from "./names.ts";
 import { useOpened } from "./opened.tsx";
-import { Panel } from "./panels/panel.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
@@ -31,6 +30,7 @@ import { useBubbles } from "./timeline/bubbles.ts";
 import { useTitle } from "./title.ts";
 import { Timeline } from "./timeline/timeline.tsx";
 
+const Panel = lazyPart(() => import("./panels/panel.tsx"), "Panel");
 const Entrance = lazyPart(() => import("./invites/entrance.tsx"), "Entrance");
 const SelectionBar = lazyPart(() => import("./timeline/selection.tsx"), "SelectionBar");
 const Above = optionalPart(() => import("./group/above.tsx"), "Above");
@@ -149,7 +149,7 @@ export function Conversation({ group, route, target, onReached }: {
           </>
         )}
       </Frame>
-      {route.panel !== undefined && <Panel group={group} route={route} conversation={conversation} title={title} onHit={openHit} />}
+      {route.panel !== undefined && <Suspense><Panel group={group} route={route} conversation={conversation} title={title} onHit={openHit} /></Suspense>}
       {shown}
     </ActionsProvider>
   );

@@ -1,5 +1,5 @@
 /** The symbols of buttons: lines on a field of 24 by 24. Each has one meaning. */
-const PATHS = {
+export const PATHS = {
   back: "M15 5l-7 7 7 7",
   down: "M6 9l6 6 6-6",
   up: "M6 15l6-6 6 6",
