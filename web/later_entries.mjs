@@ -20,8 +20,8 @@ const COMPLETE = `function complete(table, rest) {
 }`;
 
 /**
- * A plugin for esbuild. The texts and icons that no source of the start names load with the first lazy part. These sources
- * must therefore name a text as `.key` or `"key"`, and an icon as `"key"`.
+ * A plugin for esbuild. The texts and icons that no source of the start names load with the first lazy part.
+ * These sources must therefore name a text as `.key` or `"key"`, and an icon as `"key"`.
  * @param {string[]} startFiles The sources of the app's start.
  * @returns {import("../client-sdk/web/node_modules/esbuild").Plugin}
  */

@@ -17,7 +17,7 @@ export function startInOneFile(start) {
         kind === "dynamic-import" ? { path: relative(".", resolve(resolveDir, path)), namespace } : undefined,
       );
       build.onLoad({ filter: /./, namespace }, ({ path }) => ({
-        contents: `import ${JSON.stringify(`./${start}`)}; import "${LATER_ENTRIES}"; export * from ${JSON.stringify(`./${path}`)};`,
+        contents: `import "./${start}"; import "${LATER_ENTRIES}"; export * from ${JSON.stringify(`./${path}`)};`,
         resolveDir: resolve("."),
       }));
     },

@@ -249,7 +249,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await submit(bob, { password: PASSWORDS.linked });
     await bob.choose(".entry", "Engine room");
     await bob.reads("Welcome", ".timeline");
-    await bob.holds("half a thought");
+    await bob.sees(`document.querySelector(".composer textarea").value.includes("half a thought")`, "the draft");
     await ada.reads("too late", ".sidebar");
     await bob.reads("too late", ".message:not(.is-pending)");
   });

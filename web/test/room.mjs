@@ -169,7 +169,8 @@ async function findsMembers({ server, api }, app, room) {
     await app.reads("Zelda Quiet", ".sidebar");
     await app.write("", ".add-member .field");
     await app.reads("Otto Outside", ".add-member");
-    assert.doesNotMatch(await app.browser.value(`document.querySelector(".sidebar").innerText`), /Otto/, "an empty chat is not listed");
+    const listed = await app.browser.value(`document.querySelector(".sidebar").innerText`);
+    assert.doesNotMatch(listed, /Otto/, "an empty chat is not listed");
     await app.sees(`document.querySelectorAll(".known-person").length === 1`, "nobody else");
   });
 }

@@ -213,7 +213,8 @@ export class Chat {
   async forget(keepsUnsent = false): Promise<void> {
     const uploads = this.uploads.close(keepsUnsent);
     this.names.forget();
-    if (!keepsUnsent) this.drafts.forget();
+    if (keepsUnsent) this.drafts.forgetIfEmpty();
+    else this.drafts.forget();
     this.receipts.forget();
     this.places.forget();
     this.departures.forget();

@@ -44,6 +44,12 @@ export class LocalValues<T extends object> extends Emitter<{ change: undefined }
     this.emit("change", undefined);
   }
 
+  /** Leaves no trace, unless any tab has kept a value. */
+  forgetIfEmpty(): void {
+    this.#read();
+    if (this.#values.size === 0) this.forget();
+  }
+
   forget(): void {
     this.#values.clear();
     try {

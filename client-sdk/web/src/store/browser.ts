@@ -1,7 +1,6 @@
 /** The store of browsers: IndexedDB, which all tabs share. */
 import { hex, randomBytes } from "../ids.ts";
 import { STORE_SCAN } from "../limits.ts";
-import { HANDED_OVER } from "../outbox.ts";
 import { livingTabs, liveAs } from "../platform/browser.ts";
 import { Store, UNSENT_VALUES, type StoreLimits } from "./store.ts";
 import { SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
@@ -53,8 +52,7 @@ export class BrowserStore extends Store {
     const state = transaction.objectStore("state");
     const [messages, keys] = await Promise.all([result(outbox.count()), result(state.getAllKeys())]);
     const isUnsent = (key: string): boolean => keepsUnsent && UNSENT_VALUES.some((start) => key.startsWith(start));
-    const stays = (key: string): boolean => belongsToKeys(key) || isUnsent(key) || (keepsUnsent && key.startsWith(HANDED_OVER));
-    for (const key of keys) if (!stays(String(key))) state.delete(key);
+    for (const key of keys.map(String)) if (!belongsToKeys(key) && !isUnsent(key)) state.delete(key);
     await done(transaction);
     return messages > 0 || keys.map(String).some(isUnsent);
   }

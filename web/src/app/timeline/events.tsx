@@ -47,7 +47,7 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
   // Only the faces of senders come by themselves, and not all viewers of a large group shall ask for each new member.
   const nameOfSubject = (user: string): string => (joinedAs !== "" && isLarge(group) ? names.shown(user) ?? joinedAs : nameOf(user, joinedAs));
   const who = subject === undefined ? by : isolated(nameOfSubject(subject));
-  const events = t.events;
+  const { events } = t;
   const isByServer = entry.sender === "" && nick === "";
   switch (entry.kind) {
     case "join": return subject === undefined || entry.sender === "" ? events.join(who) : events.added(who, by);
