@@ -14,7 +14,7 @@ import { Boundary } from "./parts/boundary.tsx";
 import { showExit } from "./parts/exit.ts";
 import { Icon } from "./parts/icon.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
-import { Notes } from "./parts/popover.tsx";
+import { Notes } from "./parts/toasts.tsx";
 import { followSwipe } from "./parts/swipe.ts";
 import { t, usePreferences } from "./preferences.ts";
 import { useWatched } from "./presence.ts";

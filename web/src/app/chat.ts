@@ -10,7 +10,7 @@ import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
-import { tell } from "./parts/popover.tsx";
+import { tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Welcome } from "./sdk.ts";
 

@@ -19,7 +19,7 @@ import { useOpened } from "./opened.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
-import { anchorOf, tell } from "./parts/popover.tsx";
+import { anchorOf, tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import { useOnline, useWriters } from "./presence.ts";
 import { useFeatures } from "./rights.ts";

@@ -1,7 +1,7 @@
 /** What the user can do with a conversation: in the list, and when it is open. */
 import { Suspense, useState, type ReactNode } from "react";
 import { lazyPart } from "./parts/lazy.ts";
-import type { Anchor } from "./parts/popover.tsx";
+import type { Anchor } from "./parts/toasts.tsx";
 import type { Conversation, Group } from "./sdk.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.

@@ -13,7 +13,7 @@ import { useLastSender, useMe, withBotLabel } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { optionalPart } from "./parts/lazy.ts";
-import { type Anchor, anchorOf, pointOf } from "./parts/popover.tsx";
+import { type Anchor, anchorOf, pointOf } from "./parts/toasts.tsx";
 import { short, t, usePreferences } from "./preferences.ts";
 import { useOnline } from "./presence.ts";
 import { badge, CALL_TEXT, type Conversation } from "./sdk.ts";

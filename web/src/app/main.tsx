@@ -16,7 +16,7 @@ import { HostProvider } from "./host.ts";
 import { Boundary } from "./parts/boundary.tsx";
 import { Confirm } from "./parts/early_confirm.tsx";
 import { lazyPart, loadLaterStyles } from "./parts/lazy.ts";
-import { clearNotes, tell } from "./parts/popover.tsx";
+import { clearNotes, tell } from "./parts/toasts.tsx";
 import { t, usePreferences } from "./preferences.ts";
 import { go, readAddress, wholePage } from "./route.ts";
 import { Session, SessionProvider } from "./session.ts";

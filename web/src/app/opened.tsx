@@ -4,7 +4,7 @@ import { useAbout, type About } from "./composer/about.ts";
 import type { Viewed } from "./media/viewer.tsx";
 import type { Opened } from "./message_menu.tsx";
 import { lazyPart } from "./parts/lazy.ts";
-import { tell, type Anchor } from "./parts/popover.tsx";
+import { tell, type Anchor } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message } from "./sdk.ts";
 import type { Actions } from "./timeline/actions.ts";

@@ -1,7 +1,7 @@
 /** Tells the user when a group leaves their list without their doing. */
 import { useEffect } from "react";
 import { useChat } from "./chat.ts";
-import { retract, tell } from "./parts/popover.tsx";
+import { retract, tell } from "./parts/toasts.tsx";
 import { t } from "./preferences.ts";
 
 export function useRemovals(): void {

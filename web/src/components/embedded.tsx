@@ -6,7 +6,7 @@ import { ConnectionState } from "../app/connection_state.tsx";
 import { Conversation } from "../app/conversation.tsx";
 import { HostProvider, type Host, type Route } from "../app/host.ts";
 import { Boundary } from "../app/parts/boundary.tsx";
-import { Notes } from "../app/parts/popover.tsx";
+import { Notes } from "../app/parts/toasts.tsx";
 import { t, usePreferences } from "../app/preferences.ts";
 import { NewNotices } from "../app/reports/notices.tsx";
 import type { Place } from "./frame.tsx";

@@ -5,7 +5,7 @@ import { followPreferences } from "../app/appearance.ts";
 import { Chat } from "../app/chat.ts";
 import { HostProvider } from "../app/host.ts";
 import { Boundary } from "../app/parts/boundary.tsx";
-import { Notes } from "../app/parts/popover.tsx";
+import { Notes } from "../app/parts/toasts.tsx";
 import { applyPreferences } from "../app/preferences.ts";
 import { wholePage } from "../app/route.ts";
 import { Folkmoot } from "../app/sdk.ts";

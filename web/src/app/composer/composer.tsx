@@ -16,7 +16,7 @@ import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { anchorOf, tell, type Anchor } from "../parts/popover.tsx";
+import { anchorOf, tell, type Anchor } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { isEncrypted, type Group, type LinkPreview, type Message, type Outgoing, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";

@@ -4,7 +4,7 @@ import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { bytes, length, reason, t } from "../preferences.ts";
 import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } from "../sdk.ts";
 import { StickerPicture } from "../stickers/emoji.tsx";

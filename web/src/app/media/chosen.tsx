@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useHost } from "../host.ts";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { t } from "../preferences.ts";
 import { ATTACHMENTS_MAX, type Group } from "../sdk.ts";
 

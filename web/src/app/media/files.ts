@@ -1,6 +1,6 @@
 /** Files that are not pictures: their addresses, and downloads. */
 import { plain } from "../markup.ts";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
 import { CALL_TEXT, isEncrypted, type Attachment, type Group, type LastLine, type Message } from "../sdk.ts";
 

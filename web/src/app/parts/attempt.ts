@@ -1,5 +1,5 @@
 import { reason, t } from "../preferences.ts";
-import { tell } from "./popover.tsx";
+import { tell } from "./toasts.tsx";
 
 /** Runs work, and tells the user why it failed. */
 export function attempt(work: () => Promise<unknown>): void {

@@ -1,4 +1,4 @@
-/** A question in the start of the app. It waits for the styles of dialogs, which load later. */
+/** A question in the start of the app. Dialogs and their styles load later. */
 import { type ComponentProps, Suspense } from "react";
 import { lazyPart } from "./lazy.ts";
 

@@ -1,24 +1,16 @@
-/** Things that open above the page: menus, the emoji, dialogs, and short notes. */
+/** Things that open above the page: menus, the emoji and dialogs. They load later, so the start imports toasts.tsx. */
 import {
-  useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore, type KeyboardEvent, type PointerEvent, type ReactNode, type RefObject,
+  useEffect, useLayoutEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type ReactNode, type RefObject,
 } from "react";
 import { createPortal } from "react-dom";
 import { useHost } from "../host.ts";
 import { consume, isComposing, moveFocus } from "../keys.ts";
-import { reason, t } from "../preferences.ts";
+import { t } from "../preferences.ts";
 import { showExit } from "./exit.ts";
 import { Icon, type IconName } from "./icon.tsx";
+import type { Anchor } from "./toasts.tsx";
 
-/** Where something opens: beside an element, or at a point. */
-export interface Anchor {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly bottom: number;
-}
-export const anchorOf = (element: Element): Anchor => element.getBoundingClientRect();
-export const pointOf = (event: { clientX: number; clientY: number }): Anchor =>
-  ({ left: event.clientX, right: event.clientX, top: event.clientY, bottom: event.clientY });
+export { anchorOf, copy, pointOf, retract, tell, type Anchor } from "./toasts.tsx";
 
 const EDGE = 8;
 
@@ -201,75 +193,4 @@ export function Confirm({ title, help, action, onClose, onConfirm }: {
       </div>
     </Dialog>
   );
-}
-
-interface Note {
-  readonly key: number;
-  readonly text: string;
-  readonly action?: { text: string; run: () => void } | undefined;
-  /** The words for a button which only closes the note. */
-  readonly otherwise?: string | undefined;
-}
-let notes: readonly Note[] = [];
-let nextKey = 1;
-const listeners = new Set<() => void>();
-const show = (changed: readonly Note[]): void => {
-  notes = changed;
-  for (const listener of listeners) listener();
-};
-const close = (key: number): void => show(notes.filter((note) => note.key !== key));
-export const clearNotes = (): void => show([]);
-const NOTE_MS = 5_000;
-/** A long note stays until one has read it. */
-const CHARACTER_MS = 60;
-
-/** Tells the user something for a few seconds; with a button, until they choose. */
-export function tell(text: string, action?: Note["action"], otherwise?: string): void {
-  const key = nextKey++;
-  show([...notes.filter((note) => note.text !== text), { key, text, action, otherwise }]);
-  if (action === undefined && otherwise === undefined) setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
-}
-
-/** Closes the note with this text. Returns whether it was open. */
-export function retract(text: string): boolean {
-  const note = notes.find((one) => one.text === text);
-  if (note !== undefined) close(note.key);
-  return note !== undefined;
-}
-
-export async function copy(text: string): Promise<void> {
-  try {
-    await navigator.clipboard.writeText(text);
-    tell(t.copied);
-  } catch (error) {
-    tell(t.somethingFailed(reason(error)));
-  }
-}
-
-export function Notes() {
-  const all = useSyncExternalStore((changed) => {
-    listeners.add(changed);
-    return () => listeners.delete(changed);
-  }, () => notes);
-  const brief = all.filter(({ otherwise }) => otherwise === undefined);
-  const briefList = useRef<HTMLDivElement>(null);
-  // Only the top layer is above an open dialog, whose refused text the note may explain.
-  useEffect(() => {
-    if (brief.length === 0) return;
-    const element = briefList.current;
-    element?.showPopover?.();
-    return () => void (element?.isConnected && element.hidePopover?.());
-  }, [brief.at(-1)]);
-  const list = (className: string, shown: readonly Note[]) => (
-    <div className={className} role="status" {...(shown === brief && { ref: briefList, popover: "manual" as const })}>
-      {shown.map(({ key, text, action, otherwise }) => (
-        <div key={key} className={otherwise === undefined ? "note" : "note is-question"}>
-          {text}
-          {action && <button onClick={() => { close(key); action.run(); }}>{action.text}</button>}
-          {otherwise && <button onClick={() => close(key)}>{otherwise}</button>}
-        </div>
-      ))}
-    </div>
-  );
-  return <>{list("notes questions", all.filter(({ otherwise }) => otherwise !== undefined))}{list("notes", brief)}</>;
 }

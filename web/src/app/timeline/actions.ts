@@ -1,6 +1,6 @@
 /** What the messages of a conversation can ask of the page around them. */
 import { createContext, useContext } from "react";
-import type { Anchor } from "../parts/popover.tsx";
+import type { Anchor } from "../parts/toasts.tsx";
 import type { Message } from "../sdk.ts";
 
 export interface Actions {

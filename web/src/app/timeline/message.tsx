@@ -10,7 +10,7 @@ import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
-import { anchorOf } from "../parts/popover.tsx";
+import { anchorOf } from "../parts/toasts.tsx";
 import { clock, dayAndTime, short, t } from "../preferences.ts";
 import { useFeatures } from "../rights.ts";
 import { badge, type Group, type Message } from "../sdk.ts";

@@ -11,7 +11,7 @@ import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
+import { type Anchor, anchorOf, pointOf } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
 import {
   type Entry,

@@ -1,7 +1,7 @@
 /** A reaction below a message. A resting pointer, the keyboard's focus or a long press shows who has reacted. */
 import { Suspense, useEffect, useId, useRef, useState } from "react";
 import { optionalPart } from "../parts/lazy.ts";
-import { anchorOf, type Anchor } from "../parts/popover.tsx";
+import { anchorOf, type Anchor } from "../parts/toasts.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Reaction } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";

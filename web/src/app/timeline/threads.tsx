@@ -6,7 +6,7 @@ import { useHost } from "../host.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
 import { Emitter, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";

@@ -11,7 +11,7 @@ import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { reason, t } from "../preferences.ts";

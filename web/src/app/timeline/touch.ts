@@ -1,7 +1,7 @@
 /** What a finger does with a message: a tap opens its menu, two taps react, and a swipe to the left answers it. */
 import { useEffect, useRef, type MouseEvent, type PointerEvent } from "react";
 import { TOUCH } from "../hooks.ts";
-import { pointOf } from "../parts/popover.tsx";
+import { pointOf } from "../parts/toasts.tsx";
 import { followSwipe } from "../parts/swipe.ts";
 import { useFeatures } from "../rights.ts";
 import type { Message } from "../sdk.ts";
