@@ -41,6 +41,12 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await open("Kitchen");
     await open("Office");
     await ann.reads("Reply to Bob", ".about");
+    await ann.menu(".message", "日本語");
+    await ann.press("Edit", ".menu");
+    await ann.holds("日本語");
+    await browser.press("Escape");
+    await ann.reads("Reply to Bob", ".about");
+    await ann.holds("你好@Daniel ");
     await browser.insert("has it");
     const { mentions, reply_to } = await sent("你好@Daniel has it");
     assert.equal(reply_to, question);
@@ -105,6 +111,23 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await api("DELETE", `groups/${group}/members/sub:ann/mute`);
     await ann.reads("unmuted Ann", ".timeline");
     await ann.lacks(".composer-muted");
+  });
+
+  await step("a HEIC photo that the browser can read leaves as a JPEG", async () => {
+    await ann.give("paste", "garden.HEIC"); // its bytes are a PNG: Chromium reads no real one
+    await ann.say("The garden");
+    await ann.sees(`document.querySelector('.picture[aria-label$="garden.jpg"]')`, "the photo");
+  });
+
+  await step("the settings have a 24-hour clock and a compact list", async () => {
+    const hasHalfDays = `/[ap]m/i.test(document.querySelector(".message-head time")?.textContent)`;
+    await ann.click(".sidebar .avatar-button");
+    await ann.press("12-hour", "dialog");
+    await ann.sees(hasHalfDays, "the 12-hour clock");
+    await ann.press("24-hour", "dialog");
+    await ann.sees(`!${hasHalfDays}`, "the 24-hour clock");
+    await ann.click("dialog [name=compact]");
+    await ann.sees(`document.querySelector(".entries").offsetHeight === 64 && document.querySelector(".entry").offsetHeight === 32`, "two low rows");
   });
   assert.deepEqual(ann.faults, []);
 });

@@ -125,8 +125,9 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   async #upload(group: Group, one: Omit<Chosen, "done">): Promise<Attachment> {
     try {
       const about = one.about ?? (await describe(one.file));
+      const file = /\.hei[cf]$/i.test(one.file.name) ? await import("./heic.ts").then(({ asJpeg }) => asJpeg(one.file)).catch(() => one.file) : one.file;
       if (one.isRemoved) throw new Error("removed");
-      const upload = (one.upload = group.media.upload(one.file, { ...about, begun: one.begun }));
+      const upload = (one.upload = group.media.upload(file, { ...about, begun: file === one.file ? one.begun : undefined }));
       upload.on("change", ({ address }) => {
         if (address !== one.begun) {
           one.begun = address;
@@ -278,11 +279,12 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     this.#advance();
   }
 
-  /** Ends everything: the user signs out. */
-  async close(): Promise<void> {
-    for (const one of [...this.#chosen.values()].flat()) this.#drop(one);
+  /** Ends all uploads. With `keepsUnsent`, the stored messages stay for the user's next sign-in. */
+  async close(keepsUnsent = false): Promise<void> {
+    const all = [...this.#chosen.values(), ...this.#waiting.map(({ files }) => files)].flat();
     this.#chosen.clear();
-    for (const message of this.#waiting) this.#forget(message);
-    await this.#kept?.forget();
+    this.#waiting = [];
+    for (const one of all) this.#drop(one);
+    await this.#kept?.close(keepsUnsent);
   }
 }
