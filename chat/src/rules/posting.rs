@@ -95,9 +95,9 @@ pub(super) fn require_remover(group: &mut Group, user: UserId) -> Checked<bool> 
     if !group.id().is_direct() || !group.supports(version::APPLY_RECOVERY) {
         return Ok(require_writer(group, user)?.is_admin());
     }
-    // A direct chat has no admin, and is read-only after the erasure of one side. A block mutes.
-    let member = group.active_member(user)?;
-    member.require_unmuted(group.now()?)?;
+    // A direct chat has no admin, and is read-only after the erasure of one side.
+    // `blocks::check` has already refused a blocked user.
+    group.active_member(user)?;
     Ok(true)
 }
 

@@ -259,6 +259,7 @@ fn an_erasure_blanks_entries_and_takes_the_user_out_of_threads() {
             seqs: vec![10, seq],
             forgets: true,
             meta_version: 0,
+            items: None,
             hold_check: Some(check),
         })
     };

@@ -4,7 +4,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
     ClosePoll, Command, ContactHalf, ContactValue, CreateBody, CreateSelf, GroupKind, Kind,
-    OutboxAck, OutboxDelivery, RenameBody, SetContact, SettingsChange, command, row,
+    OutboxAck, OutboxDelivery, RemoveNote, RenameBody, SetContact, SettingsChange, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits, version};
@@ -263,11 +263,16 @@ fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
         seq,
         ..ClosePoll::default()
     });
+    let remove_note = command::Op::RemoveNote(RemoveNote {
+        user: user(2).to_bytes(),
+        id: 7,
+    });
     for answer in [
         set_in(&mut home, group, user(2), keep(1)),
         set_in(&mut home, group, user(2), pin),
         home.act(group, Kind::Rename, user(2), user(2), &rename),
         got(&home.quiet(Some(group), close)),
+        got(&home.quiet(Some(group), remove_note)),
     ] {
         assert_eq!(answer, Got::No(Code::Muted));
     }
