@@ -6,7 +6,7 @@ import { appModule } from "./bundle.mjs";
 globalThis.navigator ??= { language: "en" }; // Node 20 has none
 const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
 const { findMentions, possibleNames } = await appModule("composer/typed_names.ts");
-const { findMembers, knownMembers, mayBeMember } = await appModule("group/members.ts");
+const { findMembers, knownMembers, mayBeMember, shownEntries, shownWindows } = await appModule("group/members.ts");
 const { contains, findIn } = await appModule("matching.ts");
 const { rankOf } = await appModule("people/order.ts");
 const { membersFor, search } = await appModule("people/member_search.ts");
@@ -72,10 +72,23 @@ test("a whole name comes first, then writers, admins and contacts, also those wh
   const chat = { client: { people: { contacts: { list, get: () => ({}) } }, conversations: { list: [] } }, names: { known() {}, shown() {} } };
   const found = () => membersFor(chat, group, "ph", entries);
   assert.deepEqual(found().map(({ user }) => user), ["late", "old", "admin", "inside"]);
-  await new Promise((resolve) => search(chat, group, "ph", 4, () => found().length === all.length && resolve()));
+  await new Promise((resolve) => search(chat, group, "ph", entries, 4, () => found().length === all.length && resolve()));
   assert.deepEqual(found().map(({ user }) => user), ["ph", "late", "old", "admin", "friend", "a", "b", "c", "inside"]);
   assert.deepEqual(asked, [["outside", "friend"], 0, 1]);
   assert.deepEqual(found().filter(({ hint }) => hint).map(({ user }) => user), ["late", "old"]);
+});
+
+test("far back in the history, its writers come first if they are still members", async () => {
+  const wrote = (seq, sender) => ({ seq, time: 0, sender, nick: sender, header: { countable: true } });
+  const group = {
+    id: "g", head: { seq: 9_000 }, entries: [wrote(9_000, "new")], memberCount: 10_213, members: new Map(),
+    findMembers: async ({ users }) => ({ members: users.filter((user) => user !== "gone").map((user) => ({ user, nick: user, role: 2 })) }),
+  };
+  const chat = { client: { people: { contacts: { list: [] } }, conversations: { list: [] } }, names: { known() {}, shown() {} } };
+  shownWindows.set(group, { messages: [{ entry: wrote(1, "old") }, { entry: wrote(2, "gone") }] });
+  const entries = shownEntries(group);
+  await new Promise((resolve) => search(chat, group, "", entries, 4, resolve));
+  assert.deepEqual(membersFor(chat, group, "", entries).map(({ user }) => user), ["old", "new"]);
 });
 
 test("the name of an unknown member can end behind each word, and each Chinese character", () => {

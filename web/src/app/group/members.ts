@@ -1,5 +1,6 @@
 /** Finds the members of a group. Of a large one, `group.members` has only a few: the others are asked for on demand. */
 import { type Entry, type Group, isEncrypted, type Member, type MemberPage, type MemberQuery, Role } from "../sdk.ts";
+import type { HistoryWindow } from "../sdk_extras.ts";
 
 /** The newest entries, among which the writers are looked for. */
 const LOOKED_AT = 1_000;
@@ -25,7 +26,14 @@ export async function findMembers(group: Group, query: MemberQuery): Promise<Mem
   return page;
 }
 
-export const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-LOOKED_AT);
+const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-LOOKED_AT);
+
+/** What the timeline of a group shows while the user is far back in the history. */
+export const shownWindows = new WeakMap<Group, HistoryWindow>();
+
+/** The entries whose writers the user has before them. */
+export const shownEntries = (group: Group): readonly Entry[] =>
+  shownWindows.get(group)?.messages.map(({ entry }) => entry) ?? latestEntries(group);
 
 /** The nicks of those whom the newest entries show. Undefined: the last one says that they have left, and no later search has found them. */
 function nicksInLog(group: Group): Map<string, string | undefined> {

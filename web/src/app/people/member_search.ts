@@ -67,14 +67,27 @@ export function membersFor(chat: Chat, group: Group, wanted: string, entries: re
 }
 
 /**
- * After a pause in the typing, asks the server for the contacts who fit, and for up to `limit` other members. Calls
- * `onFound` whenever `membersFor` may know more. Returns a function that ends the search.
+ * After a pause in the typing, asks the server for the writers of `entries` and the contacts who fit, and for up to `limit`
+ * other members. Calls `onFound` whenever `membersFor` may know more. Returns a function that ends the search.
  */
-export function search(chat: Chat, group: Group, wanted: string, limit: number, onFound: () => void): () => void {
+export function search(
+  chat: Chat,
+  group: Group,
+  wanted: string,
+  entries: readonly Entry[],
+  limit: number,
+  onFound: () => void,
+): () => void {
   let isCurrent = true;
   const byId = async (): Promise<void> => {
     const known = knownMembers(group);
-    const unknown = [...contactsOf(chat).values()].filter(({ user }) => !known.has(user));
+    const close = contactsOf(chat);
+    // Those who wrote far back in the history may have left since.
+    for (const { seq, sender: user, nick, header } of entries) {
+      if (!header.countable || user === "") continue;
+      close.set(user, { user, name: nick, names: [nick, chat.names.shown(user) ?? ""], closeness: -seq });
+    }
+    const unknown = [...close.values()].filter(({ user }) => !known.has(user));
     const users = bestFirst(unknown, wanted).map(({ user }) => user);
     if (users.length > 0) await findMembers(group, { users: users.slice(0, NAMED_MOST) });
   };

@@ -1,7 +1,7 @@
 /** The members from whom the user chooses: for a mention, a call, or in the list of members. */
 import { useEffect, useMemo, useReducer } from "react";
 import { useChat } from "../chat.ts";
-import { latestEntries } from "../group/members.ts";
+import { shownEntries } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
 import { useNames } from "../names.ts";
 import type { Group } from "../sdk.ts";
@@ -14,11 +14,11 @@ export function useFoundMembers(group: Group, wanted: string | undefined, limit:
   const [, render] = useReducer((count: number) => count + 1, 0);
   const isWanted = wanted !== undefined;
   const finder = useLoaded(async () => (isWanted ? import("./member_search.ts") : undefined), isWanted).value;
-  useEffect(
-    () => (wanted === undefined ? undefined : finder?.search(chat, group, wanted, limit, render)),
-    [finder, chat, group, wanted, limit],
-  );
   // A new message must not put somebody else under the key that the user is about to press.
-  const entries = useMemo(() => (wanted === undefined ? [] : latestEntries(group)), [group, wanted]);
+  const entries = useMemo(() => (wanted === undefined ? [] : shownEntries(group)), [group, wanted]);
+  useEffect(
+    () => (wanted === undefined ? undefined : finder?.search(chat, group, wanted, entries, limit, render)),
+    [finder, chat, group, wanted, entries, limit],
+  );
   return wanted === undefined || finder === undefined ? [] : finder.membersFor(chat, group, wanted, entries);
 }

@@ -5,6 +5,7 @@ import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
 import { useExcerpts } from "../friends/blocked.tsx";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
+import { shownWindows } from "../group/members.ts";
 import { isLarge, SILENT_JOINS_ABOVE } from "../group/size.ts";
 import { useEvents, useReading } from "../hooks.ts";
 import { inWords } from "../media/files.ts";
@@ -77,7 +78,14 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   /** While the user is far back in the history. */
   const [past, setPast] = useState<HistoryWindow>();
   useEvents(past, "change");
-  useEffect(() => () => past?.close(), [past]);
+  useEffect(() => {
+    if (past === undefined) return;
+    shownWindows.set(group, past);
+    return () => {
+      shownWindows.delete(group);
+      past.close();
+    };
+  }, [group, past]);
   const { messages } = group.view;
   const listed = past?.messages ?? messages;
   /** The rows end before the newest message. */
