@@ -38,7 +38,8 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
   const mayBegin = reachesPeople || may("create") || may("join");
   const me = useMe();
   const name = useName(me) ?? subject;
-  const conversations = useConversations().filter((one) => isBegun(one, current) || uploads.waiting({ id: one.group }).length > 0);
+  const all = useConversations();
+  const conversations = all.filter((one) => isBegun(one, current) || uploads.waiting({ id: one.group }).length > 0);
   const [text, setText] = useState("");
   const [showsHidden, setShowsHidden] = useState(false);
   const menu = useConversationMenu();
@@ -108,7 +109,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
       <Suspense><KeyNotices /></Suspense>
       {text.trim() === "" && conversations.length > 0 && <Suspense fallback={<div className="inbox" />}><Inbox /></Suspense>}
       {text.trim() === "" && filter.buttons}
-      {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
+      {text.trim() !== "" ? <Results text={text} onText={setText} conversations={all} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
         <Entries conversations={shown} entry={entry} onKeyDown={searchKeys}>
           {filter.passed.length === 0 && !filter.isAll && <p className="empty">{t.allRead}</p>}
           {conversations.length === 0 && (
