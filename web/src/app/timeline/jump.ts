@@ -1,6 +1,6 @@
 /** Brings a message onto the screen, wherever in the history it is. */
 import type { Chat } from "../chat.ts";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { HistoryWindow } from "../sdk_extras.ts";

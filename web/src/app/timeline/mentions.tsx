@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { Icon } from "../parts/icon.tsx";
-import { tell } from "../parts/popover.tsx";
+import { tell } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
 import { badge, type Group } from "../sdk.ts";
 import { readUnreadMentions } from "../sdk_extras.ts";
