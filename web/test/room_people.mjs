@@ -32,7 +32,8 @@ test("people are found among more than 2,000 members", { timeout: 300_000 }, asy
   await api("POST", `${path}/members`, { members: Object.keys(PEOPLE).map((sub) => ids[sub]) });
   await api("PATCH", `${path}/members/sub:yann`, { role: "admin" });
   const client = await server.node.connect(room.subs.app);
-  for (const sub of ["zed", "otto"]) await client.openDirect(ids[sub]);
+  await client.openDirect(ids.otto);
+  await (await client.openDirect(ids.zed)).send("Hello").done; // an empty chat is not listed
   client.close();
   await app.browser.go(`${server.url}#name=${room.subs.app}`);
   await app.reads("Member Zed", ".sidebar");

@@ -9,10 +9,10 @@ import { apiOf } from "./user.mjs";
 const { userIdText } = await sdkModule("ids.ts");
 export const MESSAGES = 20;
 /** More than the first page. */
-const EARLIER = 60;
+export const EARLIER = 60;
 const AT_ONCE = 32;
 
-const range = (length, make) => Array.from({ length }, (_, at) => make(at));
+export const range = (length, make) => Array.from({ length }, (_, at) => make(at));
 /** Half of them have written before the viewers arrive. */
 export const WRITERS = range(2 * MESSAGES, (n) => ({ sub: `writer${n}`, name: `Writer ${n} Smith` }));
 /** They never write. */
