@@ -49,7 +49,7 @@ requests! {
         DigestRows(r): ALL, FREE, 0, Small, digest::digest_rows(session, &r.group);
 
         // Members
-        GetMembers(r): ALL, FREE, 0, Large, members::get_members(session, &r);
+        GetMembers(r): ALL, FREE, list(&r.users), Large, members::get_members(session, &r);
         GetBan(r): ALL, FREE, 0, Small, bans::get(session, &r);
         UpdateSelf(r): ALL, replaces(1), 0, Small, profile::update_self(session, r);
         WatchPresence(r): BY_CONTENT, FREE, list(&r.users), Small, presence::watch(session, &r);
