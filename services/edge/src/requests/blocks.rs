@@ -1,6 +1,6 @@
 //! What a block hides outside the direct group: the blocked user's mentions from the one who blocks,
-//! and that one's status and presence from the blocked user. If a home does not answer in time, nothing
-//! is hidden: an outage must not take these from everybody.
+//! and that one's status and presence from the blocked user. If a home does not answer in time, the
+//! mentions count, and the status and presence stay hidden.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -21,15 +21,21 @@ const WAIT: Duration = Duration::from_secs(1);
 /// Most groups of one answer whose mentions are read.
 const GROUPS_READ: usize = 50;
 
-/// Whether `user` has blocked the user of the session.
-pub(super) async fn is_blocked_by(session: &Session, user: UserId) -> bool {
+/// Whether `user` has blocked the user of the session, or nobody can tell in time.
+pub(super) async fn may_be_blocked_by(session: &Session, user: UserId) -> bool {
+    if user == session.user {
+        return false;
+    }
     let read = contact_in(&*session.core.cluster_port, user.self_group(), session.user);
-    matches!(timeout(WAIT, Box::pin(read)).await, Ok(Ok(Some(contact))) if contact.blocked)
+    match timeout(WAIT, Box::pin(read)).await {
+        Ok(Ok(contact)) => contact.is_some_and(|contact| contact.blocked),
+        _ => true,
+    }
 }
 
 /// The status of `user`, as the user of the session sees it.
 pub(super) async fn shown_status(session: &Session, user: UserId, status: String) -> String {
-    match !status.is_empty() && is_blocked_by(session, user).await {
+    match !status.is_empty() && may_be_blocked_by(session, user).await {
         true => String::new(),
         false => status,
     }

@@ -10,7 +10,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::time::sleep;
 
 use super::arguments::{group_id, invalid, user_id};
-use super::blocks::is_blocked_by;
+use super::blocks::may_be_blocked_by;
 use crate::session::{PendingRequest, Session};
 use crate::state::Core;
 
@@ -129,7 +129,7 @@ async fn members_among(
             // For friends and colleagues, that answer includes the block.
             let is_blocked = shows == Some(true)
                 && group.self_user().is_none()
-                && is_blocked_by(session, user).await;
+                && may_be_blocked_by(session, user).await;
             Ok::<_, Fault>(shows.map(|shows| (user, shows && !is_blocked)))
         })
         .buffer_unordered(AT_ONCE)

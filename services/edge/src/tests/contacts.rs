@@ -262,7 +262,7 @@ async fn wrong_requests_are_refused() {
 
 #[tokio::test(start_paused = true)]
 async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_other() {
-    let (_world, mut ann, mut bob) = ann_and_bob().await;
+    let (world, mut ann, mut bob) = ann_and_bob().await;
     let group = ann.create("tea", |new| new.open = true).await;
     bob.join(group, "bob").await;
     bob.activate(group, 0, Bytes::new()).await;
@@ -274,9 +274,10 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
         ..UpdateDetails::default()
     };
     ann.call(Request::UpdateDetails(status)).await;
-    for is_blocked in [false, true, false] {
+    for (is_blocked, seconds) in [(false, 0), (true, 0), (true, 2), (false, 0)] {
         update(&mut ann, blocked(bob.user(), is_blocked)).await;
         tokio::time::sleep(Duration::from_secs(3)).await;
+        *world.contact_latency.lock() = Some(Duration::from_secs(seconds));
         let groups = vec![group.to_bytes()];
         let Body::Inbox(inbox) = ann.call(Request::GetInbox(GetInbox { groups })).await else {
             panic!("no inbox");
@@ -296,6 +297,7 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
             seen.users.iter().any(|user| user.online),
         ];
         assert_eq!(shown, [!is_blocked; 3]);
+        *world.contact_latency.lock() = None;
         // A watch that stays is checked only after a pause.
         let (group, users) = (inbox.groups[0].group.clone(), Vec::new());
         bob.call(Request::WatchPresence(WatchPresence { group, users }))

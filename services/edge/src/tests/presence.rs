@@ -204,6 +204,7 @@ async fn a_reply_includes_changes_pushed_while_it_was_created() {
     let (group, ann, mut bob) = written_to(&world).await;
     // Bob is hidden, so his row is read again. Meanwhile the edge learns that ann is online.
     *world.row_latency.lock() = SOON;
+    *world.contact_latency.lock() = Some(Duration::ZERO);
     let users = [ann.user(), bob.user()];
     assert_eq!(watch(&mut bob, group, &users).await, [ann.user()]);
 }

@@ -62,6 +62,8 @@ pub(super) struct World {
     pub(super) silent_groups: Mutex<BTreeSet<GroupId>>,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
+    /// If set, the age of the rows of contacts instead.
+    pub(super) contact_latency: Mutex<Option<Duration>>,
     /// The same in addition for the rows of people.
     pub(super) person_latency: Mutex<Duration>,
     /// The self group of each read of such a row, without those at the home.
@@ -122,6 +124,7 @@ impl World {
             silent_at_home: Mutex::default(),
             silent_groups: Mutex::default(),
             row_latency: Mutex::default(),
+            contact_latency: Mutex::default(),
             person_latency: Mutex::default(),
             person_reads: Mutex::default(),
             head_here: Mutex::default(),

@@ -214,6 +214,9 @@ impl ClusterPort for World {
             false => self.stored_row(group, key),
         };
         let mut takes = *self.row_latency.lock();
+        if matches!(key, RowKey::Contact(_)) {
+            takes = self.contact_latency.lock().unwrap_or(takes);
+        }
         if key == RowKey::Person {
             self.person_reads.lock().push(group);
             takes += *self.person_latency.lock();
