@@ -4,7 +4,7 @@ import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { useFoundMembers } from "../people/members.ts";
+import { NOT_SEARCHED, useFoundMembers } from "../people/members.ts";
 import { t } from "../preferences.ts";
 import { isEncrypted, type Group, type SlashCommand } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";
@@ -26,9 +26,12 @@ const MEMBERS_SHOWN = 6;
 const EMOJI_SHOWN = 6;
 const COMMANDS_SHOWN = 8;
 
+/** Undefined until the search has begun. */
 function useMembers(group: Group, prefix: string | undefined, me: string | undefined) {
   const { names } = useChat();
-  const found = useFoundMembers(group, prefix, MEMBERS_SHOWN + 1).filter(({ user }) => user !== me && !names.isDisabled(user, false));
+  const all = useFoundMembers(group, prefix, MEMBERS_SHOWN + 1);
+  if (all === NOT_SEARCHED) return undefined;
+  const found = all.filter(({ user }) => user !== me && !names.isDisabled(user, false));
   // A pushed face does not tell who is disabled, so this asks for the few that show.
   return found.slice(0, MEMBERS_SHOWN).filter(({ user }) => !names.isDisabled(user));
 }
@@ -78,7 +81,7 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
       { key: `${bot}/${name}`, picture: <Avatar id={bot} name={bot} size={28} />, text: `/${name}`, hint, insert: `/${name} `, start: 0 }
     ));
   }
-  if (mention !== undefined && (members.length > 0 || offersAll)) {
+  if (mention !== undefined && members !== undefined && (members.length > 0 || offersAll)) {
     const picture = <span className="emoji-picture"><Icon name="announcement" /></span>;
     const all = offersAll ? [{ key: "all", picture, text: `@${t.all}`, hint: t.allHelp, insert: `@${t.all} `, start: mention.start }] : [];
     // It comes last, so that Enter after a bare @ never notifies everybody.

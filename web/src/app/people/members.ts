@@ -7,6 +7,9 @@ import { useNames } from "../names.ts";
 import type { Group } from "../sdk.ts";
 import type { FoundMember } from "./member_search.ts";
 
+/** The result until the code of the search has loaded. */
+export const NOT_SEARCHED: readonly FoundMember[] = [];
+
 /** Those whose names contain `wanted`, the best ones first; nobody without it. The server adds up to `limit` by their nicks. */
 export function useFoundMembers(group: Group, wanted: string | undefined, limit: number): readonly FoundMember[] {
   const chat = useChat();
@@ -20,5 +23,5 @@ export function useFoundMembers(group: Group, wanted: string | undefined, limit:
     () => (wanted === undefined ? undefined : finder?.search(chat, group, wanted, entries, limit, render)),
     [finder, chat, group, wanted, entries, limit],
   );
-  return wanted === undefined || finder === undefined ? [] : finder.membersFor(chat, group, wanted, entries);
+  return wanted === undefined || finder === undefined ? NOT_SEARCHED : finder.membersFor(chat, group, wanted, entries);
 }
