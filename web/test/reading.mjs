@@ -85,7 +85,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.reads("Go to the first of", ".above");
     await ann.audit("skipped messages");
     const { groups } = await api("GET", "users/sub:ann/unread");
-    assert.ok(groups.find(({ id }) => id === busy).unread > 60);
+    assert.ok(groups.find(({ id }) => id === busy).unread > 31, "the second call and all after it");
     await ann.press("Mark as read", ".above");
     await ann.sees(`!${hasUnread}`, "that all is read");
     await browser.value(`void document.querySelector("${WRITE}").dispatchEvent(new KeyboardEvent("keydown", { key: "PageUp", bubbles: true }))`);

@@ -136,7 +136,7 @@ async function votesPinsAndReads({ server, api }, app, room) {
     await app.reads("Noodles then", ".message[data-seq]:not(.is-pending)");
     const { entries } = await api("GET", `groups/${room.id}/messages?limit=1`);
     await group.markRead(entries[0].seq);
-    await app.reads("Read by", ".timeline .status.is-good");
+    await app.sees(`document.querySelector('.timeline .status[aria-label^="Read by"]')`, "the readers");
     await app.menu(".message", "Noodles then");
     await app.press("Read by", ".menu");
     await app.reads("2,500", "dialog");

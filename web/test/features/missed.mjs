@@ -65,7 +65,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
       if (count > 0) {
         assert.equal(await ann.browser.value(ALL_READ), false);
         await ann.click(`${part} .jump-down`);
-        if (!thread && count >= 40) await ann.press("Mark as read", ".above");
+        if (!thread && count >= 60) await ann.press("Mark as read", ".above");
       }
       for (let at = 0; at < 20; at++) await post(`Live ${name} ${at}`, { thread });
       await ann.reads(`Live ${name} 19`, `${part} .message`);
@@ -75,13 +75,13 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     });
   await miss("hidden", hide, 80);
   await miss("offline", cut, 80);
-  await miss("in another window", blur, 40);
+  await miss("in another window", blur, 60);
   if (isFullSize) {
     await miss("alone", hide, 0);
     await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });
     await miss("few and high in a closed group", close, 4, { tail: "\nx".repeat(12) });
   }
-  await miss("behind a panel", cover, 40);
+  await miss("behind a panel", cover, 60);
   await cover(true);
   await miss("offline in a thread", cut, 40, { thread: root });
   if (isFullSize) {
@@ -96,7 +96,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     await ann.click(".message[data-seq]:not(.is-pending) button img");
     await ann.sees(`document.querySelector(".viewer[open]")`, "the photo");
   };
-  await miss("behind a photo", view, 40);
+  await miss("behind a photo", view, 60);
   if (isFullSize) await miss("offline for long", cut, 1_100);
   assert.deepEqual(ann.faults, []);
 });
