@@ -112,9 +112,11 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
   });
 
   await step("Bob declines a call, and misses another", async () => {
+    await third.press("Settings", ".sidebar");
     await ann.press("Voice call", ".conversation-head");
     await bob.reads("Ann is calling", ".incoming");
-    await third.press("Decline", ".incoming");
+    await third.press("Decline", "dialog .incoming");
+    await third.browser.press("Escape");
     await bob.lacks(".incoming");
     await ann.reads("The call was declined.", ".notes");
     await ann.reads("Declined", ".call-line");

@@ -1,5 +1,5 @@
 /** A call rings: a card that takes no focus and blocks nothing. */
-import { type RefObject, useEffect, useRef } from "react";
+import { type RefObject, useEffect, useRef, useState } from "react";
 import { createPortal } from "react-dom";
 import { type CallInfo, readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import { isQuiet } from "../alerts/quiet_time.ts";
@@ -82,15 +82,28 @@ function useRingNotification(
   }, [chat, group, seq, texts, isWanted]);
 }
 
-/** Shows the card above everything. Only the user leads the focus there. */
-function useCard(): RefObject<HTMLElement | null> {
+/** The uppermost modal dialog. Nothing outside of it takes a click or the focus. */
+function useOpenModal(): Element | undefined {
+  const [modal, setModal] = useState<Element>();
+  useEffect(() => {
+    const look = (): void => setModal([...document.querySelectorAll("dialog:modal")].at(-1));
+    look();
+    const changes = new MutationObserver(look);
+    changes.observe(document.body, { subtree: true, childList: true, attributeFilter: ["open"] });
+    return () => changes.disconnect();
+  }, []);
+  return modal;
+}
+
+/** Shows the card above everything, anew in each `modal`. Only the user leads the focus there. */
+function useCard(modal: Element | undefined): RefObject<HTMLElement | null> {
   const card = useRef<HTMLElement>(null);
   useEffect(() => {
-    card.current?.showPopover?.();
+    if (card.current?.isConnected) card.current.showPopover?.();
     const keys = ({ key }: KeyboardEvent): void => void (key === FOCUS_KEY && card.current?.focus());
     addEventListener("keydown", keys);
     return () => removeEventListener("keydown", keys);
-  }, []);
+  }, [modal]);
   return card;
 }
 
@@ -106,7 +119,8 @@ export function Incoming({ call }: { call: CallInfo }) {
     isDirect(call.group) || title === "" ? w.calls(isolated(caller)) : w.callsIn(isolated(caller), isolated(title));
   const kind = call.camera ? w.videoCall : w.voiceCall;
   const ignore = (): void => phone.rings.ignore(call);
-  const card = useCard();
+  const modal = useOpenModal();
+  const card = useCard(modal);
   const mayDisturb = !isQuiet(names.quietTime);
   // Another device may have turned it on.
   useEffect(() => void names.renewOwn(), [names]);
@@ -158,6 +172,6 @@ export function Incoming({ call }: { call: CallInfo }) {
         {call.camera && answer("video", w.acceptVideo, "is-good", () => phone.accept(call, true))}
       </div>
     </section>,
-    overlays,
+    modal ?? overlays,
   );
 }
