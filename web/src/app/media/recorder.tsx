@@ -38,6 +38,10 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     let stop = (): void => {};
     const record = async (): Promise<void> => {
       const sound = await navigator.mediaDevices.getUserMedia({ audio: true });
+      const release = (): void => {
+        for (const track of sound.getTracks()) track.stop();
+      };
+      stop = release; // the next lines can throw
       const context = new AudioContext();
       const meter = context.createAnalyser();
       context.createMediaStreamSource(sound).connect(meter);
@@ -55,7 +59,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
       }, STEP_MS);
       stop = () => {
         clearInterval(timer);
-        for (const track of sound.getTracks()) track.stop();
+        release();
         void context.close();
       };
       if (isEnded) return stop();
@@ -73,7 +77,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     };
     announce({ kind: "recording" });
     record().catch(() => {
-      if (isEnded) return;
+      if (isEnded) return stop();
       tell(t.noMicrophone);
       latest.current.onCancel();
     });
