@@ -115,7 +115,7 @@ export class Session {
   #end(ending: Ending, farewell?: Farewell): void {
     if (this.#isSignedOut) return;
     // After a new password or a long absence, the same person signs in again.
-    const keepsUnsent = farewell === undefined ? ending === "signed out" && this.#deletion === undefined : farewell.keepsUnsent === true;
+    const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ending === "signed out" : farewell.keepsUnsent === true);
     const { admission, client, uploads } = this.chat;
     const { until } = admission.get("own") ?? {};
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
