@@ -26,6 +26,28 @@ test("the history has one entry for each level, however the user has moved", asy
   assert.equal(go({}), "#/");
 });
 
+test("a voice message from before the view ends with its recall, also with one that the client has skipped", async () => {
+  const { onGone } = await appModule("media/gone.ts");
+  const listeners = new Map();
+  const on = (name, listener) => (listeners.set(name, listener), () => listeners.delete(name));
+  let [stops, recalled] = [0, false];
+  const end = onGone({ on, view: { on, get: () => undefined }, message: async () => ({ recalled }) }, 7, () => stops++);
+  const stopsAfter = async (name, ...news) => {
+    listeners.get(name)(news);
+    await new Promise(setImmediate);
+    return stops;
+  };
+  assert.equal(await stopsAfter("entries", { kind: "recall", header: { target: 8n } }, { kind: "edit", header: { target: 7n } }), 0);
+  assert.equal(await stopsAfter("change", { kind: "restarted" }), 0);
+  assert.equal(await stopsAfter("entries", { kind: "recall", header: { target: 7n } }), 1);
+  recalled = true;
+  assert.equal(await stopsAfter("change", { kind: "restarted" }), 2);
+  const late = stopsAfter("change", { kind: "restarted" });
+  end();
+  assert.equal(await late, 2, "a late answer does not stop the next message");
+  assert.equal(listeners.size, 0);
+});
+
 const conversation = (more) => ({ unread: 0, mentions: 0, threads: 0, threadMentions: 0, muted: false, ...more });
 
 test("a muted conversation counts with its mentions and followed threads", async () => {

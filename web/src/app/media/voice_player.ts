@@ -5,6 +5,7 @@ import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { type Attachment, Emitter, type Group } from "../sdk.ts";
 import { announce, onAudioUse } from "./audio_focus.ts";
+import { onGone } from "./gone.ts";
 
 const SPEEDS = [1, 1.5, 2];
 
@@ -93,19 +94,11 @@ export class VoicePlayer extends Emitter<{ change: undefined }> {
     this.current = voice;
     // The app looks there for what plays, before it reloads for an update.
     document.body.append(this.#audio);
-    const wasInView = group.view.get(seq) !== undefined;
     this.#listeners = [
       onAudioUse((use) => {
         if (use.kind === "voice" ? use.player !== this.#id : use.kind !== "recorded") this.#audio.pause();
       }),
-      group.on("lost", (why) => why && this.stop()),
-      group.view.on("change", (changes) => {
-        const isGone = wasInView && group.view.get(seq) === undefined;
-        for (const change of changes) {
-          const isRecalled = change.kind === "recalled" && change.seq === seq;
-          if (isRecalled || (isGone && (change.kind === "hidden" || change.kind === "expired"))) this.stop();
-        }
-      }),
+      onGone(group, seq, () => this.stop()),
     ];
     this.#tell();
   }
