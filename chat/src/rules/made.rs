@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{GroupKind, GroupValue, RemoveItems};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, UserId};
 
-use super::{invites, notes, scheduled, stickers};
+use super::{holds, invites, notes, scheduled, stickers};
 use crate::answer::{Answer, ApplyError, done};
 use crate::state::group::Group;
 
@@ -93,9 +93,16 @@ pub(super) fn clear_value(group: &mut Group, value: &mut GroupValue) -> Result<(
     group.put_value(age, value.clone())
 }
 
-/// Deletes notes and stickers for a moderator, also in a frozen or dissolved group.
+/// Deletes notes and stickers for a moderator, also in a frozen or dissolved group. Under a hold they
+/// stay, as in a sweep: a refusal would reveal the hold.
 pub(crate) fn remove_items(group: &mut Group, remove: RemoveItems) -> Answer {
     group.shared_value()?.ok_or(Code::NotFound)?;
+    if let Some(check) = &remove.hold_check {
+        holds::require_known_holds(group, check.meta_version)?;
+        if holds::covers_group(group, check)? {
+            return done();
+        }
+    }
     notes::delete_where(group, |id, _| remove.notes.contains(&id))?;
     stickers::delete_where(group, |sticker| remove.stickers.contains(&sticker.object))?;
     done()

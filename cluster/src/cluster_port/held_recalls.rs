@@ -23,21 +23,23 @@ const COPIES: usize = 3;
 /// Messages of one command that are copied at the same time.
 const AT_ONCE: usize = 16;
 
-/// Whether this is a recall that says nothing about the holds yet.
+/// Whether this is a recall or a removal that says nothing about the holds yet.
 pub(super) fn is_unchecked(op: &Op) -> bool {
     let is_open =
         |append: &Append| append.kind == Kind::Recall as i32 && append.hold_check.is_none();
     match op {
         Op::RecallAll(all) => all.hold_check.is_none(),
+        Op::RemoveItems(remove) => remove.hold_check.is_none(),
         _ => op.append().is_some_and(is_open),
     }
 }
 
-/// The command, with this check if it is a recall.
+/// The command, with this check if it is a recall or a removal.
 fn checked(op: &Op, check: &HoldCheck) -> Op {
     let mut op = op.clone();
     match &mut op {
         Op::RecallAll(all) => all.hold_check = Some(check.clone()),
+        Op::RemoveItems(remove) => remove.hold_check = Some(check.clone()),
         Op::Append(append)
         | Op::ForApplication(ForApplication {
             append: Some(append),

@@ -173,12 +173,20 @@ fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
     assert_eq!(left(&home), [true, false]);
 
     make(&mut home, group(1), Made::Emoji);
-    let remove = Op::RemoveItems(RemoveItems {
-        notes: vec![7],
-        stickers: vec![Bytes::from_static(b"picture")],
-    });
-    assert_eq!(run(&mut home, group(1), remove), Got::Done);
-    assert_eq!(left(&home), [false, false]);
+    // A hold of the group, of a member, and of a stranger.
+    for (whole_group, held, stays) in [(true, 9, true), (false, 2, true), (false, 9, false)] {
+        let remove = Op::RemoveItems(RemoveItems {
+            notes: vec![7],
+            stickers: vec![Bytes::from_static(b"picture")],
+            hold_check: Some(HoldCheck {
+                whole_group,
+                users: vec![user(held).to_bytes()],
+                ..HoldCheck::default()
+            }),
+        });
+        assert_eq!(run(&mut home, group(1), remove), Got::Done);
+        assert_eq!(left(&home), [stays, stays]);
+    }
 }
 
 #[test]
