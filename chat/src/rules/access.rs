@@ -29,7 +29,7 @@ pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     }
     // Only accounts have such sessions. Those of a disabled person must not return with the person.
     if set.end_sessions || set.disabled == Some(true) {
-        sessions::end(group, |_| true)?;
+        sessions::end_all(group)?;
     }
     let now = group.now()?;
     let mut person = before.clone();

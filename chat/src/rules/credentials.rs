@@ -148,7 +148,7 @@ fn set_password(group: &mut Group, mut held: CredentialsValue, set: SetPassword)
     if !knows_former && !held.link.as_ref().is_some_and(fits) {
         return refuse(Code::TokenSignature, "the password or its link has changed");
     }
-    sessions::end(group, |id| id != set.kept_session)?;
+    sessions::end_by_password(group, Some(set.kept_session))?;
     (held.password, held.link) = (set.password, None);
     held.password_changed_ms = now;
     put(group, held)
@@ -168,7 +168,7 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
     if held.link.as_ref() == Some(&link) {
         return done();
     }
-    sessions::end(group, |_| true)?;
+    sessions::end_by_password(group, None)?;
     for identity in &mut held.identities {
         identity.paused = true;
     }

@@ -49,25 +49,56 @@ pub(super) fn end(group: &mut Group, ends: impl Fn(u64) -> bool) -> Result<(), A
     update(group, |all, _| all.retain(|held| !ends(held.id)))
 }
 
+/// Ends all sessions but `kept` for a new password. Notes which ones, because a time would also
+/// cover a stolen device whose session was ended just before.
+pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<(), ApplyError> {
+    let is_noted = group.supports(version::APPLY_RECOVERY);
+    update_row(group, |row, _| {
+        let noted = &mut row.ended_by_password;
+        if is_noted {
+            let ended = row.sessions.iter().filter(|held| Some(held.id) != kept);
+            noted.extend(ended.map(|held| held.hash.clone()));
+            noted.drain(..noted.len().saturating_sub(limits::ACCOUNT_SESSIONS));
+        }
+        row.sessions.retain(|held| Some(held.id) == kept);
+    })
+}
+
+/// Ends all sessions. Browsers that have not heard of a new password yet now keep nothing either.
+pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
+    update_row(group, |row, _| {
+        row.sessions.clear();
+        row.ended_by_password.clear();
+    })
+}
+
 /// Changes the sessions that have not expired. Devices get no notifications after their session.
 pub(super) fn update(
     group: &mut Group,
     change: impl FnOnce(&mut Vec<AccountSession>, u64),
 ) -> Result<(), ApplyError> {
+    update_row(group, |row, now| change(&mut row.sessions, now))
+}
+
+fn update_row(
+    group: &mut Group,
+    change: impl FnOnce(&mut SessionsValue, u64),
+) -> Result<(), ApplyError> {
     let before: SessionsValue = group.row_or_default(RowKey::Sessions)?;
     let now = group.now()?.millis();
-    let mut sessions = before.sessions.clone();
+    let mut row = before.clone();
+    let sessions = &mut row.sessions;
     sessions.retain(|held| held.used_ms + limits::ACCOUNT_SESSION_MS > now);
     sessions.retain(|held| held.until_ms == 0 || held.until_ms > now);
-    change(&mut sessions, now);
-    if sessions == before.sessions {
+    change(&mut row, now);
+    if row == before {
         return Ok(());
     }
     let ids = before.sessions.iter().map(|held| held.id);
     let ended: Vec<u64> = ids
-        .filter(|id| sessions.iter().all(|held| held.id != *id))
+        .filter(|id| row.sessions.iter().all(|held| held.id != *id))
         .collect();
     push::remove_devices_of(group, &ended)?;
-    let change = before.change + 1;
-    group.put(RowKey::Sessions, SessionsValue { change, sessions })
+    row.change += 1;
+    group.put(RowKey::Sessions, row)
 }

@@ -13,6 +13,9 @@ pub enum Refusal {
     WrongPassword,
     #[error("nobody is signed in, or the session has ended: sign in again")]
     SignedOut,
+    /// Has the name of [`Refusal::SignedOut`], which programs know.
+    #[error("the password has changed, so the session has ended: sign in again")]
+    PasswordChanged,
     #[error("this link is wrong, was used or has expired: ask for a new one")]
     LinkEnded,
     #[error(
@@ -51,7 +54,7 @@ impl Refusal {
     pub fn name(&self) -> &'static str {
         match self {
             Self::WrongPassword => "wrong_password",
-            Self::SignedOut => "signed_out",
+            Self::SignedOut | Self::PasswordChanged => "signed_out",
             Self::LinkEnded => "link_ended",
             Self::LinkForAccounts => "link_for_accounts",
             Self::NameTaken => "name_taken",
@@ -75,7 +78,7 @@ impl Refusal {
             Self::WrongPassword
             | Self::Passkey(_)
             | Self::Provider(OidcError::Refused(_) | OidcError::Ended(_)) => Code::TokenSignature,
-            Self::SignedOut => Code::TokenMissing,
+            Self::SignedOut | Self::PasswordChanged => Code::TokenMissing,
             Self::LinkEnded | Self::LinkForAccounts | Self::Provider(OidcError::Unknown) => {
                 Code::NotFound
             }

@@ -166,12 +166,17 @@ impl SignIn {
     /// The person whose session the header `Cookie` names.
     ///
     /// # Errors
-    /// [`Refusal::SignedOut`], or when neither the home of the account nor a copy can tell.
+    /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], or when neither the home of the account
+    /// nor a copy can tell.
     pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
         let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
         // A copy may not have a new session yet, so only the home says no.
         for source in [Source::Nearest, Source::Home] {
             let account = self.account(user, source).await?;
+            let ended = &account.sessions.ended_by_password;
+            if matches!(source, Source::Home) && ended.iter().any(|hash| secret.has_hash(hash)) {
+                return Err(Refusal::PasswordChanged);
+            }
             if let Some(signed) = self.signed(user, &secret, account) {
                 return Ok(signed);
             }

@@ -1,5 +1,5 @@
 /** The signed-in user: the operator's way to sign in, the token, and what the browser remembers of both. */
-import { call, isRefusal, type Profile, type SignedIn } from "./accounts/api.ts";
+import { call, isRefusal, type Profile, type Refusal, type SignedIn } from "./accounts/api.ts";
 
 /** How users sign in, as `GET /v1/app` says. */
 export type SignIn = { by: "name"; url?: undefined } | { by: "url"; url: string } | { by: "account"; url?: string } | null;
@@ -182,7 +182,7 @@ export async function readConfig(): Promise<Config | undefined> {
 export class SignInNeeded extends Error {}
 
 /** Why an account of the server is no longer signed in. */
-export type Ending = "signed out" | "disabled" | "expired" | "replaced" | "deleted" | "maybe deleted";
+export type Ending = "signed out" | "new password" | "disabled" | "expired" | "replaced" | "deleted" | "maybe deleted";
 
 export class SessionEnded extends Error {
   readonly ending: Ending;
@@ -195,7 +195,7 @@ export class SessionEnded extends Error {
 
 async function tokenByCookie(user: string): Promise<Account> {
   const answer = await call<SignedIn>("sign-in/token", {}).catch((error: unknown) => {
-    if (isRefusal(error, "signed_out")) throw new SessionEnded("signed out");
+    if (isRefusal(error, "signed_out")) throw new SessionEnded((error as Refusal).passwordChanged ? "new password" : "signed out");
     throw isRefusal(error, "user_disabled") ? new SessionEnded("disabled") : error;
   });
   if (answer.user !== user) throw new SessionEnded("replaced"); // somebody else has signed in in another tab

@@ -114,8 +114,8 @@ export class Session {
 
   #end(ending: Ending, farewell?: Farewell): void {
     if (this.#isSignedOut) return;
-    // After a new password or a long absence, the same person signs in again.
-    const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ending === "signed out" : farewell.keepsUnsent === true);
+    // After a new password, the same person signs in again.
+    const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ending === "new password" : farewell.keepsUnsent === true);
     const { admission, client, uploads } = this.chat;
     const { until } = admission.get("own") ?? {};
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);

@@ -382,6 +382,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         id: other,
                         ..AccountSession::default()
                     }],
+                    ..SessionsValue::default()
                 }),
             },
         )

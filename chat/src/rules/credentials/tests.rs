@@ -119,6 +119,33 @@ fn a_new_password_ends_the_other_sessions_and_slow_sign_ins() {
 }
 
 #[test]
+fn the_sessions_that_a_password_has_ended_are_noted_until_a_disabling() {
+    let noted = |home: &Home| match home.row(user(1).self_group(), RowKey::Sessions) {
+        Some(row::Value::Sessions(all)) => all.ended_by_password.len(),
+        _ => 0,
+    };
+    let recovery = version::APPLY_RECOVERY;
+    for (apply_version, expected) in [(recovery - 1, 0), (recovery, 2)] {
+        let mut home = home();
+        home.raise(apply_version);
+        for id in [1, 2, 3] {
+            assert_eq!(sign_in(&mut home, id, "first"), Got::Done);
+        }
+        let end = Change::EndSessions(EndSessions { ids: vec![1] });
+        for change in [end, link(u64::MAX), by_link("second", b"link")] {
+            assert_eq!(apply(&mut home, change), Got::Done);
+        }
+        assert_eq!(noted(&home), expected);
+        let disable = command::Op::SetAccess(SetAccess {
+            disabled: Some(true),
+            ..SetAccess::default()
+        });
+        assert_eq!(run(&mut home, disable), Got::Done);
+        assert_eq!(noted(&home), 0);
+    }
+}
+
+#[test]
 fn a_password_link_replaces_everything_and_works_once() {
     let mut home = home();
     let id = Bytes::from_static(b"passkey");

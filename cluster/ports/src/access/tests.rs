@@ -31,6 +31,7 @@ impl Facts {
             sessions: SessionsValue {
                 change: CLAIM.seen,
                 sessions: vec![session],
+                ..SessionsValue::default()
             },
             state: MetaState::default(),
             now_ms: THEN,
@@ -159,6 +160,7 @@ fn an_older_row_ends_no_session() {
             id,
             ..AccountSession::default()
         }],
+        ..SessionsValue::default()
     };
     assert!(!CLAIM.has_ended(&row(2, 6)));
     assert!(!CLAIM.has_ended(&row(4, 7)));

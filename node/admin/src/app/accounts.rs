@@ -63,13 +63,16 @@ impl IntoResponse for Refused {
             Refusal::Fault(fault) => (message_of(fault), fault.retry_after_ms),
             other => (other.to_string(), 0),
         };
-        let error = json!({
+        let mut error = json!({
             "code": code as u32,
             "name": self.0.name(),
             "message": message,
             "temporary": code.temporary(),
             "retry_after_ms": retry_after_ms,
         });
+        if self.0 == Refusal::PasswordChanged {
+            error["password_changed"] = json!(true);
+        }
         (status, [NO_STORE], Json(json!({ "error": error }))).into_response()
     }
 }
@@ -123,7 +126,7 @@ pub fn check_origin(running: &Running, headers: &HeaderMap) -> Result<(), Refuse
 /// The person whose cookie the request has.
 ///
 /// # Errors
-/// [`Refusal::SignedOut`], or when neither the home of the account nor a copy can tell.
+/// When the session has ended, or neither the home of the account nor a copy can tell.
 pub async fn signed(running: &Running, headers: &HeaderMap) -> Result<Signed, Refusal> {
     running.sign_in.session_of(&cookies(headers)).await
 }

@@ -133,7 +133,7 @@ fn sessions_end_one_by_one_and_with_the_password() {
         assert_eq!(open(&node, &token).await.err(), Some(Code::TokenExpired));
         assert_refused(phone.ask_for_token().await, SIGNED_OUT);
 
-        let (_, _, connection) = signed_in(PASSWORD).await;
+        let (mut tablet, _, connection) = signed_in(PASSWORD).await;
         let second = "the second password";
         let change = |old| json!({ "old": old, "password": second });
         let wrong = laptop.post("/v1/sign-in/password", change("wrong")).await;
@@ -141,12 +141,20 @@ fn sessions_end_one_by_one_and_with_the_password() {
         ok(laptop.post("/v1/sign-in/password", change(PASSWORD)).await);
         assert_eq!(end_of(connection).await, Code::TokenExpired);
         laptop.token().await;
+        let is_by_password = async |browser: &mut Browser| {
+            let (status, answer) = browser.ask_for_token().await;
+            let is_said = answer["error"]["password_changed"] == true;
+            assert_refused((status, answer), SIGNED_OUT);
+            is_said
+        };
+        assert!(is_by_password(&mut tablet).await);
+        assert!(!is_by_password(&mut phone).await, "it was ended before");
 
         let (_, _, connection) = signed_in(second).await;
         let path = format!("/people/{}/password-link", text(&team["user"]));
         let link = secret_of(&text(&as_owner(&node, &path, json!({})).await["link"]));
         assert_eq!(end_of(connection).await, Code::TokenExpired);
-        assert_refused(laptop.ask_for_token().await, SIGNED_OUT);
+        assert!(is_by_password(&mut laptop).await);
         assert_refused(
             laptop.sign_in("ada l", second).await,
             (401, "wrong_password"),

@@ -5,11 +5,14 @@ const DEADLINE_MS = 20_000;
 /** The node has refused a call, or has not answered: then `name` is `no_answer`. */
 export class Refusal extends Error {
   readonly retryAfterMs: number;
+  /** With `signed_out`: a new password has ended the session. */
+  readonly passwordChanged: boolean;
 
-  constructor(name: string, message: string, retryAfterMs = 0) {
+  constructor(name: string, message: string, retryAfterMs = 0, passwordChanged = false) {
     super(message);
     this.name = name;
     this.retryAfterMs = retryAfterMs;
+    this.passwordChanged = passwordChanged;
   }
 }
 
@@ -46,7 +49,7 @@ let lastPost: Promise<unknown> = Promise.resolve();
 export async function call<T>(path: string, body?: object): Promise<T> {
   const post = body && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   let response: Response;
-  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number } };
+  let answer: { error?: { name?: string; message?: string; retry_after_ms?: number; password_changed?: boolean } };
   try {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const send = () => fetch(`/v1/${path}`, { ...post, cache: "no-store", signal });
@@ -57,7 +60,7 @@ export async function call<T>(path: string, body?: object): Promise<T> {
   }
   if (response.ok) return answer as T;
   const { name = "internal", message = `the server answered ${response.status}`, retry_after_ms: wait } = answer.error ?? {};
-  throw new Refusal(name, message, wait ?? 0);
+  throw new Refusal(name, message, wait ?? 0, answer.error?.password_changed);
 }
 
 /** The ways to sign in beside a password. */
