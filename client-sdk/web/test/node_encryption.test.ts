@@ -233,6 +233,30 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     assert.deepEqual([[...readers].sort(), chosen], [[ann.user, bob.user].sort(), []]);
   });
 
+  test("a choice ends with a refusal, and with a removal that its device has missed", async () => {
+    const [[ann, bob], [cem, dan], eve] = await Promise.all([two(), two(), device(node, "is removed without keys")]);
+    const group = await groupOf(ann, bob);
+    const { id } = group;
+    const link = await group.invites.link();
+    await group.moderation.setRole(bob.user, Role.ADMIN);
+    await group.moderation.add(dan.user, "dan");
+    await group.moderation.ban(dan.user);
+    await group.invites.user(cem.user);
+    const people = [dan, eve].map(({ user }) => ({ user, nick: "" }));
+    assert.equal((await ann.keys.add(id, people)).filter(({ error }) => error !== undefined).length, 1);
+    assert.deepEqual((await ann.keys.status(id)).chosen, [cem.user, eve.user]);
+    ann.client.close();
+
+    await cem.client.joinBy(id);
+    await bob.keys.letIn(id, [cem.user]);
+    for (const { user } of [cem, eve]) await bob.client.group(id).moderation.remove(user);
+    await bob.keys.status(id);
+    await eve.keys.setUp();
+    for (const { client } of [cem, eve]) await client.joinBy(link);
+    const { waiting, chosen } = await (await device(node, ann.name, ann.storage)).keys.status(id);
+    assert.deepEqual([[...waiting].sort(), chosen], [[cem.user, eve.user].sort(), []]);
+  });
+
   test("lines about readers end with the log, as after a restore, unless they warn", async () => {
     const [ann, bob] = await two();
     const { id } = await groupOf(ann);

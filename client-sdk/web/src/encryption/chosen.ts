@@ -3,11 +3,12 @@
  * again, so only calls of the application add to this list, and nothing that a node says.
  */
 import { create, toBinary } from "@bufbuild/protobuf";
+import { hexToBytes } from "@noble/hashes/utils.js";
 import { asError, Code, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
 import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "../gen/folkmoot/v1/entry_pb.ts";
 import { ChangeInviteSchema } from "../gen/folkmoot/v1/invites_pb.ts";
-import { groupIdBytes, newClientMsgId, userIdBytes } from "../ids.ts";
+import { groupIdBytes, hex, newClientMsgId, userIdBytes } from "../ids.ts";
 import { ask, type Context, needSession } from "./host.ts";
 import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
 
@@ -19,6 +20,8 @@ const KEPT_MS = 7 * 86_400_000;
 const ADDED_AT_ONCE = 16;
 /** A refusal that lasts longer, such as that of a daily limit, must not hold messages back. */
 const RETRY_MAX_MS = 60_000;
+/** The first update after a choice finds what has happened before it, unless it comes later than this. */
+const FRESH_MS = 300_000;
 
 export interface Choice {
   readonly group: string;
@@ -27,12 +30,18 @@ export interface Choice {
   readonly at: number;
   /** Only while the user still has to be added to the group. */
   readonly nick?: string | undefined;
+  /** Of that addition, in hexadecimal. With a new one, a repeat would bring back a user who was removed meanwhile. */
+  readonly clientMsgId?: string;
+  /** Of the user's row as a member. The choice does not cover a later membership. */
+  readonly memberSeq?: number | undefined;
   /** No update of the keys has tried to let the user in yet. */
   readonly isDue: boolean;
 }
 
 const isAmong = (choices: readonly Choice[], { group, user, at }: Choice): boolean =>
   choices.some((one) => one.group === group && one.user === user && one.at === at);
+
+const isFresh = ({ isDue, at }: Choice): boolean => isDue && Date.now() - at < FRESH_MS;
 
 export class Chosen {
   readonly #context: Context;
@@ -64,6 +73,25 @@ export class Chosen {
     return this.#change((all) => all.filter((one) => one.group !== group || !users.includes(one.user)));
   }
 
+  /** Ends the choices that other members have overtaken, or may have: they could have removed these users since. */
+  outdate(group: string, isOvertaken: (choice: Choice) => boolean): Promise<void> {
+    return this.#change((all) => all.filter((one) => one.group !== group || isFresh(one) || !isOvertaken(one)));
+  }
+
+  /** The users of those of these choices that still count. `memberSeqs` has the present members. */
+  async remaining(
+    group: string,
+    choices: readonly Choice[],
+    memberSeqs: ReadonlyMap<string, number>,
+  ): Promise<string[]> {
+    if (choices.length === 0) return [];
+    await this.outdate(group, ({ user, memberSeq }) => memberSeq !== undefined && memberSeq !== memberSeqs.get(user));
+    await this.#change((all) =>
+      all.map((one) => (isAmong(choices, one) ? { ...one, memberSeq: memberSeqs.get(one.user) } : one)),
+    );
+    return (await this.of(group)).filter((one) => isAmong(choices, one)).map(({ user }) => user);
+  }
+
   /**
    * Takes the result of an update that has tried these choices. A choice counts once: it ends when its user reads, so it
    * never covers later keys. It also ends when its user has waited and is gone.
@@ -86,18 +114,33 @@ export class Chosen {
   add(group: string, people: readonly Newcomer[] = []): Promise<Addition[]> {
     return this.#context.vault.alone(`add to ${group}`, async () => {
       if (people.length > 0) await this.note(group, people);
-      const left = (await this.of(group)).filter(({ nick }) => nick !== undefined);
       const results: Addition[] = [];
-      while (left.length > 0) {
-        const some = left.splice(0, ADDED_AT_ONCE);
-        results.push(...(await Promise.all(some.map((one) => this.#addOne(one)))));
-        await this.#change((all) => all.map((one) => (isAmong(some, one) ? { ...one, nick: undefined } : one)));
+      for (let some = await this.#nextToAdd(group); some.length > 0; some = await this.#nextToAdd(group)) {
+        const added = await Promise.all(some.map((one) => this.#addOne(one)));
+        const refused = some.filter((_, at) => added[at]?.error !== undefined);
+        const tried = some;
+        await this.#change((all) =>
+          all
+            .filter((one) => !isAmong(refused, one))
+            .map((one) => (isAmong(tried, one) ? { ...one, nick: undefined } : one)),
+        );
+        results.push(...added);
       }
       return results;
     });
   }
 
-  async #addOne({ group: id, user, nick = "" }: Choice): Promise<Addition> {
+  /** Stores their client message ids first. */
+  async #nextToAdd(group: string): Promise<Choice[]> {
+    const some = (await this.of(group)).filter(({ nick }) => nick !== undefined).slice(0, ADDED_AT_ONCE);
+    if (some.length === 0) return [];
+    const { stamp } = needSession(this.#context);
+    const withIds = some.map((one) => ({ ...one, clientMsgId: one.clientMsgId ?? hex(newClientMsgId(stamp)) }));
+    await this.#change((all) => all.map((one) => withIds.find((other) => isAmong([other], one)) ?? one));
+    return withIds;
+  }
+
+  async #addOne({ group: id, user, nick = "", clientMsgId = "" }: Choice): Promise<Addition> {
     const [group, subject] = [groupIdBytes(id), userIdBytes(user)];
     const refusalOf = (request: Promise<unknown>): Promise<FolkmootError | undefined> =>
       request.then(
@@ -110,8 +153,7 @@ export class Chosen {
         },
       );
     const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
-    const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
-    const join = create(SendSchema, { group, clientMsgId, kind: Kind.JOIN, subject, body });
+    const join = create(SendSchema, { group, clientMsgId: hexToBytes(clientMsgId), kind: Kind.JOIN, subject, body });
     const refusal = await refusalOf(ask(this.#context, { case: "send", value: join }, "sent"));
     if (refusal?.code !== Code.Forbidden) return { user, isInvited: false, error: refusal };
     // Only friends may add this person, but everybody may invite them.

@@ -1,7 +1,7 @@
 /** Joins the parts of the encryption for one client. `gate.ts` calls it. */
 import { noEncryption } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
-import { groupIdText, isEncrypted } from "../ids.ts";
+import { groupIdText, hlcMillis, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { FIRST_PAGE } from "../limits.ts";
 import { isSelfGroup } from "../moderator_notice.ts";
 import { isForEncrypted, type PushBody, type Request, type Session } from "../session.ts";
@@ -65,9 +65,14 @@ export class Engine {
     this.#device = device;
     this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
     this.#readers = new Readers(context, (group) => this.#trees.update(group));
-    this.#opener = new Opener(context, device, this.#keyring, this.#readers, (group, seq) =>
-      this.#trees.sawLeave(group, seq),
-    );
+    this.#opener = new Opener(context, device, this.#keyring, this.#readers, async (group, leaves) => {
+      for (const { seq } of leaves) this.#trees.sawLeave(group, Number(seq));
+      await chosen
+        .outdate(group, ({ user, at }) =>
+          leaves.some(({ subject, hlc }) => hlcMillis(hlc) > at && sameBytes(subject, userIdBytes(user))),
+        )
+        .catch(() => context.log("cannot end the choices of those who have left", group));
+    });
     this.#trees = new Trees(context, device, chosen, {
       learned: async (group, keys) => {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);

@@ -75,7 +75,7 @@ export class Opener {
   readonly #device: Device;
   readonly #keyring: Keyring;
   readonly #readers: Readers;
-  readonly #sawLeave: (group: string, seq: number) => void;
+  readonly #sawLeaves: (group: string, leaves: readonly EntryHeader[]) => Promise<void>;
   /** By group and seq. */
   readonly #known = new Map<string, KnownMessage>();
   readonly #counted = new Map<string, true>();
@@ -88,13 +88,13 @@ export class Opener {
     device: Device,
     keyring: Keyring,
     readers: Readers,
-    sawLeave: (group: string, seq: number) => void,
+    sawLeaves: (group: string, leaves: readonly EntryHeader[]) => Promise<void>,
   ) {
     this.#context = context;
     this.#device = device;
     this.#keyring = keyring;
     this.#readers = readers;
-    this.#sawLeave = sawLeave;
+    this.#sawLeaves = sawLeaves;
   }
 
   /** Afterwards `readEntry` has their texts, or the reasons. */
@@ -182,6 +182,7 @@ export class Opener {
     checked: readonly (Checked | undefined)[] = [],
   ): Promise<Item[]> {
     const items: Item[] = [];
+    const leaves: EntryHeader[] = [];
     for (const [at, entry] of entries.entries()) {
       const [header, known] = [headerOf(entry), checked[at]];
       if (known !== undefined) {
@@ -189,7 +190,7 @@ export class Opener {
         items.push({ entry, header, sealed: undefined, key: known.key, opened, reason: "damaged" });
         continue;
       }
-      if (header.kind === Kind.LEAVE || header.kind === Kind.BAN) this.#sawLeave(group, Number(header.seq));
+      if (header.kind === Kind.LEAVE || header.kind === Kind.BAN) leaves.push(header);
       if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === Kind.NOTICE)) continue;
       if (header.kind === Kind.NOTICE || header.cipher !== Cipher.MLS) {
         openings.set(entry, { isHidden: true });
@@ -198,6 +199,7 @@ export class Opener {
       const sealed = sealedOf(entry, header);
       items.push({ entry, header, sealed, reason: sealed === undefined ? "damaged" : "key_pending" });
     }
+    if (leaves.length > 0) await this.#sawLeaves(group, leaves);
     const wellFormed = items.filter(({ sealed }) => sealed !== undefined);
     try {
       await this.#attempt(group, wellFormed);

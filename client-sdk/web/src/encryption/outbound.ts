@@ -145,10 +145,8 @@ export class Outbound {
       case "changeInvite": {
         const { user, secret, withdraw } = request.value;
         if (secret.length > 0 || user.length === 0) return session.forward(request);
-        if (withdraw) await this.#chosen.forget(group, [userIdText(user)]);
-        const reply = await session.forward(request);
-        if (withdraw) return reply;
-        await this.#chosen.note(group, [{ user: userIdText(user) }]);
+        if (withdraw) return this.#chosen.forget(group, [userIdText(user)]).then(() => session.forward(request));
+        const reply = await this.#choose(session, group, userIdText(user), request);
         this.#trees.updateSoon(group);
         return reply;
       }
@@ -217,10 +215,19 @@ export class Outbound {
   async #add(session: Session, group: string, user: Uint8Array, request: Request): Promise<PushBody> {
     await this.#device.own();
     if (!(await this.#device.meet(user))) throw withoutKeys(userIdText(user));
-    const reply = await session.forward(request);
-    await this.#chosen.note(group, [{ user: userIdText(user) }]);
-    await this.#trees.update(group, { letIn: [userIdText(user)] });
+    const reply = await this.#choose(session, group, userIdText(user), request);
+    const letIn = (await this.#chosen.of(group)).map((one) => one.user).filter((one) => one === userIdText(user));
+    await this.#trees.update(group, { letIn });
     return reply;
+  }
+
+  /** Notes the choice before its request: a node could hold the answer back until the user has removed that person. */
+  async #choose(session: Session, group: string, user: string, request: Request): Promise<PushBody> {
+    await this.#chosen.note(group, [{ user }]);
+    return session.forward(request).catch(async (error) => {
+      await this.#chosen.forget(group, [user]);
+      throw error;
+    });
   }
 
   /** The message of a call is signed like any other, together with the users whom the node will let it mention. */

@@ -15,6 +15,7 @@ import {
 } from "../gen/folkmoot/v1/keys_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdBytes, hex, hlcMillis, isDirect, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
+import type { Choice, Chosen } from "./chosen.ts";
 import { ifRefused } from "./core.ts";
 import type { Device } from "./device.ts";
 import { fetchEntries, headerOf } from "./entries.ts";
@@ -32,6 +33,8 @@ const NONE: Uint8Array = new Uint8Array();
 
 export interface Wish {
   readonly letIn?: readonly string[];
+  /** Their users are let in too, unless the update finds that a choice has ended. */
+  readonly choices?: readonly Choice[];
   /** Users who count as no members. */
   readonly without?: readonly string[];
   readonly restart?: boolean;
@@ -70,6 +73,7 @@ export class TreeUpdate {
   isKeyOld = false;
   readonly #context: Context;
   readonly #device: Device;
+  readonly #chosen: Chosen;
   readonly #group: string;
   readonly #id: Uint8Array;
   readonly #foundOldKey: () => void;
@@ -81,34 +85,49 @@ export class TreeUpdate {
   #tree: KeyTreeValue | undefined;
   #copy = NONE;
   #members: Uint8Array[] = [];
+  #memberSeqs = new Map<string, number>();
   readonly #lists = new Map<string, Listed>();
   readonly #followed = new Set<string>();
   #skipLog = false;
   #conflicts = 0;
 
   /** Calls `foundOldKey` when it sets `isKeyOld`. */
-  constructor(context: Context, device: Device, group: string, notes: TreeNotes, foundOldKey: () => void) {
+  constructor(
+    context: Context,
+    device: Device,
+    chosen: Chosen,
+    group: string,
+    notes: TreeNotes,
+    foundOldKey: () => void,
+  ) {
     this.#foundOldKey = foundOldKey;
     this.#context = context;
     this.#device = device;
+    this.#chosen = chosen;
     this.#group = group;
     this.#id = groupIdBytes(group);
     this.#notes = notes;
   }
 
-  async run({ letIn = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
+  async run({ letIn = [], choices = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
     await this.#load();
     await this.#readHome();
     await this.#dropLostChanges();
     let restarts = restart;
     for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
-      const members = this.#members.filter((user) => !without.includes(userIdText(user)));
-      const { step } = await this.#next({ members, letIn: letIn.map(userIdBytes), restart: restarts });
+      const chosen = await this.#chosen.remaining(this.#group, choices, this.#memberSeqs);
+      const wanted = [...new Set([...letIn, ...chosen])];
+      // A removal ends a choice, so one that is there came later.
+      const removed = without.filter((user) => !wanted.includes(user));
+      const members = this.#members.filter((user) => !removed.includes(userIdText(user)));
+      const { step } = await this.#next({ members, letIn: wanted.map(userIdBytes), restart: restarts });
       switch (step.kind) {
         case "needRekeys":
           await this.#follow(step.value);
           break;
         case "needTree":
+          // This device cannot tell who has come and gone in the rekeys that it skips.
+          await this.#chosen.outdate(this.#group, () => true);
           await this.#readHome(true);
           break;
         case "needDevices":
@@ -191,6 +210,7 @@ export class TreeUpdate {
     const listed = pages
       .flatMap(({ members }) => members)
       .filter(({ value }) => value?.authority?.status === MemberStatus.MEMBER);
+    this.#memberSeqs = new Map(listed.map(({ user, value }) => [userIdText(user), Number(value?.authority?.seq)]));
     const users = [...listed.map(({ user }) => user), ...this.#home.waiting];
     this.#members = [...new Map(users.map((user) => [hex(user), user])).values()];
     const me = needSession(this.#context).welcome.user;
@@ -336,6 +356,8 @@ export class TreeUpdate {
   /** Before the state is stored, which would not name them again. */
   async #noteChanges(changes: readonly Change[], seq: bigint): Promise<void> {
     const added = changes.map(({ kind, user }) => ({ kind, user: userIdText(user), behind: Number(seq) }));
+    const moved = added.filter(({ kind }) => kind === "joined" || kind === "left").map(({ user }) => user);
+    if (moved.length > 0) await this.#chosen.outdate(this.#group, ({ user }) => moved.includes(user));
     const all = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
     // A flood of small changes must not push out a new reader.
     for (const [name, { kind }] of all)

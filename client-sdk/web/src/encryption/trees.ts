@@ -234,7 +234,8 @@ export class Trees {
       if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
     });
     let notes = await readNotes(this.#context, group);
-    const update = new TreeUpdate(this.#context, this.#device, group, notes, () => this.#hooks.changed(group, true));
+    const foundOldKey = (): void => this.#hooks.changed(group, true);
+    const update = new TreeUpdate(this.#context, this.#device, this.#chosen, group, notes, foundOldKey);
     const choices = await this.#chosen.of(group);
     if (this.#device.state === "ready") {
       const waitedBefore = notes.waiting;
@@ -278,11 +279,8 @@ export class Trees {
     update.isKeyOld = this.#oldKeys.delete(group);
     try {
       const removed = this.#removed.get(group);
-      const chosen = choices.filter(({ nick }) => nick === undefined).map(({ user }) => user);
-      const letIn = [...new Set([...(wish.letIn ?? []), ...chosen])];
-      // A removal ends a choice, so one that is there came later.
-      const without = removed?.filter((user) => !letIn.includes(user));
-      const notes = await update.run({ ...wish, letIn, without }, this.#lastLeaves.get(group) ?? 0);
+      const added = choices.filter(({ nick }) => nick === undefined);
+      const notes = await update.run({ ...wish, choices: added, without: removed }, this.#lastLeaves.get(group) ?? 0);
       if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
       return notes;
     } catch (error) {
