@@ -424,6 +424,19 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
       () => theirs.reactors(seq, { emoji: "🦘" }),
     ])
       await assert.rejects(refused, { name: "forbidden" });
+
+    // A link passes on the readers. What the node has changed on the way counts for nothing.
+    for (const signer of ["current", "non_reader"]) {
+      const phone = await device(node, bob.name);
+      bob.wire.onRequest = (request) => {
+        if (request.case !== "setDevices" || signer === "current") return;
+        for (const { keyPackage } of request.value.devices?.devices ?? []) keyPackage.reverse();
+      };
+      await bob.keys.approveLink(await phone.keys.requestLink());
+      await shows(phone, id, "", "from cem", "from ann");
+      assert.equal(written(phone, id)[1]?.signer, signer);
+      if (signer === "current") await phone.client.group(id).react(seq, "👍");
+    }
   });
 
   test("the list names as the other person only the one from whom the id of the chat derives", async () => {

@@ -12,9 +12,11 @@ import { CallKeys } from "./call_keys.ts";
 import type { Chosen } from "./chosen.ts";
 import { type Device, noKeys } from "./device.ts";
 import { isFromReader } from "./entries.ts";
+import { linkTag, sealHandover } from "./handover.ts";
 import { type Context, needSession } from "./host.ts";
 import type { Keyring } from "./keyring.ts";
 import type { Opener } from "./opener.ts";
+import { seenReaders } from "./readers.ts";
 import type { Sweep } from "./sweep.ts";
 import { checkAccess, type Trees } from "./trees.ts";
 import type {
@@ -166,10 +168,13 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
 
   async approveLink(link: string): Promise<void> {
     const { core } = this.#context;
+    const { device } = await core.call("readLink", { link });
+    const readers = await seenReaders(this.#context);
     await this.#device.write(async ({ own, about }) => ({
       write: await core.call("approveLink", { own, link, about }),
+      handover: { device, sealed: await sealHandover(this.#context, own, linkTag(link), readers) },
     }));
-    await this.markDevicesSeen([(await core.call("readLink", { link })).device]);
+    await this.markDevicesSeen([device]);
   }
 
   async markDevicesSeen(ids: readonly bigint[]): Promise<void> {

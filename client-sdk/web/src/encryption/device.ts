@@ -6,6 +6,7 @@ import { GetDevicesSchema, GetOwnKeysSchema, type OwnKeys, SetDevicesSchema } fr
 import { hlcMillis, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
+import { linkTag, takeHandover } from "./handover.ts";
 import { ask, type Context, needSession } from "./host.ts";
 import { backOff } from "./timers.ts";
 import type { EncryptionState, KeyDevice } from "./types.ts";
@@ -26,6 +27,14 @@ interface Notes {
   readonly isRecoveryKeyUnsaved: boolean;
   /** The stored keys have been the user's. If they are locked now, the user has replaced them. */
   readonly wasReady: boolean;
+  /** Of the link that waits for its approval. */
+  readonly linkTag: string | undefined;
+}
+
+/** For the device that a write adds. */
+interface Handover {
+  readonly device: bigint;
+  readonly sealed: Uint8Array;
 }
 
 export interface WriteInput {
@@ -142,6 +151,7 @@ export class Device {
   async requestLink(): Promise<string> {
     await this.refreshOnce();
     const { value } = await this.change((own) => this.#context.core.call("linkRequest", { own, about: this.about }));
+    await this.note(() => ({ linkTag: linkTag(value) }));
     this.linkAskedAt = performance.now();
     this.#changed(this.state);
     return value;
@@ -194,7 +204,7 @@ export class Device {
   }
 
   /** Changes the user's devices. `make` runs again if another device was first. */
-  write<T extends { readonly write: Write; readonly own?: Uint8Array }>(
+  write<T extends { readonly write: Write; readonly own?: Uint8Array; readonly handover?: Handover }>(
     make: (input: WriteInput) => Promise<T>,
     replacesAll = false,
   ): Promise<T> {
@@ -207,7 +217,7 @@ export class Device {
         own,
         ...(await make({ own, rows: rowsOf(current), about: this.about })),
       }));
-      await this.#take(await this.#send(made.write, current));
+      await this.#take(await this.#send(made.write, current, made.handover));
       return made;
     });
   }
@@ -320,12 +330,16 @@ export class Device {
     });
   }
 
-  async #send({ rows, identityKey, history, devices: ids }: Write, current: OwnKeys): Promise<OwnKeys> {
+  async #send(write: Write, current: OwnKeys, handover?: Handover): Promise<OwnKeys> {
+    const { rows, identityKey, history, devices: ids } = write;
     const devices = {
       signed: rows.signed,
       identityKey,
       history: BigInt(history),
-      devices: ids.map((device) => ({ device })),
+      devices: ids.map((device) => ({
+        device,
+        keyPackage: handover !== undefined && device === handover.device ? handover.sealed : new Uint8Array(),
+      })),
     };
     const value = create(SetDevicesSchema, { replaces: current.devices?.change, devices, ownKeys: rows.ownKeys });
     for (let attempt = 1; ; attempt++) {
@@ -369,6 +383,7 @@ export class Device {
       }));
       return result;
     });
+    if (value.standing === "ready") await this.#takeHandover(own, answer);
     this.#answer = answer;
     this.#status = await core.call("status", { own });
     const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
@@ -380,6 +395,15 @@ export class Device {
       await vault.set(`${OWN}.damaged`, undefined);
     }
     return value.write;
+  }
+
+  /** Before this device opens a message, and before its first write of the rows, which drops the handover. */
+  async #takeHandover(own: Uint8Array, { devices }: OwnKeys): Promise<void> {
+    const tag = this.notes.linkTag;
+    if (tag === undefined) return;
+    const sealed = devices?.devices.find(({ device }) => device === this.#context.host.device())?.keyPackage;
+    if (sealed !== undefined && sealed.length > 0) await takeHandover(this.#context, own, tag, sealed);
+    await this.note(() => ({ linkTag: undefined }));
   }
 
   /** Notes outside of the database that this device has keys. Returns whether it has had some. */

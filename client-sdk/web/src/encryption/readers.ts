@@ -1,9 +1,12 @@
 /**
  * Who may have written in a group. Anybody can make a copy of a key, so a node can encrypt a message for this user and
- * sign it with an account of its own. Only the trees that this device has seen show that a sender was a reader.
+ * sign it with an account of its own. Only the trees that this device has seen, or the one that has linked it, show that
+ * a sender was a reader.
  */
 import { encryptionError } from "../errors.ts";
+import { hex, isDirect, userIdBytes } from "../ids.ts";
 import { ifRefused } from "./core.ts";
+import { handedReaders, type SeenReader } from "./handover.ts";
 import { type Context, remember } from "./host.ts";
 import { readNotes } from "./tree_update.ts";
 
@@ -23,6 +26,20 @@ interface Known {
   readonly users: ReadonlySet<string>;
   /** Up to this key, asking the home again would show no further reader. */
   readonly checkedTo: number;
+}
+
+/** In all groups. Former readers come first: a new device finds the others in the trees. */
+export async function seenReaders(context: Context): Promise<SeenReader[]> {
+  const former: SeenReader[] = [];
+  const present: SeenReader[] = [];
+  for (const group of await context.vault.groups()) {
+    if (isDirect(group)) continue;
+    const { knownReaders, readers } = await readNotes(context, group);
+    const inTree = new Set(readers.map((user) => hex(userIdBytes(user))));
+    for (const user of new Set([...knownReaders, ...(await handedReaders(context, group))]))
+      (inTree.has(user) ? present : former).push({ group, user });
+  }
+  return [...former, ...present];
 }
 
 export class Readers {
@@ -60,8 +77,9 @@ export class Readers {
 
   async #load(group: string, askedTo: number): Promise<void> {
     const { knownReaders, number } = await readNotes(this.#context, group);
+    const users = new Set([...knownReaders, ...(await handedReaders(this.#context, group))]);
     const checkedTo = Math.max(number, askedTo, this.#groups.get(group)?.checkedTo ?? -1);
-    remember(this.#groups, group, { users: new Set(knownReaders), checkedTo }, GROUPS_IN_MEMORY);
+    remember(this.#groups, group, { users, checkedTo }, GROUPS_IN_MEMORY);
   }
 
   /** While a slow update goes on, this rejects at once. */

@@ -82,6 +82,12 @@ export class Vault {
     return this.set(name, new TextEncoder().encode(JSON.stringify(value)));
   }
 
+  /** The conversations that have notes. */
+  async groups(): Promise<string[]> {
+    const names = [...(await this.#use((storage) => storage.names()))];
+    return names.flatMap((name) => /^group\.(\w+)\.notes$/.exec(name)?.[1] ?? []);
+  }
+
   async deleteConversations(): Promise<void> {
     const names = [...(await this.#use((storage) => storage.names()))];
     for (const name of names) if (name.startsWith("group.")) await this.set(name, undefined);
