@@ -177,6 +177,12 @@ pub async fn open_storage(location: &Location) -> anyhow::Result<Storage> {
 
 async fn require_label(storage: &Storage) -> anyhow::Result<Label> {
     let label = read_label(storage).await?;
+    ensure!(
+        label.is_some() || storage.list(WEEKS).await?.is_empty(),
+        "the backup in {} has lost {LABEL}. Its recovery key still restores it, and in a live \
+         cluster `folkmoot backup URL` writes the file again",
+        storage.url
+    );
     label.with_context(|| {
         format!(
             "{} has no backup: {LABEL} is missing. Check the URL, and that a folder is mounted. If \
@@ -212,11 +218,30 @@ impl Reader {
     ///
     /// # Errors
     /// As [`Repository::open`].
-    pub async fn open(location: &Location, key: RecoveryKey) -> anyhow::Result<Self> {
-        Ok(Self {
-            repository: Repository::open(location, key.public()).await?,
-            key: Arc::new(key),
-        })
+    pub async fn open(
+        location: &Location,
+        key: impl Into<Arc<RecoveryKey>>,
+    ) -> anyhow::Result<Self> {
+        let key = key.into();
+        let repository = Repository::open(location, key.public()).await?;
+        Ok(Self { repository, key })
+    }
+
+    /// Opens a backup whose label is lost or damaged, without the id of its cluster.
+    pub(crate) async fn without_label(location: &Location, key: Arc<RecoveryKey>) -> Option<Self> {
+        let storage = location.open().await.ok()?;
+        let label = storage.get(LABEL).await.ok()?;
+        // An intact label may refuse the key or this version.
+        if label.is_some_and(|json| serde_json::from_slice::<serde_json::Map<_, _>>(&json).is_ok())
+        {
+            return None;
+        }
+        let repository = Repository {
+            storage,
+            cluster: String::new(),
+            key: Arc::new(key.public()),
+        };
+        Some(Self { repository, key })
     }
 
     /// The content of a sealed object.
