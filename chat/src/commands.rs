@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, version};
 
 use crate::answer::{Answer, done, refuse};
 use crate::deliveries;
+use crate::rules::blocks;
 use crate::rules::{
     access, applicants, application, archive, balances, bots, contacts, create, credentials, cut,
     history, invites, joins, members, messages, packets, person, polls, private, push, reactions,
@@ -18,6 +19,7 @@ use crate::rules::{
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
+use crate::rules::{made, takedown};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -46,6 +48,7 @@ macro_rules! commands {
     ) => {
         /// Applies one command.
         pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
+            let actor = command.op.as_ref().and_then(blocks::actor_of);
             match command.op {
                 $(Some(Op::$group_op(op)) => {
                     let id = group_id(state, &command.group)?;
@@ -53,7 +56,9 @@ macro_rules! commands {
                         return Ok(redirect);
                     }
                     require_version!(state, $group_first $(, $group_refusal)?);
-                    $group_rule(&mut Group::new(id, step, state), op)
+                    let mut group = Group::new(id, step, state);
+                    blocks::check(&mut group, actor)?;
+                    $group_rule(&mut group, op)
                 })*
                 $(Some(Op::$move_op(op)) => {
                     let id = group_id(state, &command.group)?;
@@ -130,6 +135,8 @@ commands! {
         AdvanceSweep:   sweeps::advance,            APPLY_MODERATION, NO_OPERATION;
         ForgetUser:     erasure::forget_user,       APPLY_MODERATION, NO_OPERATION;
         RecallAll:      erasure::recall_all,        APPLY_MODERATION, "not all nodes support sweeps yet: try again after the upgrade";
+        TakeDown:       takedown::take_down,        APPLY_RECOVERY, NO_OPERATION;
+        RemoveItems:    made::remove_items,         APPLY_RECOVERY, "not all nodes let moderators remove notes and stickers yet: try again after the upgrade";
         AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
         AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
         FileReport:     cases::report,              APPLY_MODERATION, "not all nodes support reports yet: try again after the upgrade";
@@ -179,6 +186,7 @@ fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
 fn judge(group: &mut Group, request: &Request) -> Answer {
     erasure::check_append(group, request)?;
     freeze::check_change(group, request)?;
+    blocks::check_entry(group, request)?;
     match request.kind {
         Kind::Message | Kind::Action => messages::post(group, request),
         Kind::Notice => messages::notice(group, request),

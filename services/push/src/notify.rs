@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use folkmoot_ports::push::Connected;
 use folkmoot_ports::{ReadState, kinds, member_of};
+use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, hiding, retry};
@@ -14,7 +15,7 @@ use tokio::time::Instant;
 use crate::Push;
 use crate::audience::OwnChoices;
 use crate::badge::HOMES_WAIT;
-use crate::encrypted::{Readers, with_message};
+use crate::encrypted::{Readers, with_copy, with_message};
 use crate::notification::describe;
 use crate::phones::has_key;
 use crate::quiet;
@@ -268,8 +269,14 @@ impl Push {
         let Some(notification) = describe(shown, &target.language, target.hide_text) else {
             return Sent::Done;
         };
-        let complete = with_message(&notification, &target, shown);
-        let payload = Payload::Plain(complete.unwrap_or(notification));
+        let notification = match target.service {
+            Some(Service::Web(_)) => notification,
+            _ => notification.without_marks(),
+        };
+        let payload = Payload::Plain(match with_message(&notification, &target, shown) {
+            Some(complete) => with_copy(complete, self.key_copy(user, shown).await.as_ref()),
+            None => notification,
+        });
         self.send_to(user, device, &payload).await
     }
 

@@ -10,7 +10,7 @@ import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
-import { tell } from "./parts/popover.tsx";
+import { tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Welcome } from "./sdk.ts";
 
@@ -82,6 +82,8 @@ export class Chat {
   #shown: string | undefined;
   /** Whether this user may make links that create accounts. */
   mayInviteAccounts = false;
+  /** Whether this user may decide cases. */
+  moderates = false;
   /** The user has sent a message from this page. */
   onSent: () => void = () => {};
 
@@ -210,10 +212,11 @@ export class Chat {
   }
 
   /** Deletes what the browser keeps under `keptAs`, except whether it has keys: that goes with the store. */
-  async forget(): Promise<void> {
-    const uploads = this.uploads.close();
+  async forget(keepsUnsent = false): Promise<void> {
+    const uploads = this.uploads.close(keepsUnsent);
     this.names.forget();
-    this.drafts.forget();
+    if (keepsUnsent) this.drafts.forgetIfEmpty();
+    else this.drafts.forget();
     this.receipts.forget();
     this.places.forget();
     this.departures.forget();

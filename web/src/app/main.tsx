@@ -14,8 +14,9 @@ import { followPreferences } from "./appearance.ts";
 import { ChatProvider } from "./chat.ts";
 import { HostProvider } from "./host.ts";
 import { Boundary } from "./parts/boundary.tsx";
+import { Confirm } from "./parts/early_confirm.tsx";
 import { lazyPart, loadLaterStyles } from "./parts/lazy.ts";
-import { clearNotes, Confirm, tell } from "./parts/popover.tsx";
+import { clearNotes, tell } from "./parts/toasts.tsx";
 import { t, usePreferences } from "./preferences.ts";
 import { go, readAddress, wholePage } from "./route.ts";
 import { Session, SessionProvider } from "./session.ts";
@@ -126,7 +127,7 @@ function Start() {
   };
   const name = session && (session.chat.subject || (session.chat.names.known(session.chat.me ?? "") ?? t.unknownPerson));
   const notice = ending && {
-    "signed out": t.sessionEnded, replaced: t.sessionEnded, disabled: t.accountDisabled, expired: t.guestEnded,
+    "signed out": t.sessionEnded, "new password": t.sessionEnded, replaced: t.sessionEnded, disabled: t.accountDisabled, expired: t.guestEnded,
     deleted: t.accountDeleted, "maybe deleted": t.deletionUnconfirmed,
   }[ending];
   return (

@@ -9,7 +9,7 @@ import { isMarkedAsSaved, SAVED_NAMES } from "./title.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { isComposing, moveFocus } from "./keys.ts";
-import { Entries, Entry, isListed } from "./list_entries.tsx";
+import { Entries, Entry, isBegun, isListed } from "./list_entries.tsx";
 import { useListFilter } from "./list_filter.tsx";
 import { contains } from "./matching.ts";
 import { useMe, useName, useNames } from "./names.ts";
@@ -32,13 +32,14 @@ const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMa
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
 }) {
-  const { client, subject } = useChat();
+  const { client, subject, uploads } = useChat();
   const { config } = useSession();
   const { team, until, hasDirectory, reachesPeople, may } = useRights();
   const mayBegin = reachesPeople || may("create") || may("join");
   const me = useMe();
   const name = useName(me) ?? subject;
-  const conversations = useConversations();
+  const all = useConversations();
+  const conversations = all.filter((one) => isBegun(one, current) || uploads.waiting({ id: one.group }).length > 0);
   const [text, setText] = useState("");
   const [showsHidden, setShowsHidden] = useState(false);
   const menu = useConversationMenu();
@@ -108,7 +109,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
       <Suspense><KeyNotices /></Suspense>
       {text.trim() === "" && conversations.length > 0 && <Suspense fallback={<div className="inbox" />}><Inbox /></Suspense>}
       {text.trim() === "" && filter.buttons}
-      {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
+      {text.trim() !== "" ? <Results text={text} onText={setText} conversations={all} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
         <Entries conversations={shown} entry={entry} onKeyDown={searchKeys}>
           {filter.passed.length === 0 && !filter.isAll && <p className="empty">{t.allRead}</p>}
           {conversations.length === 0 && (

@@ -5,6 +5,7 @@ import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/s
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
 import { SMALL_GROUP_MOST } from "../group/size.ts";
+import { isElsewhere } from "../hooks.ts";
 import { lastInWords } from "../media/files.ts";
 import { useNames, withBotLabel } from "../names.ts";
 import { showNotification, useNotifications } from "../notifications.ts";
@@ -40,8 +41,8 @@ async function isRinging(client: Chat["client"], group: string): Promise<boolean
 async function isWanted({ client, me, openGroups }: Chat, news: News, sizes: Map<string, number>): Promise<boolean> {
   const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
-  // A ring needs no banner. A user who is away gets a notification, which outlasts the ring.
-  if (message?.text === CALL_TEXT && (muted || (!client.away && (await isRinging(client, group))))) return false;
+  // A ring has its own card and notification.
+  if (message?.text === CALL_TEXT && (muted || (await isRinging(client, group)))) return false;
   const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
   // An unread message among the saved ones is a reminder.
   const isOwn = message !== undefined && message.sender === me && !isMarkedAsSaved(conversation);
@@ -106,7 +107,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     const alert = async (news: Alert): Promise<void> => {
       const { group, name, peer } = news.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
-      const isOnScreen = (): boolean => !client.away && routeNow().group === group;
+      const isOnScreen = (): boolean => !isElsewhere(client) && routeNow().group === group;
       const notifiesInstead = client.away && notifications;
       // With a subscription, the push service brings the same messages.
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();

@@ -16,7 +16,7 @@ import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { anchorOf, tell, type Anchor } from "../parts/popover.tsx";
+import { anchorOf, tell, type Anchor } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { isEncrypted, type Group, type LinkPreview, type Message, type Outgoing, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
@@ -24,7 +24,7 @@ import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
-import { draftKey, NO_EDIT } from "./drafts.ts";
+import { draftKey, NO_EDIT, quoteOf } from "./drafts.ts";
 import { useField } from "./field.ts";
 import { removedByEdit } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
@@ -33,10 +33,12 @@ import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { ifSoon } from "./soon.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
-import { findUnchosen } from "./typed_names.ts";
+import { findUnchosen, mentionsIn } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
+const loadMentionAll = () => import("./mention_all.tsx");
+const AskBeforeAll = lazyPart(loadMentionAll, "AskBeforeAll");
 const ChosenFiles = lazyPart(() => import("../media/progress.tsx"), "ChosenFiles");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
@@ -111,6 +113,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const [hasFormats, setFormats] = useState(false);
   const [isRecording, setRecording] = useState(false);
   const [isScheduling, setScheduling] = useState(false);
+  /** What follows if the user does want to notify all members. */
+  const [afterAll, setAfterAll] = useState<"submit" | "schedule">();
   const isBusy = useRef(false);
   const typedAt = useRef(0);
   const chooser = useRef<HTMLInputElement>(null);
@@ -174,7 +178,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     const [from, to] = emojiPlace.current;
     const addition = one.startsWith(":") && /\w/.test(text.charAt(from - 1)) ? ` ${one}` : one;
     emojiPlace.current = [from + addition.length, from + addition.length];
-    field.write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+    // The focus would open the keyboard over the picker.
+    if (hasScreenKeyboard()) return field.write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+    const inPicker = root.activeElement?.shadowRoot?.activeElement ?? root.activeElement;
+    field.change({ from, to, insert: addition, selected: emojiPlace.current });
+    if (inPicker instanceof HTMLElement) inPicker.focus({ preventScroll: true });
   };
   const closeEmoji = (): void => {
     setEmoji(undefined);
@@ -195,8 +203,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const editScheduled = (message: ScheduledMessage, isRestored: boolean): void => {
     if (!isRestored) {
+      const quote = quoteOf(drafts.get(key));
       onAbout(undefined);
-      drafts.update(key, { ...NO_EDIT, scheduled: String(message.id) });
+      drafts.update(key, { ...NO_EDIT, about: undefined, quote, scheduled: String(message.id) });
       requestAnimationFrame(() => area.current?.focus()); // after their list has closed
     }
     setScheduled(message);
@@ -250,8 +259,16 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (hasRefused) tell(t.removeFailed);
     return !isEmpty && !hasRefused && !isBusy.current;
   };
+  /** Returns whether the user has to confirm a mention of all members first. */
+  const asksAboutAll = (then: typeof afterAll): boolean => {
+    if (afterAll || edited || isDirect(group) || !mentionsIn(chat.names, group, { ...typed(false), mayMentionAll: true }).mentionsAll) return false;
+    if (!mayMentionAll) loadMentionAll().then(({ tellOnlyAdmins }) => tellOnlyAdmins(), () => {});
+    const asks = mayMentionAll && isLarge(group);
+    if (asks) setAfterAll(then);
+    return asks;
+  };
   const submit = (): void => {
-    if (!maySubmit()) return;
+    if (!maySubmit() || asksAboutAll("submit")) return;
     isBusy.current = true;
     (edited !== undefined ? saveEdit(edited) : scheduled !== undefined ? saveScheduled(scheduled) : send())
       .catch((error: unknown) => tell(error instanceof RangeError ? error.message : t.somethingFailed(reason(error))))
@@ -259,7 +276,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   // The server schedules neither actions nor messages with a timer.
   const maySchedule = allowed.scheduling && !isEmpty && edited === undefined && (isEdit || (timer === 0 && !text.startsWith("/me ")));
-  const schedule = (): void => setScheduling(maySubmit());
+  const schedule = (): void => setScheduling(maySubmit() && !asksAboutAll("schedule"));
 
   const sendAlone = (post: Post, withFiles = false): void => {
     uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
@@ -304,6 +321,12 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     } else if (event.key === "Escape" && (about ?? scheduled) !== undefined) {
       consume(event);
       endAbout();
+    } else if (/^Page(Up|Down)$/.test(event.key) && !event.shiftKey && !event.ctrlKey) {
+      const { currentTarget: input, key } = event;
+      const list = input.closest(".conversation, .panel")?.querySelector(".timeline, .thread");
+      if (!list || input.scrollHeight > input.clientHeight + 2) return; // a long draft scrolls itself
+      event.preventDefault();
+      list.scrollTop += list.clientHeight * (key === "PageUp" ? -0.9 : 0.9);
     } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();
       if (message === undefined || (message.unreadable ?? message.poll ?? message.packet ?? message.call) !== undefined) return;
@@ -410,6 +433,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           />
         </Suspense>
       )}
+      {afterAll && <Suspense><AskBeforeAll group={group} onYes={{ submit, schedule }[afterAll]} onClose={() => setAfterAll(undefined)} /></Suspense>}
       {isScheduling && (
         <Suspense>
           <SendLater

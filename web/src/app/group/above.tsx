@@ -1,11 +1,12 @@
 /** One bar above the messages. It steps through those who want to join, the announcement, the latest pinned message and the invitation. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
-import { useChat } from "../chat.ts";
+import { useChat, useConversations } from "../chat.ts";
+import { words as keyWords } from "../encryption/texts.ts";
+import { useExcerpts } from "../friends/blocked.tsx";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { words } from "../invites/texts.ts";
 import { plain } from "../markup.ts";
-import { inWords } from "../media/files.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
@@ -13,7 +14,7 @@ import { lazyPart } from "../parts/lazy.ts";
 import { copy } from "../parts/popover.tsx";
 import { day, t } from "../preferences.ts";
 import { useFeatures, useRights } from "../rights.ts";
-import { Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
 import { useMessage } from "./messages.ts";
@@ -88,18 +89,23 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const [closed, close] = useClosed(`closed announcement of ${group.id}`);
   const { announcement = "", pins = [], applicants = 0 } = settings ?? {};
   const text = announcement.trim();
+  const excerptOf = useExcerpts(group.id);
   const pinned = useMessage(group, pins.at(-1));
   const managesMembers = useFeatures(group)("members") && isAdmin;
   const invitation = useInvitation(group, useRights().may("invite") && managesMembers, panel);
   const show = (panel: string) => () => go({ group: group.id, panel });
+  const conversations = useConversations();
+  const peer = isEncrypted(group.id) ? undefined : conversations.find((one) => one.group === group.id)?.peer;
+  const encrypted = peer === undefined ? undefined : conversations.find((one) => one.peer === peer && isEncrypted(one.group))?.group;
   const all: (Item | false)[] = [
+    encrypted !== undefined && { key: "encrypted", icon: "alert", title: keyWords().openEncrypted, text: keyWords().openEncryptedHelp, open: () => go({ group: encrypted }) },
     managesMembers && applicants > 0 && { key: `applicants ${applicants}`, icon: "addPerson", title: t.group.applicants(applicants), open: show("invite") },
     text !== "" && text !== closed && {
       key: `announcement ${text}`, icon: "announcement", title: t.group.announcement, text: plain(text), open: show("note-announcement"),
       buttons: <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />,
     },
     pinned !== undefined && !pinned.recalled && {
-      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${plain(inWords(pinned))}`, open: () => actions.jump(pinned.seq),
+      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${excerptOf(pinned)}`, open: () => actions.jump(pinned.seq),
       buttons: pins.length > 1 && <IconButton icon="bullets" label={`${t.group.pinned}: ${pins.length}`} onClick={show("pins")} />,
     },
     invitation,

@@ -1,6 +1,7 @@
 /** What somebody sees of a group before joining it: after opening a link, or the address of a group. */
 import { useEffect, useState, type FormEvent } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { words as keyWords } from "../encryption/texts.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useName } from "../names.ts";
@@ -8,7 +9,7 @@ import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { reason as inWords, t } from "../preferences.ts";
-import { Code, FolkmootError } from "../sdk.ts";
+import { Code, FolkmootError, isEncrypted } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { banInWords, useBan } from "./departure.tsx";
 import { words } from "./texts.ts";
@@ -38,7 +39,7 @@ export function LinkPage({ link }: { link: string }) {
 }
 
 /** `link`: a group's id, with a secret if it comes from a link. */
-export function Entrance({ link }: { link: string }) {
+export function Entrance({ link, onName }: { link: string; onName?: (name: string) => void }) {
   const { client, subject } = useChat();
   const { go } = useHost();
   const w = words();
@@ -57,6 +58,9 @@ export function Entrance({ link }: { link: string }) {
     // Without a secret, the address already names the group, and maybe a thread in it.
     if (isMember && secret !== undefined) go({ group });
   }, [isMember, group, secret]);
+  useEffect(() => {
+    if (found !== undefined && !found.member) onName?.(found.name);
+  }, [found]);
   const join = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setBusy(true);
@@ -90,6 +94,7 @@ export function Entrance({ link }: { link: string }) {
         : <img className="avatar is-group" src={found.picture} alt="" width={96} height={96} style={{ objectFit: "cover" }} />}
       <h1 dir="auto">{found.name || t.noName}</h1>
       <p>{t.memberCount(found.members)}</p>
+      {isEncrypted(found.group) && <p className="notice">{keyWords().entranceHelp}</p>}
       {found.asked ? <p role="status">{w.asked}</p> : (
         <>
           {found.approval && (

@@ -6,6 +6,7 @@ import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { length, t } from "../preferences.ts";
 import type { UploadOptions } from "../sdk.ts";
+import { announce } from "./audio_focus.ts";
 
 const TYPES = ["audio/webm;codecs=opus", "audio/mp4", "audio/ogg;codecs=opus"];
 /** The loudness is measured this often. */
@@ -37,6 +38,10 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     let stop = (): void => {};
     const record = async (): Promise<void> => {
       const sound = await navigator.mediaDevices.getUserMedia({ audio: true });
+      const release = (): void => {
+        for (const track of sound.getTracks()) track.stop();
+      };
+      stop = release; // the next lines can throw
       const context = new AudioContext();
       const meter = context.createAnalyser();
       context.createMediaStreamSource(sound).connect(meter);
@@ -54,7 +59,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
       }, STEP_MS);
       stop = () => {
         clearInterval(timer);
-        for (const track of sound.getTracks()) track.stop();
+        release();
         void context.close();
       };
       if (isEnded) return stop();
@@ -70,14 +75,16 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
       finish.current = () => recorder.state === "recording" && recorder.stop();
       recorder.start();
     };
+    announce({ kind: "recording" });
     record().catch(() => {
-      if (isEnded) return;
+      if (isEnded) return stop();
       tell(t.noMicrophone);
       latest.current.onCancel();
     });
     return () => {
       isEnded = true;
       stop();
+      announce({ kind: "recorded" });
     };
   }, []);
   return (

@@ -1,7 +1,7 @@
 /** One message, as it stands in a timeline or a thread. */
 import { memo, Suspense, useState } from "react";
 import { Doubt, UnreadableLine } from "../encryption/lazy_lines.tsx";
-import { Collapsed, useIsCollapsed } from "../friends/blocked.tsx";
+import { Collapsed, useCollapses, useExcerpts } from "../friends/blocked.tsx";
 import { useMessage } from "../group/messages.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
 import { useMe, useNamesIn, withBotLabel } from "../names.ts";
@@ -10,13 +10,13 @@ import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
-import { anchorOf } from "../parts/popover.tsx";
+import { anchorOf } from "../parts/toasts.tsx";
 import { clock, dayAndTime, short, t } from "../preferences.ts";
 import { useFeatures } from "../rights.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
 import { MessageBody } from "./body.ts";
-import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
+import { CardOutline, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
 import { CALL_PX, PACKET_PX } from "./rows.ts";
@@ -50,7 +50,7 @@ interface MessageProps {
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageProps) {
-  const isCollapsed = useIsCollapsed(props.group, props.message.sender) && !props.message.recalled;
+  const isCollapsed = useCollapses(props.group.id)(props.message.sender) && !props.message.recalled;
   const [isShown, setShown] = useState(false);
   return isCollapsed && !isShown ? <Collapsed onShow={() => setShown(true)} /> : <ShownMessage {...props} />;
 });
@@ -69,7 +69,8 @@ function ShownMessage(props: MessageProps) {
   const isForMe = !recalled && call === undefined && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
   const [firstReactions] = useState(reactions);
-  const touches = useTouches(message);
+  const mayReact = isOn("reactions") && !group.isArchived(seq);
+  const touches = useTouches(message, mayReact);
   const selection = useSelection();
   const isSelected = inThread ? undefined : selection?.has(seq);
   return (
@@ -130,7 +131,7 @@ function ShownMessage(props: MessageProps) {
                 isNew={reaction.count > (firstReactions.find(({ emoji }) => emoji === reaction.emoji)?.count ?? 0)}
               />
             ))}
-            <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
+            {mayReact && <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
           </div>
         )}
         {!inThread && replies > 0 && <ThreadLink group={group} message={message} unread={props.newReplies ?? 0} hasMention={props.hasNewMention === true} />}
@@ -139,10 +140,10 @@ function ShownMessage(props: MessageProps) {
       {hasReceipt && <Receipt group={group} seq={seq} />}
       {isPointed && !recalled && unreadable === undefined && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
-          {isOn("reactions") && QUICK_REACTIONS.slice(0, 2).map((emoji) => (
+          {mayReact && QUICK_REACTIONS.slice(0, 2).map((emoji) => (
             <button key={emoji} className="icon-button" tabIndex={-1} aria-label={`${t.react} ${emoji}`} onClick={() => actions.react(message, emoji)}>{emoji}</button>
           ))}
-          {isOn("reactions") && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
+          {mayReact && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
           {(!inThread || isOn("threads")) && <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />}
           {!inThread && isOn("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
           <IconButton icon="more" tabIndex={-1} label={t.more} onClick={(event) => actions.openMenu(message, anchorOf(event.currentTarget))} />
@@ -172,6 +173,7 @@ function ThreadLink({ group, message: { seq, replies, repliers, lastReply }, unr
 function ThreadOrigin({ group, root, seq }: { group: Group; root: number; seq: number }) {
   const actions = useActions();
   const first = useMessage(group, root);
+  const excerptOf = useExcerpts(group.id);
   const open = (): void => {
     threadTargets.set({ group: group.id, root, seq });
     actions.openThread(root);

@@ -43,11 +43,17 @@ function Actions({ group }: { group: GroupDetails }) {
   const may = useMay();
   const regions = useAnswer<{ regions: { region: string }[] }>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
   const elsewhere = regions.map(({ region }) => region).filter((region) => region !== group.home);
+  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") }).then(() => words.newOwner(textOf(form, "user")));
   const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: textOf(form, "reason") || undefined }).then(() => words.isDissolved);
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
-      {may("moderate") && <Freeze group={group} />}
+      {may("moderate") && group.dissolved !== true && (
+        <FormButton label={words.giveToColleague} title={words.giveToColleague} help={words.giveToColleagueHelp} submit={give}>
+          <Field label={words.colleague} name="user" required />
+        </FormButton>
+      )}
+      {may("moderate") && group.dissolved !== true && <Freeze group={group} />}
       {may("moderate") && (
         <FormButton label={words.dissolve} look="risky" title={words.dissolveTitle(nameOf(group))} help={words.dissolveHelp} submit={dissolve}>
           <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
@@ -125,7 +131,7 @@ export function GroupPage({ id }: { id: string }) {
   return (
     <Page
       title={nameOf(group)} help={<code>{group.id}</code>} above={[GROUPS]} mark={<Avatar of={group} size={52} isGroup />}
-      tags={<><GroupTag group={group} />{group.moving && <Tag tone="warning">{words.moving}</Tag>}</>} actions={group.dissolved !== true && <Actions group={group} />}
+      tags={<><GroupTag group={group} />{group.moving && <Tag tone="warning">{words.moving}</Tag>}</>} actions={(group.dissolved !== true || group.members !== 0) && <Actions group={group} />}
     >
       <Loaded answer={answer}>{() => <><NotReached answer={group} /><div className="columns"><Members group={group} /><About group={group} /></div></>}</Loaded>
     </Page>
