@@ -13,6 +13,8 @@ export interface Conversation extends OwnSettings {
     readonly picture: string | undefined;
     /** Your own data of the group. */
     readonly data?: AppData | undefined;
+    /** Number of members when a server last sent this row. */
+    readonly memberCount?: number | undefined;
     /** Number of unread messages. `badge` formats it. */
     readonly unread: number;
     /** Number of unread messages that mention this user by name, or answer one of theirs. An edit can add one to a read message. */

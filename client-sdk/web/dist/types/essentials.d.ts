@@ -11,7 +11,7 @@ export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.js";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
-export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, } from "./encryption/types.js";
+export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, Addition, Newcomer, PushedMessage, } from "./encryption/types.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
 export type { Face } from "./faces.js";

@@ -52,6 +52,8 @@ export declare class Group extends Emitter<GroupEvents> {
     } | undefined;
     /** Whether the timeline includes the oldest entry that this user can read. */
     get complete(): boolean;
+    /** Whether a message is in the archive, where it takes no reaction and no pin. */
+    isArchived(seq: number): boolean;
     get head(): GroupHead;
     /** Messages of this client that are not in the timeline yet, oldest first. */
     get outgoing(): readonly Outgoing[];
@@ -196,7 +198,7 @@ export declare class Group extends Emitter<GroupEvents> {
     refreshCursors(users?: readonly string[]): Promise<ReadonlyMap<string, Cursor>>;
     /** Reads the member list again, up to 2,000 members. */
     refreshMembers(): Promise<ReadonlyMap<string, Member>>;
-    /** Finds members by the start of their nick or by their role, one page at a time, ordered by nick. */
+    /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
     findMembers(wanted?: MemberQuery): Promise<MemberPage>;
     /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
     receipts(seqs: readonly number[]): Promise<Receipts>;

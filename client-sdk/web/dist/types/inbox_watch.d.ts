@@ -1,6 +1,5 @@
-/** Keeps the inbox up to date. */
 import type { Folkmoot } from "./client.js";
-import { type FolkmootError } from "./errors.js";
+import { FolkmootError } from "./errors.js";
 import type { InboxPage } from "./inbox.js";
 export interface InboxState {
     /** Undefined until a server has answered. It stays while later readings fail. */
@@ -8,6 +7,8 @@ export interface InboxState {
     /** Why the last reading has failed. */
     readonly error?: FolkmootError | undefined;
 }
+/** The seqs of the unread messages of one group that mention or answer the user, oldest first: at most 100. */
+export declare function readUnreadMentions(client: Folkmoot, group: string): Promise<number[]>;
 /**
  * Reads `client.inbox()` now, when a count of mentions or threads changes, and every 30 seconds for edits and further
  * replies. Returns the function that stops this.

@@ -1,12 +1,14 @@
 import { type Members } from "./gen/folkmoot/v1/client_pb.js";
 import { type Member, type Roster } from "./roster.js";
 import type { Session } from "./session.js";
-/** Selects members by nick or by role. */
+/** Selects members by nick, by role or by id. */
 export interface MemberQuery {
-    /** Start of any word of the nick; upper and lower case are the same. In a group of more than 10,000, a page can be empty although more follow. */
+    /** Start of any word of the nick; case and accents make no difference. In a group of more than 10,000, a page can be empty although more follow. */
     readonly prefix?: string;
     /** A `Role`. It cannot be combined with `prefix`. */
     readonly role?: number;
+    /** Up to 100 user ids: finds the members among them, on one page. It replaces `prefix` and `role`. An older server may miss some. */
+    readonly users?: readonly string[];
     readonly page?: Uint8Array;
     readonly limit?: number;
 }

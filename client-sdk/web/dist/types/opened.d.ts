@@ -16,7 +16,7 @@ export interface Unreadable {
 }
 /**
  * With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted.
- * `non_reader`: this device has never seen the sender among the readers of the group. Either they left before it came,
+ * `non_reader`: neither this device nor its approver has seen the sender as a reader. Either they left before it came,
  * or a node has put the message there.
  */
 export type Signer = "current" | "former" | "unconfirmed" | "non_reader";

@@ -122,6 +122,6 @@ export declare class View extends Emitter<ViewEvents> {
     get messages(): readonly Message[];
     /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
     get unsent(): readonly Outgoing[];
-    /** Returns the message with this seq, if the view has it. */
+    /** Returns the message with this seq, if the view or an open `HistoryWindow` has it. */
     get(seq: number): Message | undefined;
 }

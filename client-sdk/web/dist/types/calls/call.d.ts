@@ -62,6 +62,8 @@ export declare class Call extends Emitter<CallEvents> {
     picture(seat: bigint, screen?: boolean): CallTrack | undefined;
     /** Sends another track. Without one, the source is off, and the others see that. */
     send(source: CallSource, track: CallTrack | undefined): void;
+    /** Rings at most 50 members into this call, unless they have answered it before. Rejects like `start`. */
+    ring(users: readonly string[]): Promise<void>;
     raiseHand(isRaised: boolean): void;
     /** Says which pictures you show, the most important one first. Others do not arrive. Until then, the node chooses. */
     want(pictures: readonly WantedPicture[]): void;

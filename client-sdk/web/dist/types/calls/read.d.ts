@@ -9,6 +9,8 @@ export interface CallInfo {
     readonly group: string;
     /** Seq of its message. */
     readonly seq: number;
+    /** Seq of the last message that has rung people into the call. */
+    readonly rangSeq?: number;
     /** A video call. */
     readonly camera: boolean;
     /** The first 50 who are in it. */

@@ -1,6 +1,7 @@
 import type { Folkmoot } from "../client.js";
 /** Resolves with false if the call has ended, or another device of this user has answered first. */
-export declare function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean): Promise<boolean>;
+export declare function answerRing(client: Folkmoot, group: string, seq: number, accept: boolean, busy?: boolean): Promise<boolean>;
+export declare function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void>;
 export interface NewCall {
     /** A video call. The tracks decide what this device sends. */
     readonly camera?: boolean | undefined;

@@ -28,9 +28,11 @@ export declare class Rings extends Emitter<RingsEvents> {
      * conversation, it rejects as `Call.start` does, and the other devices ring on.
      */
     accept(call: CallInfo): Promise<boolean>;
-    /** Ends the ring on all devices of the user, and a direct call with it. */
-    decline(call: CallInfo): Promise<void>;
+    /** Ends the ring on all devices of the user, and a direct call with it. `busy` tells its caller that the user is in another one. */
+    decline(call: CallInfo, { busy }?: {
+        readonly busy?: boolean;
+    }): Promise<void>;
     /** Ends the ring only here. The caller does not notice. */
-    ignore({ group, seq }: Pick<CallInfo, "group" | "seq">): void;
+    ignore({ group, seq, rangSeq }: Pick<CallInfo, "group" | "seq" | "rangSeq">): void;
     close(): void;
 }

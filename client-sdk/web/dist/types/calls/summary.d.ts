@@ -9,10 +9,14 @@ export interface CallSummary {
     readonly answeredAt: number;
     /** 0: it is running. */
     readonly endedAt: number;
-    /** The caller, and all who have accepted. 0: no server has told the state of this call yet. */
+    /** The caller, and all who have accepted. 0: no server has told the state yet, or, with `endedAt`, the message only rings into a call. */
     readonly people: number;
     /** A direct call that the other person has declined. */
     readonly declined: boolean;
+    /** With `declined`: they were in another call. */
+    readonly busy?: boolean;
+    /** A direct call that was accepted, and never connected both people. */
+    readonly failed?: boolean;
     /** What this user has done, on any device. The caller has accepted. */
     readonly own: "accepted" | "declined" | undefined;
 }

@@ -67,6 +67,8 @@ export interface ConversationKeys {
     readonly access: "ready" | "no_keys" | "waiting" | "unconfirmed" | "alone" | "stuck";
     /** Ids of the members who read nothing new until somebody calls `letIn`. */
     readonly waiting: readonly string[];
+    /** Ids of those whom this device lets in by itself, as soon as they are members and have keys. */
+    readonly chosen: readonly string[];
     /** Ids of the members whose compared digits have changed. */
     readonly unconfirmed: readonly string[];
     /** Ids of the users who have the current key, by this device's own account. */
@@ -74,16 +76,36 @@ export interface ConversationKeys {
     /** The last 200 that this device has seen, oldest first. */
     readonly changes: readonly KeyChange[];
 }
+/** Somebody to add to a group. */
+export interface Newcomer {
+    readonly user: string;
+    readonly nick: string;
+}
+/** What became of a `Newcomer`. */
+export interface Addition {
+    readonly user: string;
+    /** The user may not add this person, who got an invitation instead. */
+    readonly isInvited: boolean;
+    /** Why the person was neither added nor invited. */
+    readonly error: FolkmootError | undefined;
+}
 /** For a report of a problem. It has no keys and no texts. */
 export interface KeyEvent {
     readonly time: number;
     readonly group: string | undefined;
     readonly what: string;
 }
+/** The field `encrypted` of a Web Push notification. Its bytes are in base 64. */
+export interface PushedMessage {
+    readonly header: string;
+    readonly body: string;
+    /** The user's copy of the message's key, as an `OwnKeyCopy`. */
+    readonly copy?: string | undefined;
+}
 export type EncryptionEvents = {
     /** A field of `Encryption` may have another value. */
     change: undefined;
-    /** The keys of a conversation were checked: when it is opened, and after each change while it is open. */
+    /** The keys of a conversation were checked: after each change while it is open, and when somebody waits. */
     status: ConversationKeys;
 };
 /** Calls that change something need a connection. All reject with a `FolkmootError`. */
@@ -143,13 +165,17 @@ export interface Encryption {
     setCompared(user: string, digits: string, compared: boolean): Promise<void>;
     /** Brings the keys of a conversation up to date. Without a connection, it returns what was last known. */
     status(group: string): Promise<ConversationKeys>;
-    /** Lets waiting members read from now on. */
+    /** What this device last knew. It asks no server. */
+    lastStatus(group: string): Promise<ConversationKeys>;
+    /**
+     * Adds people to a group, and lets them in together. Messages of this device wait for that. After a temporary error
+     * or a restart, the client goes on by itself. Those without keys are added too, and stay `chosen` for 7 days.
+     */
+    add(group: string, people: readonly Newcomer[]): Promise<Addition[]>;
+    /** Lets waiting members read from now on. After the error `without_keys`, they stay `chosen` for 7 days. */
     letIn(group: string, users: readonly string[]): Promise<void>;
     /** Gives a conversation all new keys. For admins, both sides of a direct chat, and anybody if no other member has keys. */
     restart(group: string): Promise<void>;
     /** Opens the field `encrypted` of a Web Push notification. Undefined: show its `body`. */
-    openNotification(group: string, encrypted: {
-        header: string;
-        body: string;
-    }): Promise<Message | undefined>;
+    openNotification(group: string, encrypted: PushedMessage): Promise<Message | undefined>;
 }

@@ -6,6 +6,7 @@ export interface StoreOptions extends StoreLimits {
     key?: Uint8Array;
 }
 export declare class BrowserStore extends Store {
+    #private;
     readonly name: string;
     constructor(options?: StoreOptions);
     /**
@@ -13,4 +14,9 @@ export declare class BrowserStore extends Store {
      * device may have the user's last keys. The next client with a store of this name is the same device.
      */
     closeKeepingKeys(): Promise<void>;
+    /**
+     * The same, but unsent messages, drafts, reactions and edits of notes stay too, for the next client of this user.
+     * Resolves with whether there are any.
+     */
+    closeKeepingUnsent(): Promise<boolean>;
 }

@@ -10,6 +10,8 @@ export interface Owner {
     readonly cluster: string;
     readonly user: string;
 }
+/** Starts of the keys of what the user has written or decided, and no server has. */
+export declare const UNSENT_VALUES: readonly string[];
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
 export declare abstract class Store {
     #private;

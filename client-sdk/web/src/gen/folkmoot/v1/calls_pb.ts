@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/calls.proto.
  */
 export const file_folkmoot_v1_calls: GenFile = /*@__PURE__*/
-  fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEifQoJU3RhcnRDYWxsEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDgoGY2FtZXJhGAMgASgIEgwKBHJpbmcYBCADKAwSDAoEYm9keRgFIAEoDBILCgNrZXkYBiABKAQSEQoJa2V5X2NoZWNrGAcgASgGIkcKCkFuc3dlclJpbmcSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBmFjY2VwdBgDIAEoCBINCgVzZWFscxgEIAEoCCJSCghKb2luQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFb2ZmZXIYAyABKAkSDAoEc2VhdBgEIAEoBhINCgVzZWFscxgFIAEoCCJnCghDYWxsU2VhdBIMCgRzZWF0GAEgASgGEg4KBmFuc3dlchgCIAEoCRIRCglyZWxheV91cmwYAyABKAkSEgoKcmVsYXlfdXNlchgEIAEoCRIWCg5yZWxheV9wYXNzd29yZBgFIAEoCSI1CglMZWF2ZUNhbGwSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEgwKBHNlYXQYAyABKAYiGAoHR2V0Q2FsbBINCgVncm91cBgBIAEoDCKgAQoIQ2FsbEluZm8SJgoEY2FsbBgBIAEoCzIYLmZvbGttb290LnYxLlJ1bm5pbmdDYWxsEg8KB3JpbmdfbXMYAiABKA0SDgoGY2FsbGVyGAMgASgMEhMKC2NhbGxlcl9uYW1lGAQgASgJEicKBnBlb3BsZRgFIAMoCzIXLmZvbGttb290LnYxLkNhbGxQZXJzb24SDQoFc2VhdHMYBiABKA0ijgEKCkNhbGxQZXJzb24SDAoEc2VhdBgBIAEoBhIMCgR1c2VyGAIgASgMEgwKBG5hbWUYAyABKAkSEgoKbWljcm9waG9uZRgEIAEoCBIOCgZjYW1lcmEYBSABKAgSDgoGc2NyZWVuGAYgASgIEgwKBGhhbmQYByABKAgSFAoMcmVjb25uZWN0aW5nGAggASgIYgZwcm90bzM", [file_folkmoot_v1_entry]);
+  fileDesc("Chdmb2xrbW9vdC92MS9jYWxscy5wcm90bxILZm9sa21vb3QudjEijgEKCVN0YXJ0Q2FsbBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEg4KBmNhbWVyYRgDIAEoCBIMCgRyaW5nGAQgAygMEgwKBGJvZHkYBSABKAwSCwoDa2V5GAYgASgEEhEKCWtleV9jaGVjaxgHIAEoBhIPCgdydW5uaW5nGCEgASgEIlUKCkFuc3dlclJpbmcSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBmFjY2VwdBgDIAEoCBINCgVzZWFscxgEIAEoCBIMCgRidXN5GB4gASgIIlIKCEpvaW5DYWxsEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVvZmZlchgDIAEoCRIMCgRzZWF0GAQgASgGEg0KBXNlYWxzGAUgASgIImcKCENhbGxTZWF0EgwKBHNlYXQYASABKAYSDgoGYW5zd2VyGAIgASgJEhEKCXJlbGF5X3VybBgDIAEoCRISCgpyZWxheV91c2VyGAQgASgJEhYKDnJlbGF5X3Bhc3N3b3JkGAUgASgJIjUKCUxlYXZlQ2FsbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEc2VhdBgDIAEoBiIYCgdHZXRDYWxsEg0KBWdyb3VwGAEgASgMIqABCghDYWxsSW5mbxImCgRjYWxsGAEgASgLMhguZm9sa21vb3QudjEuUnVubmluZ0NhbGwSDwoHcmluZ19tcxgCIAEoDRIOCgZjYWxsZXIYAyABKAwSEwoLY2FsbGVyX25hbWUYBCABKAkSJwoGcGVvcGxlGAUgAygLMhcuZm9sa21vb3QudjEuQ2FsbFBlcnNvbhINCgVzZWF0cxgGIAEoDSKOAQoKQ2FsbFBlcnNvbhIMCgRzZWF0GAEgASgGEgwKBHVzZXIYAiABKAwSDAoEbmFtZRgDIAEoCRISCgptaWNyb3Bob25lGAQgASgIEg4KBmNhbWVyYRgFIAEoCBIOCgZzY3JlZW4YBiABKAgSDAoEaGFuZBgHIAEoCBIUCgxyZWNvbm5lY3RpbmcYCCABKAhiBnByb3RvMw", [file_folkmoot_v1_entry]);
 
 /**
  * Begins a call with a message, which mentions those whom it rings. Answered with Sent, whose seq
@@ -64,6 +64,13 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
    * @generated from field: fixed64 key_check = 7;
    */
   keyCheck: bigint;
+
+  /**
+   * The seq of the running call: the message begins none, and rings people into that one.
+   *
+   * @generated from field: uint64 running = 33;
+   */
+  running: bigint;
 };
 
 /**
@@ -103,6 +110,13 @@ export type AnswerRing = Message<"folkmoot.v1.AnswerRing"> & {
    * @generated from field: bool seals = 4;
    */
   seals: boolean;
+
+  /**
+   * only to decline: the user is in another call
+   *
+   * @generated from field: bool busy = 30;
+   */
+  busy: boolean;
 };
 
 /**

@@ -796,7 +796,8 @@ export type KeyDevice = Message<"folkmoot.v1.KeyDevice"> & {
   device: bigint;
 
   /**
-   * empty: it has none yet, or `signed` contains it
+   * `signed` has the key package. Until the next change, a device that was just linked can find
+   * here the readers whom the approving device has seen, encrypted.
    *
    * @generated from field: bytes key_package = 2;
    */

@@ -344,7 +344,7 @@ export const WriteNoteSchema: GenMessage<WriteNote> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 7);
 
 /**
- * Only its creator and admins can delete a note.
+ * Only its creator, admins and both members of a direct chat can delete a note.
  *
  * @generated from message folkmoot.v1.DeleteNote
  */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/stickers.proto.
  */
 export const file_folkmoot_v1_stickers: GenFile = /*@__PURE__*/
-  fileDesc("Chpmb2xrbW9vdC92MS9zdGlja2Vycy5wcm90bxILZm9sa21vb3QudjEiRwoNU3RpY2tlcnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJgoIc3RpY2tlcnMYAiADKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIn0KB1N0aWNrZXISDAoEbmFtZRgBIAEoCRINCgVlbW9qaRgCIAEoCBIKCgJieRgDIAEoDBIOCgZvYmplY3QYBCABKAwSDAoEdHlwZRgFIAEoCRIMCgRzaXplGAYgASgEEg0KBXdpZHRoGAcgASgNEg4KBmhlaWdodBgIIAEoDSIcCgtHZXRTdGlja2VycxINCgVncm91cBgBIAEoDCJCCgpBZGRTdGlja2VyEg0KBWdyb3VwGAEgASgMEiUKB3N0aWNrZXIYAiABKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIiwKDVJlbW92ZVN0aWNrZXISDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCWIGcHJvdG8z");
+  fileDesc("Chpmb2xrbW9vdC92MS9zdGlja2Vycy5wcm90bxILZm9sa21vb3QudjEiRwoNU3RpY2tlcnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJgoIc3RpY2tlcnMYAiADKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIo8BCgdTdGlja2VyEgwKBG5hbWUYASABKAkSDQoFZW1vamkYAiABKAgSCgoCYnkYAyABKAwSEAoIYWRkZWRfbXMYEyABKAQSDgoGb2JqZWN0GAQgASgMEgwKBHR5cGUYBSABKAkSDAoEc2l6ZRgGIAEoBBINCgV3aWR0aBgHIAEoDRIOCgZoZWlnaHQYCCABKA0iHAoLR2V0U3RpY2tlcnMSDQoFZ3JvdXAYASABKAwiQgoKQWRkU3RpY2tlchINCgVncm91cBgBIAEoDBIlCgdzdGlja2VyGAIgASgLMhQuZm9sa21vb3QudjEuU3RpY2tlciIsCg1SZW1vdmVTdGlja2VyEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAliBnByb3RvMw");
 
 /**
  * The row of the group, and the answer to GetStickers. The value with the higher `change` wins.
@@ -64,6 +64,13 @@ export type Sticker = Message<"folkmoot.v1.Sticker"> & {
    * @generated from field: bytes by = 3;
    */
   by: Uint8Array;
+
+  /**
+   * applying sets it, from apply version 17 on
+   *
+   * @generated from field: uint64 added_ms = 19;
+   */
+  addedMs: bigint;
 
   /**
    * These five: as in the Attachment of a picture that was uploaded to the group.
@@ -142,7 +149,7 @@ export const AddStickerSchema: GenMessage<AddSticker> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_stickers, 3);
 
 /**
- * Only the member who added a sticker and admins can remove it.
+ * Only the member who added a sticker, admins and both members of a direct chat can remove it.
  *
  * @generated from message folkmoot.v1.RemoveSticker
  */

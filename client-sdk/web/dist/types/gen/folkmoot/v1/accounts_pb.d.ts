@@ -218,6 +218,13 @@ export type SessionsValue = Message<"folkmoot.v1.SessionsValue"> & {
      * @generated from field: repeated folkmoot.v1.AccountSession sessions = 2;
      */
     sessions: AccountSession[];
+    /**
+     * The hashes of the latest sessions that a new password or its link has ended, oldest first. Their
+     * browsers keep what is unsent. From apply version 17 on.
+     *
+     * @generated from field: repeated bytes ended_by_password = 38;
+     */
+    endedByPassword: Uint8Array[];
 };
 /**
  * Describes the message folkmoot.v1.SessionsValue.

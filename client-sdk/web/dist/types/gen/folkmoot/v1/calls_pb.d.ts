@@ -47,6 +47,12 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
      * @generated from field: fixed64 key_check = 7;
      */
     keyCheck: bigint;
+    /**
+     * The seq of the running call: the message begins none, and rings people into that one.
+     *
+     * @generated from field: uint64 running = 33;
+     */
+    running: bigint;
 };
 /**
  * Describes the message folkmoot.v1.StartCall.
@@ -80,6 +86,12 @@ export type AnswerRing = Message<"folkmoot.v1.AnswerRing"> & {
      * @generated from field: bool seals = 4;
      */
     seals: boolean;
+    /**
+     * only to decline: the user is in another call
+     *
+     * @generated from field: bool busy = 30;
+     */
+    busy: boolean;
 };
 /**
  * Describes the message folkmoot.v1.AnswerRing.

@@ -2380,6 +2380,13 @@ export type GetMembers = Message<"folkmoot.v1.GetMembers"> & {
      */
     prefix: string;
     /**
+     * For MEMBER_ORDER_USER: only the members among these users, at most 100, on one page and in this
+     * order. An older node ignores it.
+     *
+     * @generated from field: repeated bytes users = 12;
+     */
+    users: Uint8Array[];
+    /**
      * For MEMBER_ORDER_USER, and only for admins: the banned users instead of the members. A page can
      * be empty although more follow.
      *
@@ -2869,6 +2876,12 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: folkmoot.v1.NotifyAbout notify = 22;
      */
     notify: NotifyAbout;
+    /**
+     * their number; 0: the node cannot tell
+     *
+     * @generated from field: uint32 members = 14;
+     */
+    members: number;
     /**
      * users who wait for the answer of an admin, if this user is one
      *
@@ -3617,7 +3630,7 @@ export declare enum MemberOrder {
      */
     ROLE = 1,
     /**
-     * ordered by nick, ignoring case; optionally only those that `prefix` finds
+     * ordered by nick, ignoring case and accents; `prefix` can select some
      *
      * @generated from enum value: MEMBER_ORDER_NICK = 2;
      */

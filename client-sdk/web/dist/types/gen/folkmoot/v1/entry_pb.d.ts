@@ -193,6 +193,12 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     webhookName: string;
     /**
+     * the user who created that webhook, if any; from apply version 17 on
+     *
+     * @generated from field: bytes webhook_by = 35;
+     */
+    webhookBy: Uint8Array;
+    /**
      * The rest: from apply version 16 on.
      * The user whom the message answers, which counts like a mention: the author of `reply_to`.
      * Empty: nobody.
@@ -858,8 +864,6 @@ export declare const ProfileBodySchema: GenMessage<ProfileBody>;
  */
 export type GroupDataBody = Message<"folkmoot.v1.GroupDataBody"> & {
     /**
-     * the new GroupValue.data
-     *
      * @generated from field: optional string data = 3;
      */
     data?: string;
@@ -1290,6 +1294,12 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      * @generated from field: uint64 banned_until_ms = 170;
      */
     bannedUntilMs: bigint;
+    /**
+     * A ban has ended the membership, so a team adds the user again after it. From apply version 17 on.
+     *
+     * @generated from field: bool banned_as_member = 186;
+     */
+    bannedAsMember: boolean;
     /**
      * The seq of the last call from which an admin has removed the member; from apply version 16 on.
      *
@@ -2136,8 +2146,6 @@ export declare const LateImportValueSchema: GenMessage<LateImportValue>;
  */
 export type SentFileValue = Message<"folkmoot.v1.SentFileValue"> & {
     /**
-     * of the day's last entry with the file
-     *
      * @generated from field: uint64 seq = 1;
      */
     seq: bigint;
@@ -2391,7 +2399,7 @@ export type CallValue = Message<"folkmoot.v1.CallValue"> & {
      */
     endedMs: bigint;
     /**
-     * the caller, and all who have accepted
+     * the caller, and all who have accepted; 0: the message only rings into a call
      *
      * @generated from field: uint32 people = 4;
      */
@@ -2402,6 +2410,18 @@ export type CallValue = Message<"folkmoot.v1.CallValue"> & {
      * @generated from field: bool declined = 5;
      */
     declined: boolean;
+    /**
+     * with `declined`: they were in another call
+     *
+     * @generated from field: bool busy = 31;
+     */
+    busy: boolean;
+    /**
+     * a direct call that was accepted, and never connected both
+     *
+     * @generated from field: bool failed = 32;
+     */
+    failed: boolean;
 };
 /**
  * Describes the message folkmoot.v1.CallValue.
@@ -2440,6 +2460,16 @@ export type RunningCall = Message<"folkmoot.v1.RunningCall"> & {
      * @generated from field: uint64 moved_ms = 5;
      */
     movedMs: bigint;
+    /**
+     * the last message that has rung people into the call; 0: none
+     *
+     * @generated from field: uint64 rang_seq = 31;
+     */
+    rangSeq: bigint;
+    /**
+     * @generated from field: uint64 rang_ms = 32;
+     */
+    rangMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.RunningCall.

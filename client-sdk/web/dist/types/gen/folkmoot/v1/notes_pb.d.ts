@@ -282,7 +282,7 @@ export type WriteNote = Message<"folkmoot.v1.WriteNote"> & {
  */
 export declare const WriteNoteSchema: GenMessage<WriteNote>;
 /**
- * Only its creator and admins can delete a note.
+ * Only its creator, admins and both members of a direct chat can delete a note.
  *
  * @generated from message folkmoot.v1.DeleteNote
  */

@@ -250,7 +250,7 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
      */
     open: boolean;
     /**
-     * of a group: its owner. Empty: an application or a webhook
+     * of a group: its owner. Of a webhook's post: its creator. Empty: an application
      *
      * @generated from field: bytes author = 3;
      */

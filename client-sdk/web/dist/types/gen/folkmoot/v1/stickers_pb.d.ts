@@ -49,6 +49,12 @@ export type Sticker = Message<"folkmoot.v1.Sticker"> & {
      */
     by: Uint8Array;
     /**
+     * applying sets it, from apply version 17 on
+     *
+     * @generated from field: uint64 added_ms = 19;
+     */
+    addedMs: bigint;
+    /**
      * These five: as in the Attachment of a picture that was uploaded to the group.
      *
      * @generated from field: bytes object = 4;
@@ -111,7 +117,7 @@ export type AddSticker = Message<"folkmoot.v1.AddSticker"> & {
  */
 export declare const AddStickerSchema: GenMessage<AddSticker>;
 /**
- * Only the member who added a sticker and admins can remove it.
+ * Only the member who added a sticker, admins and both members of a direct chat can remove it.
  *
  * @generated from message folkmoot.v1.RemoveSticker
  */

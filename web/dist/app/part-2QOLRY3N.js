@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GBSQOQCQ.js";import"./part-DG6FJSCV.js";import"./part-3MSYEVN2.js";import"./part-BBGD7GV5.js";import"./part-DZCJUSTJ.js";import"./part-BZT4UAVQ.js";export{r as ApproveLink,o as PasteLink};

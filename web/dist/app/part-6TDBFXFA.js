@@ -1,1 +1,0 @@
-import{Pd as n,Td as r,c,ce as i,d,kd as o,ke as m}from"./part-BZT4UAVQ.js";var s=c(d(),1);var p=3e3;function _({onTold:t}){let[{subject:u},l]=[r(),i(m())],e=u||l;return(0,s.useEffect)(()=>{let f=setTimeout(()=>{n(o.stillSignedIn(e??o.unknownPerson),void 0,o.close),t()},e===void 0?p:0);return()=>clearTimeout(f)},[e,t]),null}export{_ as StillSignedIn};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-AQPT25FM.js";import"./part-WIM46T7X.js";import"./part-X6SMZFMH.js";import"./part-UXJXB4WW.js";import"./part-BZT4UAVQ.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-TV6LYFL7.js";import"./part-7XGVMZ7R.js";import"./part-BATZDPKG.js";import"./part-YZ6ZVXGB.js";import"./part-2XPW2KNU.js";import"./part-64FSBMKI.js";import"./part-ZCI3MDRT.js";import"./part-KFKWN2QT.js";import"./part-FGZ6N7HR.js";import"./part-JARVVQYQ.js";import"./part-WHGEOZJP.js";import"./part-BZT4UAVQ.js";export{o as Forward};

@@ -1,0 +1,1 @@
+var n="folkmoot audio";function d(e){let o=new BroadcastChannel(n);o.postMessage(e),o.close()}function a(e){let o=new BroadcastChannel(n);return o.onmessage=({data:s})=>e(s),()=>o.close()}export{d as a,a as b};

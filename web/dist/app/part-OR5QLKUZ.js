@@ -1,1 +1,0 @@
-import{Hc as i,Lc as o}from"./part-BZT4UAVQ.js";var d=2e3,s=500,t=new WeakMap;async function a(e){if(!o(e)||(e.memberCount??1/0)>d)return;let r=new Uint8Array;for(let n=0;r!==void 0&&n<d;n+=s)({next:r}=await i(e,{page:r,limit:s}))}function c(e){let r=t.get(e)??a(e);return t.set(e,r),r.catch(()=>t.delete(e)),r}export{a,c as b};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-Q2O7JAB5.js";import"./part-ETOGGSRB.js";import"./part-2XPW2KNU.js";import"./part-64FSBMKI.js";import"./part-ZCI3MDRT.js";import"./part-KFKWN2QT.js";import"./part-FGZ6N7HR.js";import"./part-JARVVQYQ.js";import"./part-WHGEOZJP.js";import"./part-BZT4UAVQ.js";export{m as Departure,o as banInWords,r as useBan};
