@@ -29,7 +29,10 @@ test("the history has one entry for each level, however the user has moved", asy
 test("a voice message from before the view ends with its recall, also with one that the client has skipped", async () => {
   const { onGone } = await appModule("media/gone.ts");
   const listeners = new Map();
-  const on = (name, listener) => (listeners.set(name, listener), () => listeners.delete(name));
+  const on = (name, listener) => {
+    listeners.set(name, listener);
+    return () => listeners.delete(name);
+  };
   let [stops, recalled] = [0, false];
   const end = onGone({ on, view: { on, get: () => undefined }, message: async () => ({ recalled }) }, 7, () => stops++);
   const stopsAfter = async (name, ...news) => {
@@ -37,7 +40,10 @@ test("a voice message from before the view ends with its recall, also with one t
     await new Promise(setImmediate);
     return stops;
   };
-  assert.equal(await stopsAfter("entries", { kind: "recall", header: { target: 8n } }, { kind: "edit", header: { target: 7n } }), 0);
+  assert.equal(
+    await stopsAfter("entries", { kind: "recall", header: { target: 8n } }, { kind: "edit", header: { target: 7n } }),
+    0,
+  );
   assert.equal(await stopsAfter("change", { kind: "restarted" }), 0);
   assert.equal(await stopsAfter("entries", { kind: "recall", header: { target: 7n } }), 1);
   recalled = true;

@@ -60,7 +60,7 @@ export function Entries({ conversations, entry, onKeyDown, children }: EntriesPr
     estimateSize: () => (isCompact ? COMPACT_PX : ENTRY_PX),
     overscan: 6,
   });
-  // It remembers the heights of the rows.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: it remembers the heights of the rows
   useLayoutEffect(() => virtualizer.measure(), [virtualizer, isCompact]);
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the rows

@@ -98,6 +98,7 @@ function useOpenModal(): Element | undefined {
 /** Shows the card above everything, anew in each `modal`. Only the user leads the focus there. */
 function useCard(modal: Element | undefined): RefObject<HTMLElement | null> {
   const card = useRef<HTMLElement>(null);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the card is a new element inside each dialog
   useEffect(() => {
     if (card.current?.isConnected) card.current.showPopover?.();
     const keys = ({ key }: KeyboardEvent): void => void (key === FOCUS_KEY && card.current?.focus());

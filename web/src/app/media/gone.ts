@@ -8,12 +8,16 @@ export function onGone(group: Group, seq: number, listener: () => void): () => v
   const tell = (): void => void (isWatching && listener());
   const ends = [
     group.on("lost", (why) => why && tell()),
-    group.on("entries", (entries) => entries.some(({ kind, header }) => kind === "recall" && Number(header.target) === seq) && tell()),
+    group.on(
+      "entries",
+      (entries) => entries.some(({ kind, header }) => kind === "recall" && Number(header.target) === seq) && tell(),
+    ),
     group.view.on("change", (changes) => {
       for (const { kind } of changes) {
         if ((kind === "hidden" || kind === "expired") && wasInView && group.view.get(seq) === undefined) tell();
         // The client has skipped entries, and the recall may be among them.
-        if (kind === "restarted" && seq > 0) void group.message(seq).then((message) => message?.recalled === false || tell(), tell);
+        if (kind === "restarted" && seq > 0)
+          void group.message(seq).then((message) => message?.recalled === false || tell(), tell);
       }
     }),
   ];

@@ -41,7 +41,8 @@ const CHARACTER_MS = 60;
 export function tell(text: string, action?: Note["action"], otherwise?: string): void {
   const key = nextKey++;
   show([...notes.filter((note) => note.text !== text), { key, text, action, otherwise }]);
-  if (action === undefined && otherwise === undefined) setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
+  if (action === undefined && otherwise === undefined)
+    setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
 }
 
 /** Closes the note with this text. Returns whether it was open. */
@@ -61,29 +62,55 @@ export async function copy(text: string): Promise<void> {
 }
 
 export function Notes() {
-  const all = useSyncExternalStore((changed) => {
-    listeners.add(changed);
-    return () => listeners.delete(changed);
-  }, () => notes);
+  const all = useSyncExternalStore(
+    (changed) => {
+      listeners.add(changed);
+      return () => listeners.delete(changed);
+    },
+    () => notes,
+  );
   const brief = all.filter(({ otherwise }) => otherwise === undefined);
   const briefList = useRef<HTMLDivElement>(null);
+  const newest = brief.at(-1);
   // Only the top layer is above an open dialog, whose refused text the note may explain.
   useEffect(() => {
-    if (brief.length === 0) return;
+    if (!newest) return;
     const element = briefList.current;
     element?.showPopover?.();
     return () => void (element?.isConnected && element.hidePopover?.());
-  }, [brief.at(-1)]);
+  }, [newest]);
   const list = (className: string, shown: readonly Note[]) => (
     <div className={className} role="status" {...(shown === brief && { ref: briefList, popover: "manual" as const })}>
       {shown.map(({ key, text, action, otherwise }) => (
         <div key={key} className={otherwise === undefined ? "note" : "note is-question"}>
           {text}
-          {action && <button onClick={() => { close(key); action.run(); }}>{action.text}</button>}
-          {otherwise && <button onClick={() => close(key)}>{otherwise}</button>}
+          {action && (
+            <button
+              type="button"
+              onClick={() => {
+                close(key);
+                action.run();
+              }}
+            >
+              {action.text}
+            </button>
+          )}
+          {otherwise && (
+            <button type="button" onClick={() => close(key)}>
+              {otherwise}
+            </button>
+          )}
         </div>
       ))}
     </div>
   );
-  return <>{list("notes questions", all.filter(({ otherwise }) => otherwise !== undefined))}{list("notes", brief)}</>;
+  return (
+    <>
+      {list(
+        "notes questions",
+        all.filter(({ otherwise }) => otherwise !== undefined),
+      )}
+      {list("notes", brief)}
+    </>
+  );
 }

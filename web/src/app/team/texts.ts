@@ -13,7 +13,8 @@ const en = {
   noGroups: "No open groups yet",
   noGroupsHelp: "A group shows here if its owner lets everybody in the team join.",
   joined: "Joined",
-  tooLarge: "This team is too large for a list. This finds people in your groups. For others, begin a conversation with their sign-in name.",
+  tooLarge:
+    "This team is too large for a list. This finds people in your groups. For others, begin a conversation with their sign-in name.",
   openToTeam: "Everybody in the team can find and join it",
   guestUntil: (time: string) => `You are a guest here until ${time}.`,
 };
