@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-KOPVUNS2.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{r as setNotifications,o as showNotification,m as useNotifications};

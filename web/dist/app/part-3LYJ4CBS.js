@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ZTDW2NGA.js";import"./part-HT34QOPL.js";import"./part-YZ37T65K.js";import"./part-RIMNBPMK.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

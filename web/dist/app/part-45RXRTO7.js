@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CKSKMRXT.js";import"./part-73TDKC4S.js";import"./part-3MSYEVN2.js";import"./part-P52DQSUV.js";import"./part-DCWOFK2R.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FSPC6YFF.js";import"./part-HT34QOPL.js";import"./part-YZ37T65K.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FBWGMHEJ.js";import"./part-TNGV7RPM.js";import"./part-U3S5TA3C.js";import"./part-E7WXCTSW.js";import"./part-VSQCUAWZ.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-23S7BDSX.js";import"./part-HWTR3DTP.js";import"./part-NL4TBT35.js";import"./part-52WU3YXX.js";import"./part-67UFBW5X.js";import"./part-WKG6SIS4.js";import"./part-ZCPR5GU6.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{p as CallAction,m as CallBanner,r as CallButtons,o as useMayCall};

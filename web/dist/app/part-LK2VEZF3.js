@@ -1,1 +1,0 @@
-import{a as o}from"./part-AOHAIG6N.js";import"./part-7FQYLWXJ.js";import"./part-P52DQSUV.js";import"./part-DCWOFK2R.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-QMNYXEBD.js";import"./part-VNB3VFZ6.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

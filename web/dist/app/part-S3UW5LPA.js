@@ -1,1 +1,0 @@
-import{a as o}from"./part-PVD62JOA.js";import"./part-WRG6RUFB.js";import"./part-KTTVM4MT.js";import"./part-YBDNBXNU.js";import"./part-ERRCM5B3.js";import"./part-67UFBW5X.js";import"./part-WKG6SIS4.js";import"./part-ZCPR5GU6.js";import"./part-INIDPLL5.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-OKJOAQP2.js";import"./part-F2T64FIX.js";import"./part-J52S6QIP.js";import"./part-7D5WLAUI.js";import"./part-F3GGP45R.js";export{o as NAMED_MOST,r as membersFor,m as search};
