@@ -2,10 +2,12 @@
 //!
 //! The id of a group says whether it is encrypted, so other groups read no row for any of this.
 
+use bytes::Bytes;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::limits::keys::{CUT_COPIES, FILES, MEMBERS};
 use folkmoot_wire::proto::{
     Append, Cipher, EncryptedParts, GroupKeysValue, KeyCopiesValue, Kind, SettingsChange,
+    WaitingJoin,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, expiry, safeguard, version, without};
@@ -130,12 +132,25 @@ pub(super) fn check_message(group: &mut Group, request: &Request) -> Checked<()>
 }
 
 /// Notes a new member, who would see the entries from `first_seq` on. Returns their `visible_from`.
-pub(super) fn admit(group: &mut Group, user: UserId, first_seq: u64) -> Result<u64, ApplyError> {
+/// `by` tells who has added or invited them.
+pub(super) fn admit(
+    group: &mut Group,
+    user: UserId,
+    first_seq: u64,
+    by: impl FnOnce(&mut Group) -> Result<Bytes, ApplyError>,
+) -> Result<u64, ApplyError> {
     if !group.id().is_encrypted() {
         return Ok(first_seq);
     }
     let mut keys = keys(group)?;
     keys.waiting.push(user.to_bytes());
+    if group.supports(version::APPLY_RECOVERY) {
+        keys.joins.push(WaitingJoin {
+            user: user.to_bytes(),
+            change: keys.change + 1,
+            by: by(group)?,
+        });
+    }
     put_keys(group, keys)?;
     let waits = safeguard!(WaitsForLeaf, true);
     Ok(if waits { WAITING } else { first_seq })
@@ -183,6 +198,7 @@ pub(super) fn keys(group: &mut Group) -> Result<GroupKeysValue, ApplyError> {
 /// Stores the row as its next version.
 pub(super) fn put_keys(group: &mut Group, mut keys: GroupKeysValue) -> Result<(), ApplyError> {
     keys.change += 1;
+    keys.joins.retain(|join| keys.waiting.contains(&join.user));
     group.put(RowKey::GroupKeys, keys)
 }
 

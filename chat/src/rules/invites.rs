@@ -3,6 +3,7 @@
 //! One row of the group has all invitations: links, and invitations of single users. An effect
 //! shows the latter to the invited user, in the row of the contact who invited.
 
+use bytes::Bytes;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
     GroupKind, GroupValue, InvitationValue, Invite, InviteEffect, InvitesValue, MemberStatus,
@@ -159,6 +160,18 @@ pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, A
     let invite = invitation(&all, &request.append.pass, &request.sender, now);
     let is_missing = invite.is_none_or(|invite| invite.approval);
     Ok(!safeguard!(PassNeeded, is_missing))
+}
+
+/// The member who adds the subject of a join, or who has invited them by name. Empty: nobody.
+pub(super) fn chooser(group: &mut Group, request: &Request) -> Result<Bytes, ApplyError> {
+    let user = request.subject();
+    if user != request.sender && !request.by_application {
+        return Ok(request.sender.to_bytes());
+    }
+    let now = group.now()?.millis();
+    let all: InvitesValue = group.row_or_default(RowKey::Invites)?;
+    let invite = invitation(&all, &[], &user, now);
+    Ok(invite.map(|invite| invite.by.clone()).unwrap_or_default())
 }
 
 /// Counts the join of a user for the link, and ends the invitations of the user.

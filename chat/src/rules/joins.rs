@@ -113,7 +113,9 @@ fn admit(
     let authority = MemberAuthority {
         status: MemberStatus::Member as i32,
         role: before.role_on_joining() as i32,
-        visible_from: encrypted::admit(group, user, first_seq)?,
+        visible_from: encrypted::admit(group, user, first_seq, |group| {
+            invites::chooser(group, request)
+        })?,
         cursor_base: start
             .cursor
             .map_or(before.authority.cursor_base, |cursor| cursor.seq),

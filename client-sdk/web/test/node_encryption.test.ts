@@ -257,6 +257,34 @@ describe("encrypted conversations", { concurrency: 4 }, () => {
     assert.deepEqual([[...waiting].sort(), chosen], [[cem.user, eve.user].sort(), []]);
   });
 
+  test("a choice covers only the membership that it was made for", async () => {
+    const [[ann, bob], [cem, dan], eve, fay] = await Promise.all([
+      two(),
+      two(),
+      person(node),
+      device(node, "is approved without keys"),
+    ]);
+    const group = await groupOf(ann, bob);
+    const { id } = group;
+    const link = await group.invites.link();
+    await group.moderation.setRole(bob.user, Role.ADMIN);
+    for (const { user } of [cem, dan, eve]) await group.invites.user(user);
+    await fay.client.joinBy(link);
+    await assert.rejects(ann.keys.letIn(id, [fay.user]), { name: "without_keys" });
+    assert.equal((await ann.keys.status(id)).chosen.length, 4);
+    ann.client.close();
+
+    const { invites, moderation } = bob.client.group(id);
+    await invites.withdraw({ link: undefined, user: cem.user });
+    for (const { client } of [dan, eve]) await client.joinBy(id);
+    for (const { user } of [dan, fay]) await moderation.remove(user);
+    await fay.keys.setUp();
+    for (const { client } of [cem, dan, fay]) await client.joinBy(link);
+    const { readers, waiting, chosen } = await (await device(node, ann.name, ann.storage)).keys.status(id);
+    assert.deepEqual([...readers].sort(), [ann.user, bob.user, eve.user].sort());
+    assert.deepEqual([[...waiting].sort(), chosen], [[cem.user, dan.user, fay.user].sort(), []]);
+  });
+
   test("lines about readers end with the log, as after a restore, unless they warn", async () => {
     const [ann, bob] = await two();
     const { id } = await groupOf(ann);

@@ -1,7 +1,9 @@
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::row::Value;
-use folkmoot_wire::proto::{Append, ForApplication, Freeze, Kind, MuteBody};
+use folkmoot_wire::proto::{
+    Append, ForApplication, Freeze, Invite, Kind, MuteBody, SetInvite, WaitingJoin,
+};
 use proptest::prelude::{prop_assert_eq, proptest};
 
 use super::*;
@@ -99,6 +101,46 @@ fn a_member_sees_the_log_from_their_first_leaf_on() {
     assert!(matches!(cursor, Some(Value::Cursor(cursor)) if cursor.seq > message));
     assert_eq!(chat.say(1, 1), OLD_KEY);
     seq(chat.say(3, 2));
+}
+
+#[test]
+fn the_keys_tell_who_has_chosen_a_waiting_member_for_this_membership() {
+    let mut chat = Chat::of_three();
+    seq(chat.act(Kind::Join, 1, 9));
+    assert!(chat.keys().joins.is_empty());
+    chat.home.raise(folkmoot_wire::version::APPLY_RECOVERY);
+    for (who, withdrawn) in [(4, false), (5, false), (5, true)] {
+        let invite = Invite {
+            user: user(who).to_bytes(),
+            until_ms: u64::MAX,
+            ..Invite::default()
+        };
+        let set = SetInvite {
+            user: user(2).to_bytes(),
+            invite: Some(invite),
+            withdrawn,
+        };
+        assert_eq!(chat.run(Op::SetInvite(set)), Got::Done);
+    }
+    for (by, who) in [(4, 4), (5, 5), (1, 6)] {
+        seq(chat.act(Kind::Join, by, who));
+    }
+    let first = chat.keys().joins;
+    let choosers: Vec<_> = first.iter().map(|join| join.by.clone()).collect();
+    assert_eq!(
+        choosers,
+        [user(2).to_bytes(), Bytes::new(), user(1).to_bytes()]
+    );
+
+    seq(chat.act(Kind::Leave, 1, 4));
+    seq(chat.act(Kind::Join, 4, 4));
+    seq(chat.rekey(1, &[(5, 1), (6, 1)], &[]));
+    let again = WaitingJoin {
+        user: user(4).to_bytes(),
+        change: first[2].change + 2,
+        by: Bytes::new(),
+    };
+    assert_eq!(chat.keys().joins, [again]);
 }
 
 #[test]

@@ -247,7 +247,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
 
   async letIn(group: string, users: readonly string[]): Promise<void> {
     const people = users.map((user) => ({ user }));
-    await this.#chosen.note(encrypted(group), people);
+    await this.#chosen.note(group, await this.#chosen.withJoins(encrypted(group), people));
     const { readers } = await this.#trees.update(group, { letIn: users });
     const outsiders = users.filter((user) => !readers.includes(user));
     if (outsiders.length === 0) return;

@@ -8,7 +8,8 @@ import { asError, Code, canSucceedLater, type FolkmootError, LocalCode } from ".
 import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "../gen/folkmoot/v1/entry_pb.ts";
 import { ChangeInviteSchema } from "../gen/folkmoot/v1/invites_pb.ts";
-import { groupIdBytes, hex, newClientMsgId, userIdBytes } from "../ids.ts";
+import { GetGroupKeysSchema, type GroupKeysValue } from "../gen/folkmoot/v1/keys_pb.ts";
+import { groupIdBytes, hex, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import { ask, type Context, needSession } from "./host.ts";
 import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
 
@@ -32,16 +33,21 @@ export interface Choice {
   readonly nick?: string | undefined;
   /** Of that addition, in hexadecimal. With a new one, a repeat would bring back a user who was removed meanwhile. */
   readonly clientMsgId?: string;
-  /** Of the user's row as a member. The choice does not cover a later membership. */
-  readonly memberSeq?: number | undefined;
+  /** `WaitingJoin.change` of the only membership that it covers. Undefined: the one that this device's user brings about. */
+  readonly join?: number | undefined;
   /** No update of the keys has tried to let the user in yet. */
   readonly isDue: boolean;
 }
+
+export type Person = Pick<Choice, "user" | "nick" | "join">;
 
 const isAmong = (choices: readonly Choice[], { group, user, at }: Choice): boolean =>
   choices.some((one) => one.group === group && one.user === user && one.at === at);
 
 const isFresh = ({ isDue, at }: Choice): boolean => isDue && Date.now() - at < FRESH_MS;
+
+const joinOf = (home: GroupKeysValue | undefined, id: string) =>
+  home?.joins.find(({ user }) => userIdText(user) === id);
 
 export class Chosen {
   readonly #context: Context;
@@ -59,10 +65,20 @@ export class Chosen {
     return (await this.all()).filter((one) => one.group === group);
   }
 
+  /** Gives those who wait now their `join`. Without an answer nobody gets one, which lets fewer people in. */
+  async withJoins(group: string, people: readonly Person[]): Promise<Person[]> {
+    const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+    const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => undefined);
+    return people.map(({ user, nick }) => {
+      const join = joinOf(home?.value, user);
+      return { user, nick, join: join && Number(join.change) };
+    });
+  }
+
   /** Those with a `nick` are also added to the group. */
-  async note(group: string, people: readonly Pick<Choice, "user" | "nick">[]): Promise<void> {
+  async note(group: string, people: readonly Person[]): Promise<void> {
     for (const { user } of people) userIdBytes(user); // a stored text that is no id would fail each later update
-    const added = new Map(people.map(({ user, nick }) => [user, { group, user, nick, at: Date.now(), isDue: true }]));
+    const added = new Map(people.map((one) => [one.user, { ...one, group, at: Date.now(), isDue: true }]));
     return this.#change((all) => [
       ...all.filter((one) => one.group !== group || !added.has(one.user)),
       ...added.values(),
@@ -78,33 +94,34 @@ export class Chosen {
     return this.#change((all) => all.filter((one) => one.group !== group || isFresh(one) || !isOvertaken(one)));
   }
 
-  /** The users of those of these choices that still count. `memberSeqs` has the present members. */
-  async remaining(
-    group: string,
-    choices: readonly Choice[],
-    memberSeqs: ReadonlyMap<string, number>,
-  ): Promise<string[]> {
+  /** Ends those of these choices that were for another membership. Returns the members whom the others cover. */
+  async remaining(group: string, choices: readonly Choice[], home: GroupKeysValue): Promise<string[]> {
     if (choices.length === 0) return [];
-    await this.outdate(group, ({ user, memberSeq }) => memberSeq !== undefined && memberSeq !== memberSeqs.get(user));
-    await this.#change((all) =>
-      all.map((one) => (isAmong(choices, one) ? { ...one, memberSeq: memberSeqs.get(one.user) } : one)),
-    );
-    return (await this.of(group)).filter((one) => isAmong(choices, one)).map(({ user }) => user);
+    const me = needSession(this.#context).welcome.user;
+    const [waiting, leaving] = [home.waiting.map(userIdText), home.leaving.map(userIdText)];
+    const reading = home.holders.map(({ user }) => userIdText(user)).filter((user) => !leaving.includes(user));
+    const checked = (one: Choice): Choice[] => {
+      if (!waiting.includes(one.user)) return one.join === undefined || reading.includes(one.user) ? [one] : [];
+      const join = joinOf(home, one.user);
+      // The user has new keys, or has joined before the nodes noted how.
+      if (join === undefined) return one.join === undefined && isFresh(one) ? [one] : [];
+      const isMeant = one.join === undefined ? sameBytes(join.by, me) : one.join === Number(join.change);
+      return isMeant ? [{ ...one, join: Number(join.change) }] : [];
+    };
+    await this.#change((all) => all.flatMap((one) => (isAmong(choices, one) ? checked(one) : [one])));
+    const users = (await this.of(group)).filter((one) => isAmong(choices, one)).map(({ user }) => user);
+    // The list of members can be newer than `home`, and have a join that nothing here has checked.
+    return users.filter((user) => waiting.includes(user) || reading.includes(user));
   }
 
-  /**
-   * Takes the result of an update that has tried these choices. A choice counts once: it ends when its user reads, so it
-   * never covers later keys. It also ends when its user has waited and is gone.
-   */
+  /** After an update that has tried these choices. A choice ends when its user reads, so it never covers later keys. */
   async settle(
     choices: readonly Choice[],
-    waitedBefore: readonly string[],
     { readers, waiting }: Pick<ConversationKeys, "readers" | "waiting">,
   ): Promise<void> {
     const tried = choices.filter(({ nick }) => nick === undefined);
     if (tried.length === 0) return;
-    const ends = ({ user, isDue }: Choice): boolean =>
-      !waiting.includes(user) && (readers.includes(user) || (!isDue && waitedBefore.includes(user)));
+    const ends = ({ user }: Choice): boolean => readers.includes(user) && !waiting.includes(user);
     await this.#change((all) =>
       all.flatMap((one) => (!isAmong(tried, one) ? [one] : ends(one) ? [] : [{ ...one, isDue: false }])),
     );
@@ -113,7 +130,7 @@ export class Chosen {
   /** Adds these people to the group, and those whom an earlier call has left over. After an error, the rest stays. */
   add(group: string, people: readonly Newcomer[] = []): Promise<Addition[]> {
     return this.#context.vault.alone(`add to ${group}`, async () => {
-      if (people.length > 0) await this.note(group, people);
+      if (people.length > 0) await this.note(group, await this.withJoins(group, people));
       const results: Addition[] = [];
       for (let some = await this.#nextToAdd(group); some.length > 0; some = await this.#nextToAdd(group)) {
         const added = await Promise.all(some.map((one) => this.#addOne(one)));

@@ -9,7 +9,7 @@ import { EncryptedBodySchema, EncryptionMode } from "../gen/folkmoot/v1/keys_pb.
 import { groupIdText, hex, isDirect, isEncrypted, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import { CALL_TEXT, OUTBOX_MAX } from "../limits.ts";
 import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
-import type { Chosen } from "./chosen.ts";
+import type { Chosen, Person } from "./chosen.ts";
 import type { Device } from "./device.ts";
 import { boundOf, WRITTEN } from "./entries.ts";
 import { type Context, remember } from "./host.ts";
@@ -146,7 +146,7 @@ export class Outbound {
         const { user, secret, withdraw } = request.value;
         if (secret.length > 0 || user.length === 0) return session.forward(request);
         if (withdraw) return this.#chosen.forget(group, [userIdText(user)]).then(() => session.forward(request));
-        const reply = await this.#choose(session, group, userIdText(user), request);
+        const reply = await this.#choose(session, group, [{ user: userIdText(user) }], request);
         this.#trees.updateSoon(group);
         return reply;
       }
@@ -215,17 +215,19 @@ export class Outbound {
   async #add(session: Session, group: string, user: Uint8Array, request: Request): Promise<PushBody> {
     await this.#device.own();
     if (!(await this.#device.meet(user))) throw withoutKeys(userIdText(user));
-    const reply = await this.#choose(session, group, userIdText(user), request);
+    const people = await this.#chosen.withJoins(group, [{ user: userIdText(user) }]);
+    const reply = await this.#choose(session, group, people, request);
     const letIn = (await this.#chosen.of(group)).map((one) => one.user).filter((one) => one === userIdText(user));
     await this.#trees.update(group, { letIn });
     return reply;
   }
 
   /** Notes the choice before its request: a node could hold the answer back until the user has removed that person. */
-  async #choose(session: Session, group: string, user: string, request: Request): Promise<PushBody> {
-    await this.#chosen.note(group, [{ user }]);
+  async #choose(session: Session, group: string, people: readonly Person[], request: Request): Promise<PushBody> {
+    const users = people.map(({ user }) => user);
+    await this.#chosen.note(group, people);
     return session.forward(request).catch(async (error) => {
-      await this.#chosen.forget(group, [user]);
+      await this.#chosen.forget(group, users);
       throw error;
     });
   }

@@ -85,7 +85,6 @@ export class TreeUpdate {
   #tree: KeyTreeValue | undefined;
   #copy = NONE;
   #members: Uint8Array[] = [];
-  #memberSeqs = new Map<string, number>();
   readonly #lists = new Map<string, Listed>();
   readonly #followed = new Set<string>();
   #skipLog = false;
@@ -115,7 +114,7 @@ export class TreeUpdate {
     await this.#dropLostChanges();
     let restarts = restart;
     for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
-      const chosen = await this.#chosen.remaining(this.#group, choices, this.#memberSeqs);
+      const chosen = await this.#chosen.remaining(this.#group, choices, this.#home);
       const wanted = [...new Set([...letIn, ...chosen])];
       // A removal ends a choice, so one that is there came later.
       const removed = without.filter((user) => !wanted.includes(user));
@@ -210,7 +209,6 @@ export class TreeUpdate {
     const listed = pages
       .flatMap(({ members }) => members)
       .filter(({ value }) => value?.authority?.status === MemberStatus.MEMBER);
-    this.#memberSeqs = new Map(listed.map(({ user, value }) => [userIdText(user), Number(value?.authority?.seq)]));
     const users = [...listed.map(({ user }) => user), ...this.#home.waiting];
     this.#members = [...new Map(users.map((user) => [hex(user), user])).values()];
     const me = needSession(this.#context).welcome.user;

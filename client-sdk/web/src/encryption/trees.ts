@@ -238,9 +238,8 @@ export class Trees {
     const update = new TreeUpdate(this.#context, this.#device, this.#chosen, group, notes, foundOldKey);
     const choices = await this.#chosen.of(group);
     if (this.#device.state === "ready") {
-      const waitedBefore = notes.waiting;
       notes = await this.#run(group, update, wish, choices);
-      if (notes.access === "ready") await this.#chosen.settle(choices, waitedBefore, notes);
+      if (notes.access === "ready") await this.#chosen.settle(choices, notes);
     }
     const status = await this.#statusOf(group, notes);
     this.#hooks.checked(status);
