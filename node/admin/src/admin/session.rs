@@ -135,7 +135,11 @@ async fn prove(
         let checked = check_password(running, headers, address, &proof.name, password).await;
         return match checked {
             Ok((user, proof)) => Ticket::begin(running, user, proof, None).await,
-            Err(SignInRefusal::WrongPassword | SignInRefusal::SignedOut) => Err(Fault::new(
+            Err(
+                SignInRefusal::WrongPassword
+                | SignInRefusal::SignedOut
+                | SignInRefusal::PasswordChanged,
+            ) => Err(Fault::new(
                 Code::TokenSignature,
                 "the name or the password is wrong",
             )),
