@@ -57,6 +57,8 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
   const { access, waiting, chosen, unconfirmed } = status;
   const [firstWaiting, firstUnconfirmed] = [waiting[0], unconfirmed[0]];
   const restart = mayRestart && <Restart encryption={encryption} group={group} className="button is-quiet" />;
+  const absent = access === "ready" ? chosen.filter((user) => !waiting.includes(user)).length : 0;
+  const show = button(w.show, () => go({ group: group.id, panel: "encryption" }));
   const bar = (): ReactNode => {
     if (firstUnconfirmed !== undefined) {
       const text = w.unconfirmed(isolated(nameOf(firstUnconfirmed)));
@@ -76,9 +78,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
       );
     }
     return waiting.length > 1 ? (
-      <Bar text={w.manyWaiting(waiting.length)}>
-        {button(w.show, () => go({ group: group.id, panel: "encryption" }))}
-      </Bar>
+      <Bar text={w.manyWaiting(waiting.length)}>{show}</Bar>
     ) : (
       <Bar text={w.isWaiting(isolated(nameOf(firstWaiting)))}>
         <LetIn key={firstWaiting} encryption={encryption} group={group} user={firstWaiting} />
@@ -88,6 +88,7 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
   return (
     <>
       {bar()}
+      {absent > 0 && <Bar text={w.notJoined(absent)}>{show}</Bar>}
       {checked !== undefined && <SafetyDialog group={group} user={checked} onClose={() => setChecked(undefined)} />}
     </>
   );

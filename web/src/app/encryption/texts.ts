@@ -58,6 +58,8 @@ const en = {
   manyWaiting: (count: number) => `${count} people are waiting, and will never get what is sent until they can read.`,
   readsLater: (name: string) =>
     `${name} has not set up keys yet. They read once they have, and will never get what is sent until then.`,
+  notJoined: (count: number) =>
+    `${count === 1 ? "1 person whom you chose has" : `${count} people whom you chose have`} not joined, and will never get what is sent until then.`,
   askForKeys: "Ask them to set up keys",
   keysRequest:
     "Please set up keys, so that we can write encrypted. You find that in your settings, under “Encrypted conversations”.",
@@ -147,6 +149,7 @@ const zh: typeof en = {
   isWaiting: (name) => `${name} 正在等待，获准之前发送的消息对方永远不会收到。`,
   manyWaiting: (count) => `${count} 人正在等待，能够读取之前发送的消息他们永远不会收到。`,
   readsLater: (name) => `${name} 还没有设置密钥。设置后才能读取，在此之前发送的消息对方永远不会收到。`,
+  notJoined: (count) => `你选择的 ${count} 人还没有加入，加入之前发送的消息他们永远不会收到。`,
   askForKeys: "请对方设置密钥",
   keysRequest: "请设置密钥，这样我们就能加密聊天。可以在设置中的“加密会话”里完成。",
   addsLater: "还有成员未添加。应用会继续尝试，你的消息会等待发送。",

@@ -12,11 +12,11 @@ import { useHost } from "../host.ts";
 import type { Opened } from "../message_menu.tsx";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
-import { lazyPart } from "../parts/lazy.ts";
+import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { useFeatures } from "../rights.ts";
-import type { Group, Message } from "../sdk.ts";
+import { isEncrypted, type Group, type Message } from "../sdk.ts";
 import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
 import { useBubbles } from "../timeline/bubbles.ts";
 import { Outlines, RowList, useList } from "../timeline/list.tsx";
@@ -30,6 +30,7 @@ import { markThreadRead, useUnreadThreads, visitOf } from "../timeline/threads.t
 import { useReplies } from "./thread_replies.ts";
 
 const MessageMenu = lazyPart(() => import("../message_menu.tsx"), "MessageMenu");
+const KeyBar = optionalPart(() => import("../encryption/bar.tsx"), "KeyBar");
 
 /** Older replies are loaded when fewer rows than this are above the screen. */
 const AHEAD = 15;
@@ -151,6 +152,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
         />
         {rows.length === 0 && <Outlines />}
       </div>
+      {isEncrypted(group.id) && whyClosed === undefined && <Suspense><KeyBar group={group} /></Suspense>}
       {whyClosed !== undefined ? <p className="composer-gone">{whyClosed}</p> : (isOn("threads") || about?.kind === "edit") && (
         <Composer
           ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
