@@ -316,6 +316,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     group = await cem.client.joinGroup(await shownGroup(desk), "Cem");
     await desk.reads("Cem is waiting", ".key-bar");
     await desk.reads("1 person waits to be let into Ward", ".key-notices");
+    await desk.sees(`/^\\(\\d+\\) Ward/.test(document.title)`, "the count in the title");
     await desk.press("Info", ".conversation-head");
     await desk.reads("Only the members’ devices", ".panel");
     await look(desk, "info");

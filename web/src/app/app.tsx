@@ -5,7 +5,7 @@ import { useTypingAnywhere } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { Conversation } from "./conversation.tsx";
 import { attentionInAll } from "./counts.ts";
-import { PHONE } from "./hooks.ts";
+import { PHONE, useEvents } from "./hooks.ts";
 import { HostProvider, useHost } from "./host.ts";
 import { isBegun } from "./list_entries.tsx";
 import { useParser } from "./markup.ts";
@@ -62,9 +62,11 @@ export function App() {
   }), [page, session, notifications]);
   const title = useTitle(conversations.find((one) => one.group === route.group));
   const unread = attentionInAll(conversations);
+  useEvents(session.chat.keys, "waiting");
+  const count = unread + session.chat.keys.waiting.size;
   useEffect(() => {
-    document.title = `${unread > 0 ? `(${unread}) ` : ""}${title || team}`;
-  }, [unread, title, team]);
+    document.title = `${count > 0 ? `(${count}) ` : ""}${title || team}`;
+  }, [count, title, team]);
 
   // The icon of the installed app.
   useEffect(() => void navigator.setAppBadge?.(unread).catch(() => {}), [unread]);

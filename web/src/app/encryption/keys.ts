@@ -4,13 +4,15 @@ import { type ConversationKeys, Emitter, type Encryption, type Folkmoot } from "
 
 const RETRY_MS = 5_000;
 
-export class Keys extends Emitter<{ change: undefined; status: undefined }> {
+export class Keys extends Emitter<{ change: undefined; status: undefined; waiting: undefined }> {
   /** Undefined until it has loaded. */
   encryption: Encryption | undefined;
   /** The client has no encryption, as on a page without TLS or WebAssembly. */
   isMissing = false;
   /** By the id of the group. */
   readonly statuses = new Map<string, ConversationKeys>();
+  /** The groups of which a notice says that people wait to be let in. */
+  readonly waiting = new Set<string>();
   readonly #kept: LocalValues<{ isHeld?: true | undefined }>;
 
   constructor(client: Folkmoot, keptAs: string | undefined) {

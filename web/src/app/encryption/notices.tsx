@@ -120,6 +120,15 @@ function Waiting({ encryption, conversation }: { encryption: Encryption; convers
     if (isNews && chat.client.away && preferencesNow().notifications && !muted && !isQuiet(chat.names.quietTime))
       showNotification(chat, name, text, { group }).catch(() => {}); // the notice stays
   }, [chat, group, name, muted, isShown, text]);
+  useEffect(() => {
+    if (!isShown || muted) return;
+    chat.keys.waiting.add(group);
+    chat.keys.emit("waiting", undefined);
+    return () => {
+      chat.keys.waiting.delete(group);
+      chat.keys.emit("waiting", undefined);
+    };
+  }, [chat, group, muted, isShown]);
   if (!isShown) return null;
   const show: [string, () => void] = [words().show, () => go({ group, panel: "encryption" })];
   const close = (): void => {
