@@ -33,7 +33,7 @@ export interface Choice {
   readonly nick?: string | undefined;
   /** Of that addition, in hexadecimal. With a new one, a repeat would bring back a user who was removed meanwhile. */
   readonly clientMsgId?: string;
-  /** `WaitingJoin.change` of the only membership that it covers. Undefined: the one that this device's user brings about. */
+  /** `WaitingJoin.change` of the only membership that it covers. Undefined: one that this device's user begins. */
   readonly join?: number | undefined;
   /** No update of the keys has tried to let the user in yet. */
   readonly isDue: boolean;

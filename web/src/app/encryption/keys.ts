@@ -31,6 +31,12 @@ export class Keys extends Emitter<{ change: undefined; status: undefined; waitin
     this.emit("status", undefined);
   }
 
+  countWaiting(group: string, counts: boolean): void {
+    if (counts === this.waiting.has(group)) return;
+    if (!this.waiting.delete(group)) this.waiting.add(group);
+    this.emit("waiting", undefined);
+  }
+
   forget(): void {
     this.#kept.forget();
   }

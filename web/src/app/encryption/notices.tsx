@@ -121,13 +121,8 @@ function Waiting({ encryption, conversation }: { encryption: Encryption; convers
       showNotification(chat, name, text, { group }).catch(() => {}); // the notice stays
   }, [chat, group, name, muted, isShown, text]);
   useEffect(() => {
-    if (!isShown || muted) return;
-    chat.keys.waiting.add(group);
-    chat.keys.emit("waiting", undefined);
-    return () => {
-      chat.keys.waiting.delete(group);
-      chat.keys.emit("waiting", undefined);
-    };
+    chat.keys.countWaiting(group, isShown && !muted);
+    return () => chat.keys.countWaiting(group, false);
   }, [chat, group, muted, isShown]);
   if (!isShown) return null;
   const show: [string, () => void] = [words().show, () => go({ group, panel: "encryption" })];
