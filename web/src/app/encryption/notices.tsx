@@ -120,6 +120,10 @@ function Waiting({ encryption, conversation }: { encryption: Encryption; convers
     if (isNews && chat.client.away && preferencesNow().notifications && !muted && !isQuiet(chat.names.quietTime))
       showNotification(chat, name, text, { group }).catch(() => {}); // the notice stays
   }, [chat, group, name, muted, isShown, text]);
+  useEffect(() => {
+    chat.keys.countWaiting(group, isShown && !muted);
+    return () => chat.keys.countWaiting(group, false);
+  }, [chat, group, muted, isShown]);
   if (!isShown) return null;
   const show: [string, () => void] = [words().show, () => go({ group, panel: "encryption" })];
   const close = (): void => {
