@@ -39,7 +39,7 @@ use crate::placement::{FOUNDER, plan};
 pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
-pub use makers::{OWNER, role_of_maker};
+pub use makers::{OWNER, outlasts_maker, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 

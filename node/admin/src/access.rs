@@ -18,8 +18,9 @@ pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 /// How long a change waits for this node's own copy of the meta state.
 const COPY_WAIT: Duration = Duration::from_secs(2);
 
-/// What a caller who cannot be checked may still do: the console is needed most during an outage.
-const UNCHECKED_RIGHTS: [Right; 5] = [
+/// What a caller whose access may have ended may still do: the console is needed most during an
+/// outage, and the scripts of a former owner still watch and save the cluster.
+const ROUTINE_RIGHTS: [Right; 5] = [
     Right::Public,
     Right::SignedIn,
     Right::SeeCluster,
@@ -28,10 +29,12 @@ const UNCHECKED_RIGHTS: [Right; 5] = [
 ];
 /// Except these actions, by the beginning of their names. They would outlast the caller's access, or
 /// delete messages.
-const CHECKED_ACTIONS: [&str; 5] = [
+const LASTING_ACTIONS: [&str; 7] = [
+    "ca.",
     "console.passkey",
     "hook.",
     "laptop.login",
+    "restore.",
     "retention.",
     "hold.end",
 ];
@@ -61,6 +64,8 @@ pub struct Caller {
     pub session: Option<u64>,
     /// The person who has made the key of this script.
     pub key_maker: Option<UserId>,
+    /// That person is no longer an owner, and may still know the key.
+    pub outlasts_maker: bool,
     /// False while the home of the person does not answer: their session may have ended there.
     pub is_checked: bool,
 }
@@ -69,19 +74,37 @@ impl Caller {
     /// Whether the caller has the right.
     #[must_use]
     pub fn may(&self, right: Right) -> bool {
-        self.role.may(right) && (self.is_checked || UNCHECKED_RIGHTS.contains(&right))
+        self.role.may(right) && (self.is_trusted() || ROUTINE_RIGHTS.contains(&right))
+    }
+
+    /// False if the access of the person behind the request may have ended.
+    fn is_trusted(&self) -> bool {
+        self.is_checked && !self.outlasts_maker
+    }
+
+    /// Why a caller who is not trusted may do only routine work.
+    fn only_routine(&self) -> Fault {
+        if !self.outlasts_maker {
+            return unchecked();
+        }
+        let detail = format!(
+            "the maker of this key is no longer an owner, so it can only see and operate the cluster. An owner can replace it: `folkmoot key create --name NAME --role {}`",
+            self.role.name()
+        );
+        Fault::new(Code::Forbidden, detail)
     }
 
     /// Demands a right.
     ///
     /// # Errors
-    /// `forbidden`, with the roles that have the right; `unavailable` if the caller cannot be checked.
+    /// `forbidden`, with the roles that have the right, or for a key that outlasts its maker;
+    /// `unavailable` if the caller cannot be checked.
     pub fn require(&self, right: Right) -> Result<(), Fault> {
         if self.may(right) {
             return Ok(());
         }
         if self.role.may(right) {
-            return Err(unchecked());
+            return Err(self.only_routine());
         }
         let roles: Vec<&str> = right.roles().iter().map(|role| role.name()).collect();
         let (own, needed) = (self.role.name(), roles.join(" or "));
@@ -96,8 +119,8 @@ impl Caller {
     pub fn require_route(&self, right: Right, action: Option<&str>) -> Result<(), Fault> {
         self.require(right)?;
         let begins = |start: &&str| action.is_some_and(|action| action.starts_with(*start));
-        match !self.is_checked && CHECKED_ACTIONS.iter().any(begins) {
-            true => Err(unchecked()),
+        match !self.is_trusted() && LASTING_ACTIONS.iter().any(begins) {
+            true => Err(self.only_routine()),
             false => Ok(()),
         }
     }

@@ -27,7 +27,18 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
     op
 }
 
-/// The role that a maker has now. Empty: the person has none or is disabled, or the key has ended.
+/// Whether a person who is no longer an owner has made this key of a script, and may know it. Only
+/// apply versions before 17 have left such keys.
+#[must_use]
+pub fn outlasts_maker(state: &MetaState, key: &ApiKey) -> bool {
+    let maker = key.by.as_ref().filter(|by| !by.user.is_empty());
+    let is_owner =
+        |by: &Maker| (state.roles.iter()).any(|held| held.user == by.user && held.role == OWNER);
+    key.user.is_empty() && !key.role.is_empty() && maker.is_some_and(|by| !is_owner(by))
+}
+
+/// The role that a maker has now. Empty: the person has none or is disabled, or the key has ended or
+/// outlasts its own maker.
 #[must_use]
 pub fn role_of_maker<'a>(state: &'a MetaState, maker: &'a Maker, now_ms: u64) -> &'a str {
     if !maker.key.is_empty() {
@@ -35,6 +46,8 @@ pub fn role_of_maker<'a>(state: &'a MetaState, maker: &'a Maker, now_ms: u64) ->
         let is_same = |key: &&ApiKey| key.name == maker.key && key.created_ms <= maker.at_ms;
         let key = state.api_keys.iter().find(is_same);
         let key = key.filter(|key| key.expires_ms == 0 || key.expires_ms > now_ms);
+        let checks_maker = supports(state, version::APPLY_RECOVERY);
+        let key = key.filter(|key| !(checks_maker && outlasts_maker(state, key)));
         return key.map_or("", |key| &key.role);
     }
     match state.roles.iter().find(|record| record.user == maker.user) {

@@ -99,9 +99,9 @@ fn gets_direct_chats(hook: &Hook) -> bool {
 /// The URL of a hook or a bot. Only those who can replace a hook see the path, where many services
 /// keep their secret.
 pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
-    match caller.may(Right::OperateCluster) {
-        true => without_secrets(url),
-        false => without_path(url),
+    match caller.require_route(Right::OperateCluster, Some("hook.add")) {
+        Ok(()) => without_secrets(url),
+        Err(_) => without_path(url),
     }
 }
 

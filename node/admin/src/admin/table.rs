@@ -240,3 +240,38 @@ fn sign_in() -> Vec<Route> {
         Route::change("/logout", Right::SignedIn, "laptop.logout", "Revokes the key of the laptop that calls", laptops::log_out),
     ]
 }
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_node_core::audit::Way;
+
+    use super::super::{callers, hooks};
+    use super::routes;
+    use crate::access::Caller;
+
+    #[test]
+    fn a_key_that_outlasts_its_maker_does_only_routine_work() {
+        let key = Caller {
+            outlasts_maker: true,
+            ..callers::owner(Way::Key, 0)
+        };
+        let (mut paths, mut actions) = (Vec::new(), Vec::new());
+        for rule in routes().into_iter().map(|route| route.rule) {
+            if let Err(fault) = key.require_route(rule.right, rule.action) {
+                assert!(fault.detail.contains("folkmoot key create"), "{fault}");
+            } else {
+                paths.push(rule.path);
+                actions.extend(rule.action);
+            }
+        }
+        assert!(paths.contains(&"/status") && paths.contains(&"/backup/now"));
+        // A further action belongs here only if it gives no access, and shows no secret or message.
+        actions.sort_unstable();
+        assert_eq!(
+            actions.join(" "),
+            "backup.check backup.checked bot.test check.test group.create group.move hold.add \
+             laptop.logout node.drain node.remove region.goal region.remove search.rebuild shard.split"
+        );
+        assert!(!hooks::shown_url(&key, "https://hooks.test/in/abc").contains("abc"));
+    }
+}

@@ -1,6 +1,6 @@
 //! Before apply version 17, keys outlasted the role of their maker, who may still know them.
 
-use folkmoot_node_core::roles::{Role, role_of};
+use folkmoot_replication::meta::outlasts_maker;
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::{ApiKey, MetaState};
 
@@ -10,10 +10,10 @@ use crate::survey::Survey;
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let state = survey.placement.state();
     let keys = with_role(state, survey.now_ms);
-    let keys = keys.filter(|(maker, _)| role_of(state, *maker) != Some(Role::Owner));
+    let keys = keys.filter(|(_, key)| outlasts_maker(state, key));
     let names: Vec<&str> = keys.map(|(_, key)| key.name.as_str()).collect();
     let text = "A former owner has made keys with a role that still work";
-    let meaning = "That person may know them, and so keep the rights of their role. Give the scripts new keys, and revoke these.";
+    let meaning = "That person may know them, so they can only see and operate the cluster. Give the scripts new keys, and revoke these.";
     let finding = Finding::new(Area::Connections, "key_outlasts_maker", text, meaning);
     (!names.is_empty()).then(|| finding.because(&names.join(", ")).next("folkmoot key ls"))
 }

@@ -310,3 +310,30 @@ fn keys_with_a_role_end_with_the_role_of_their_maker() {
         }
     }
 }
+
+#[test]
+fn the_links_of_a_key_end_if_it_outlasts_its_maker() {
+    let role_with = |apply_version, by| {
+        let key = ApiKey {
+            name: "deploy".into(),
+            role: OWNER.into(),
+            by,
+            ..ApiKey::default()
+        };
+        let state = MetaState {
+            apply_version,
+            api_keys: vec![key],
+            ..with_owners(&["ann"])
+        };
+        let maker = Maker {
+            key: "deploy".into(),
+            ..Maker::default()
+        };
+        role_of_maker(&state, &maker, 9).to_owned()
+    };
+    assert_eq!(role_with(version::APPLY_RECOVERY, made_by("bob")), "");
+    assert_eq!(role_with(version::APPLY_CREDENTIALS, made_by("bob")), OWNER);
+    for by in [made_by("ann"), made_by(""), None] {
+        assert_eq!(role_with(version::APPLY_RECOVERY, by), OWNER);
+    }
+}

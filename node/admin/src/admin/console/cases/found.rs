@@ -289,6 +289,7 @@ mod tests {
                 role,
                 user,
                 key_maker,
+                outlasts_maker: false,
                 has_claimed_role: false,
                 key: None,
                 way: Way::Key,
