@@ -15,6 +15,18 @@ pub const OWNERS: &str = "owners";
 pub const PASSWORDS_SINCE: &str = "passwords_since";
 /// The setting with the first time at which [`OWNERS`] was chosen, in milliseconds since 1970.
 pub const PASSWORDS_CLOSED: &str = "passwords_closed";
+/// The time between two checks of a person unless an owner chooses one, in seconds. Without checks,
+/// a leaver would stay signed in for weeks.
+pub const RECHECK_DEFAULT_SECONDS: u32 = 3600;
+
+/// Within how many seconds nodes ask a provider whether its people are still there; 0: never.
+#[must_use]
+pub fn recheck_seconds(provider: &Provider) -> u32 {
+    match provider.recheck_by_default {
+        true => RECHECK_DEFAULT_SECONDS,
+        false => provider.recheck_seconds,
+    }
+}
 
 /// The provider with this name.
 #[must_use]

@@ -383,7 +383,7 @@ impl Providers {
             for provider in state
                 .providers
                 .iter()
-                .filter(|held| held.recheck_seconds > 0)
+                .filter(|held| providers::recheck_seconds(held) > 0)
             {
                 let shards = placement.shards();
                 for shard in shards.filter(|shard| !shard.unborn && cluster.leads(shard.id)) {
@@ -439,7 +439,7 @@ impl Providers {
         // The settings may change during a long round.
         let placement = self.node.cluster.view.placement();
         let provider = providers::named(placement.state(), name);
-        let Some(provider) = provider.filter(|held: &&Provider| held.recheck_seconds > 0) else {
+        let Some(provider) = provider.filter(|held| providers::recheck_seconds(held) > 0) else {
             return Ok(());
         };
         let found = self.sign_in.recheck(&self.oidc, provider, user).await?;

@@ -250,7 +250,11 @@ impl Oidc {
         if pending.is_for_console || pending.is_to_attach {
             prompts.push("login");
         }
-        if provider.recheck_seconds > 0 && !pending.is_to_attach {
+        // A provider may refuse a scope that no owner has allowed there. Entra ID grants this one
+        // with any other.
+        let asks =
+            provider.recheck_seconds > 0 || (provider.recheck_by_default && discovered.is_entra);
+        if asks && !pending.is_to_attach {
             if !discovered.has_offline_scope {
                 url.query_pairs_mut().append_pair("access_type", "offline");
             } else if !scopes.iter().any(|scope| scope == "offline_access") {
@@ -318,14 +322,21 @@ impl Oidc {
                 return Err(OidcError::Refused(why));
             }
             let sign_out_url = sign_out_url(provider, &discovered, addresses, id_token);
-            Ok((claims, sign_out_url, refresh_token_of(&tokens)))
+            // Without `offline_access`, Keycloak's token ends after some idle minutes, and a recheck
+            // would sign everybody out.
+            let is_brief = tokens["refresh_expires_in"]
+                .as_u64()
+                .is_some_and(|seconds| seconds > 0);
+            let token =
+                refresh_token_of(&tokens).filter(|_| !(provider.recheck_by_default && is_brief));
+            Ok((claims, sign_out_url, token))
         };
         let (claims, sign_out_url, refresh_token) = self.noted(provider, now_ms, asked.await)?;
         let person = Person::of(&claims, provider);
         self.admit(provider, &person, now_ms)?;
         token::check_fresh(&claims, pending)?;
-        let wants_token = provider.recheck_seconds > 0 && !pending.is_to_attach;
-        if wants_token && refresh_token.is_none() {
+        let wants_token = providers::recheck_seconds(provider) > 0 && !pending.is_to_attach;
+        if wants_token && !provider.recheck_by_default && refresh_token.is_none() {
             let why = "it sends no refresh token, so people must sign in again at each recheck: \
                        allow refresh tokens and the scope offline_access for this client";
             self.fail(provider, now_ms, why);

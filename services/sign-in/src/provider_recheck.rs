@@ -7,7 +7,7 @@ use folkmoot_ports::access::sessions_of;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{AccountSession, ClaimGrant, Provider, ProviderGrant, ReturnGrant};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 use tokio::time::sleep;
 
 use crate::oidc::{Oidc, Standing, client_of};
@@ -29,13 +29,36 @@ pub struct Recheck {
 /// after two such rounds, which leaves one more for a failed attempt.
 #[must_use]
 pub fn round_ms(provider: &Provider) -> u64 {
-    u64::from(provider.recheck_seconds) * 1000 / 4
+    u64::from(providers::recheck_seconds(provider)) * 1000 / 4
 }
 
 /// When the provider last vouched for the person of a session, in milliseconds since 1970.
 pub(crate) fn checked_ms(session: &AccountSession) -> u64 {
     let checked_ms = session.grant.as_ref().map_or(0, |grant| grant.checked_ms);
     checked_ms.max(session.created_ms)
+}
+
+fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
+    checked_ms(session) + 2 * round_ms(provider) <= now_ms
+}
+
+/// The sessions that end when none of a person has a token, and whether the role from their groups
+/// ends too: nothing could tell any longer that they have lost a group. `is_refused`: the provider
+/// has just refused the person or their last token.
+fn ending_without_token(
+    sessions: &[AccountSession],
+    provider: &Provider,
+    is_refused: bool,
+    now_ms: u64,
+) -> (Vec<u64>, bool) {
+    // No owner has prepared this provider for rechecks, so it may never give a token.
+    if provider.recheck_by_default && !is_refused {
+        return (Vec::new(), false);
+    }
+    let ends = |held: &&AccountSession| is_refused || is_due(held, provider, now_ms);
+    let ended: Vec<u64> = sessions.iter().filter(ends).map(|held| held.id).collect();
+    let ends_role = ended.len() == sessions.len();
+    (ended, ends_role)
 }
 
 /// The token of a session, if the provider can still take it.
@@ -87,14 +110,13 @@ impl SignIn {
         user: UserId,
     ) -> Result<Recheck, Fault> {
         let now_ms = self.cluster_port.wall_ms();
-        let is_due = |held: &AccountSession| checked_ms(held) + 2 * round_ms(provider) <= now_ms;
         let sessions = self.sessions_at(user, provider).await?;
         let (mut ended, mut groups, mut has_token) = (Vec::new(), None, false);
         for session in &sessions {
             let Some(grant) = usable(session, provider, now_ms) else {
                 continue;
             };
-            let standing = match is_due(session) {
+            let standing = match is_due(session, provider, now_ms) {
                 true => self.ask(oidc, provider, (user, session.id), grant).await?,
                 false => None,
             };
@@ -102,7 +124,8 @@ impl SignIn {
                 Some(Standing::Confirmed(now)) => (groups, has_token) = (Some(now), true),
                 Some(Standing::TokenEnded) => ended.push(session.id),
                 Some(Standing::NotAllowed) => {
-                    ended = sessions.iter().map(|held| held.id).collect();
+                    ended.push(session.id);
+                    has_token = false;
                     break;
                 }
                 None => has_token = true,
@@ -110,13 +133,9 @@ impl SignIn {
         }
         // Sessions without a token, such as those of laptops, last while one with a token does.
         if !has_token {
-            let has_lost_one = !ended.is_empty();
-            let rest = sessions.iter().filter(|held| has_lost_one || is_due(held));
-            ended = rest.map(|held| held.id).collect();
-        }
-        // Nothing could tell any longer that the person has lost a group.
-        if ended.len() == sessions.len() {
-            groups = Some(Vec::new());
+            let (all, ends_role) =
+                ending_without_token(&sessions, provider, !ended.is_empty(), now_ms);
+            (ended, groups) = (all, ends_role.then(Vec::new));
         }
         let count = ended.len();
         if count > 0 {
@@ -163,6 +182,37 @@ impl SignIn {
                 }
                 (returned, _) => return returned.map(|()| standing),
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{AccountSession, Provider, ending_without_token};
+
+    #[test]
+    fn a_recheck_that_nobody_chose_ends_access_only_after_a_refusal() {
+        let now_ms = 7_200_000;
+        let sessions = [(1, 0), (2, now_ms)].map(|(id, created_ms)| AccountSession {
+            id,
+            created_ms,
+            ..AccountSession::default()
+        });
+        for (recheck_by_default, is_refused, held, ended, ends_role) in [
+            (false, false, 2, vec![1], false),
+            (false, false, 0, vec![], true),
+            (false, true, 2, vec![1, 2], true),
+            (true, false, 2, vec![], false),
+            (true, false, 0, vec![], false),
+            (true, true, 2, vec![1, 2], true),
+        ] {
+            let provider = Provider {
+                recheck_seconds: if recheck_by_default { 0 } else { 3600 },
+                recheck_by_default,
+                ..Provider::default()
+            };
+            let found = ending_without_token(&sessions[..held], &provider, is_refused, now_ms);
+            assert_eq!(found, (ended, ends_role));
         }
     }
 }

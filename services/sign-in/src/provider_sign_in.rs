@@ -134,7 +134,7 @@ impl SignIn {
         let placement = self.cluster_port.placement();
         let decides = |other: &Provider| {
             other.name != name
-                && other.recheck_seconds > 0
+                && providers::recheck_seconds(other) > 0
                 && identity_at(credentials, other).is_some()
         };
         let detail = "your access depends on another provider: ask an owner to attach this one";

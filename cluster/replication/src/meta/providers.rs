@@ -61,6 +61,16 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
     Ok(0)
 }
 
+/// Prepares the providers for the apply version `next`. Before 17, rechecks were off unless an owner
+/// turned them on, and a chosen "off" was stored in the same way.
+pub(super) fn upgrade(state: &mut MetaState, next: u32) {
+    if next >= version::APPLY_RECOVERY && !supports(state, version::APPLY_RECOVERY) {
+        for provider in &mut state.providers {
+            provider.recheck_by_default = provider.recheck_seconds == 0;
+        }
+    }
+}
+
 /// Takes the roles from the people of a provider, and remembers their realm: they keep their
 /// accounts if the provider is added again.
 fn retire(state: &mut MetaState, old: Provider) {

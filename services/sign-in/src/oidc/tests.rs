@@ -523,6 +523,46 @@ async fn each_provider_is_asked_for_a_refresh_token_in_its_way() {
 }
 
 #[tokio::test]
+async fn a_recheck_that_nobody_chose_asks_for_nothing_risky_and_keeps_only_lasting_tokens() {
+    for (document, scope) in [
+        (json!({}), "openid profile"),
+        (
+            json!({ "msgraph_host": "graph.test" }),
+            "openid profile offline_access",
+        ),
+    ] {
+        let mut world = World::new(PATIENCE).await;
+        world.provider.recheck_by_default = true;
+        let usual = world.script.lock().document.clone();
+        world.script.lock().document = changed(usual, &document);
+        let url = (world.oidc).sign_in_url(&world.provider, &world.addresses, &world.pending);
+        let url: Url = url.await.unwrap().parse().unwrap();
+        let query: HashMap<_, _> = url.query_pairs().into_owned().collect();
+        assert_eq!(query["scope"], scope);
+        assert!(!query.contains_key("prompt"));
+
+        for (mut tokens, is_kept) in [
+            (json!({}), false),
+            (json!({ "refresh_token": "r" }), true),
+            (
+                json!({ "refresh_token": "r", "refresh_expires_in": 0 }),
+                true,
+            ),
+            (
+                json!({ "refresh_token": "r", "refresh_expires_in": 1800 }),
+                false,
+            ),
+        ] {
+            tokens["id_token"] = json!(signed(0, "EdDSA", &world.claims(&json!({}))));
+            tokens["access_token"] = json!("access");
+            world.script.lock().tokens = (200, tokens.to_string());
+            let finished = world.finish(&world.callback()).await.unwrap();
+            assert_eq!(finished.grant.is_some(), is_kept);
+        }
+    }
+}
+
+#[tokio::test]
 async fn only_an_answer_about_the_person_ends_a_session() {
     let mut world = World::new(PATIENCE).await;
     world.provider.allow = vec!["staff".into()];

@@ -148,3 +148,23 @@ fn a_role_from_a_group_ends_with_the_group_its_mapping_or_its_provider() {
     remove(&mut start, 3, "company").unwrap();
     assert_eq!(roles(&start), "moderator");
 }
+
+#[test]
+fn only_the_upgrade_turns_rechecks_on_by_default() {
+    use folkmoot_wire::proto::{MetaCommand, meta_command::Op};
+
+    let raise = |state: &mut MetaState, next| -> Vec<u32> {
+        let op = Some(Op::RaiseApplyVersion(next));
+        let _ = crate::meta::apply(state, 1, MetaCommand { now_ms: 1, op });
+        let all = state.providers.iter();
+        all.map(providers::recheck_seconds).collect()
+    };
+    let mut state = upgraded();
+    state.apply_version = version::APPLY_PROVIDER_PEOPLE;
+    state.providers = vec![provider("unchosen"), provider("chosen")];
+    state.providers[1].recheck_seconds = 60;
+    assert_eq!(raise(&mut state, version::APPLY_PROVIDER_PEOPLE), [0, 60]);
+    assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [3600, 60]);
+    set(&mut state, 2, provider("unchosen")).unwrap();
+    assert_eq!(raise(&mut state, version::APPLY_RECOVERY), [0, 60]);
+}

@@ -14,8 +14,6 @@ use crate::findings::keys_with_role;
 
 /// The shortest and the longest time between two checks of a person, in seconds.
 const RECHECK_SECONDS: std::ops::RangeInclusive<u32> = 5..=30 * 24 * 3600;
-/// That time for a new provider. Without checks, a leaver would stay signed in for weeks.
-const RECHECK_DEFAULT_SECONDS: u32 = 3600;
 /// Claims that people can change, or that pass to somebody else.
 const UNSTABLE_CLAIMS: [&str; 8] = [
     "email",
@@ -112,7 +110,7 @@ impl Change {
             name_claim: "name".to_owned(),
             picture_claim: "picture".to_owned(),
             roles_claim: "groups".to_owned(),
-            recheck_seconds: RECHECK_DEFAULT_SECONDS,
+            recheck_seconds: providers::RECHECK_DEFAULT_SECONDS,
             ..Provider::default()
         });
         let is_other_issuer = self.issuer.as_ref().is_some_and(|new| *new != held.issuer);
@@ -139,6 +137,7 @@ impl Change {
             roles: roles.unwrap_or(held.roles),
             allow: self.allow.unwrap_or(held.allow),
             recheck_seconds: self.recheck_seconds.unwrap_or(held.recheck_seconds),
+            recheck_by_default: held.recheck_by_default && self.recheck_seconds.is_none(),
             sign_out_url: self.sign_out_url.unwrap_or(held.sign_out_url),
             ..Provider::default()
         };
@@ -322,7 +321,12 @@ mod tests {
         assert_eq!(state.providers[0].recheck_seconds, 3600);
         state.providers[0] = changed(&state, json!({ "recheck_seconds": 0 })).unwrap();
         let renamed = changed(&state, json!({ "label": "New" })).unwrap();
-        assert_eq!(renamed.recheck_seconds, 0);
+        assert_eq!(providers::recheck_seconds(&renamed), 0);
+
+        state.providers[0].recheck_by_default = true;
+        let after = |change| providers::recheck_seconds(&changed(&state, change).unwrap());
+        assert_eq!(after(json!({ "label": "New" })), 3600);
+        assert_eq!(after(json!({ "recheck_seconds": 0 })), 0);
     }
 
     #[test]
