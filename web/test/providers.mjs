@@ -147,6 +147,10 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     assert.equal((await call(zoe, us, "/v1/sign-in/delete-account", {})).status, 200);
     assert.equal(await isSignedIn(zoe), false);
     await until("the erasure", async () => (await command(eu, ["user", "sweep", second.user, "--status"])).sweep.state === "done");
+    const { message } = (await signIn(zoe)).error;
+    const admission = /`folkmoot (user kind \w+ member)`/.exec(message)?.[1];
+    assert.ok(admission, `also without a team, an owner must admit her: ${message}`);
+    await command(eu, admission.split(" "));
     const third = await signIn(zoe);
     assert.ok(third.user && ![first.user, second.user].includes(third.user), third.error?.message);
   });

@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, UserId, text};
 use crate::ClusterPort;
 use crate::access::person_of;
 
-/// Whether any user can have a kind. If not, everybody may do everything, and nobody needs to read
+/// Whether any user with access can have a kind. If not, everybody may do everything, and nobody needs to read
 /// a row for that.
 #[must_use]
 pub fn are_in_use(state: &MetaState) -> bool {
@@ -127,7 +127,8 @@ pub fn check(state: &MetaState, kind: &str) -> Result<(), Fault> {
 /// The command for a user's self group that changes their kind or their end. `None` stays as it is.
 ///
 /// # Errors
-/// As [`check`], and `invalid` for an end of a person with a role.
+/// As [`check`], and `invalid` for an end of a person with a role. Making a member without an end
+/// needs no kinds: it admits a person who has returned after an erasure.
 pub fn change(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -135,7 +136,9 @@ pub fn change(
     until_ms: Option<u64>,
 ) -> Result<command::Op, Fault> {
     let placement = cluster_port.placement();
-    check(placement.state(), kind.as_deref().unwrap_or_default())?;
+    if !matches!((kind.as_deref(), until_ms), (Some("" | MEMBER), Some(0))) {
+        check(placement.state(), kind.as_deref().unwrap_or_default())?;
+    }
     // The marks on a role know no end, and the last owner must not lose their access by waiting.
     let mut roles = placement.state().roles.iter();
     if until_ms.is_some_and(|ms| ms > 0) && roles.any(|held| held.user == user.to_bytes()) {

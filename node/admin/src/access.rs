@@ -255,7 +255,6 @@ pub async fn set_role(
     let cluster_port = &*running.node.cluster.cluster_port;
     // An owner must be able to give a role while the home of the person is unreachable.
     if role.is_some()
-        && kinds::are_in_use(cluster_port.placement().state())
         && let read = tokio::time::timeout(COPY_WAIT, kinds::person(cluster_port, user))
         && read
             .await

@@ -141,7 +141,7 @@ impl SignIn {
         if waits {
             let why = format!(
                 "an owner must admit you, as after the deletion of an account: ask one to choose \
-                 the kind of {user}, with `folkmoot user kind`"
+                 the kind of {user}, such as with `folkmoot user kind {user} member`"
             );
             return Err(OidcError::NotAllowed(why).into());
         }

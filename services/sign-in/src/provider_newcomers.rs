@@ -5,7 +5,7 @@ use folkmoot_ports::access::{Credential, judge};
 use folkmoot_ports::kinds;
 use folkmoot_ports::provider_people::holder;
 use folkmoot_wire::proto::change_sign_in::Change;
-use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity};
+use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity, SetKind, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, providers};
 
 use crate::invitations::Invitation;
@@ -107,7 +107,7 @@ impl SignIn {
     /// its person was, so an owner must admit any user who may be that person.
     async fn new_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let (port, directory) = (&*self.cluster_port, providers::directory_realm(realm));
-        if !kinds::are_in_use(port.placement().state()) {
+        if !self.knows_identities() {
             return self.resolve(&directory, subject).await;
         }
         // A token from the time 0 is older than any erasure.
@@ -123,8 +123,12 @@ impl SignIn {
         if self.account(user, Source::Home).await?.person.erased_ms > 0 {
             return Err(Code::UserDisabled.into());
         }
-        let (kind, now_ms) = (kinds::APPLICANT.to_owned(), port.wall_ms());
-        let op = kinds::change(port, user, Some(kind), Some(now_ms))?;
+        // The end keeps the person out, also in a cluster without kinds.
+        let op = command::Op::SetKind(SetKind {
+            hlc: port.stamp()?.as_u64(),
+            kind: Some(kinds::APPLICANT.to_owned()),
+            until_ms: Some(port.wall_ms()),
+        });
         port.propose(user.self_group(), op).await?;
         tracing::info!(%user, "a person returns after an erasure, and waits for `folkmoot user kind`");
         port.link_user(&directory, subject, user).await

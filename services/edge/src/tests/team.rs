@@ -494,3 +494,19 @@ async fn who_was_removed_before_the_team_or_before_the_upgrade_stays_out() {
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn without_kinds_a_person_can_be_admitted_but_not_restricted() {
+    let (world, ann, _) = cluster().await;
+    let is_taken = |kind: &str, until_ms| {
+        kinds::change(
+            &*world,
+            ann.user.unwrap(),
+            Some(kind.into()),
+            Some(until_ms),
+        )
+        .is_ok()
+    };
+    assert!(is_taken("", 0) && is_taken(kinds::MEMBER, 0));
+    assert!(!is_taken(kinds::GUEST, 0) && !is_taken(kinds::MEMBER, 5));
+}
