@@ -10,8 +10,8 @@ use folkmoot_wire::{Code, Fault, UserId, text};
 use crate::ClusterPort;
 use crate::access::person_of;
 
-/// Whether any user with access can have a kind. If not, everybody may do everything, and nobody needs to read
-/// a row for that.
+/// Whether any user with access can have a kind. If not, everybody may do everything, and nobody
+/// needs to read a row for that.
 #[must_use]
 pub fn are_in_use(state: &MetaState) -> bool {
     state.kinds.is_some() || state.team.is_some()

@@ -255,7 +255,7 @@ mod tests {
             outlasts_maker: true,
             ..callers::owner(Way::Key, 0)
         };
-        let (mut paths, mut actions) = (Vec::new(), Vec::new());
+        let (mut paths, mut actions) = (Vec::new(), Vec::<&str>::new());
         for rule in routes().into_iter().map(|route| route.rule) {
             if let Err(fault) = key.require_route(rule.right, rule.action) {
                 assert!(fault.detail.contains("folkmoot key create"), "{fault}");

@@ -160,7 +160,6 @@ fn only_the_upgrade_turns_rechecks_on_by_default() {
         all.map(providers::recheck_seconds).collect()
     };
     let mut state = upgraded();
-    state.apply_version = version::APPLY_PROVIDER_PEOPLE;
     state.providers = vec![provider("unchosen"), provider("chosen")];
     state.providers[1].recheck_seconds = 60;
     assert_eq!(raise(&mut state, version::APPLY_PROVIDER_PEOPLE), [0, 60]);
