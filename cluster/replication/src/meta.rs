@@ -39,7 +39,7 @@ use crate::placement::{FOUNDER, plan};
 pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
-pub use makers::{OWNER, role_of_maker};
+pub use makers::{OWNER, outlasts_maker, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 
@@ -109,6 +109,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SetTeam(team)) => team::set_team(state, team),
         Some(meta_command::Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
         Some(meta_command::Op::RaiseApplyVersion(version)) => {
+            providers::upgrade(state, version);
             state.apply_version = state.apply_version.max(version);
             Ok(0)
         }
