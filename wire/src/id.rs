@@ -212,7 +212,9 @@ macro_rules! placed_id {
                 Class::from_byte(self.0[CLASS_AT]).unwrap_or(Class::Group)
             }
 
-            fn unique(&self) -> [u8; 11] {
+            /// What tells it from the others of its slot.
+            #[must_use]
+            pub fn unique(&self) -> [u8; 11] {
                 let mut unique = [0; 11];
                 unique.copy_from_slice(&self.0[5..]);
                 unique

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{PersonValue, SetAccess};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::version;
 
-use super::{credentials, push, sessions};
+use super::{create, credentials, push, sessions};
 use crate::answer::{Answer, done};
 use crate::state::group::Group;
 
@@ -13,6 +13,12 @@ use crate::state::group::Group;
 pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if set.disabled != Some(false) && group.is_erased()? {
         return done();
+    }
+    if set.after_loss
+        && group.supports(version::APPLY_RECOVERY)
+        && let Some(user) = group.id().self_user()
+    {
+        create::create_self(group, user)?;
     }
     group.require_self_group()?;
     let before: PersonValue = group.row_or_default(RowKey::Person)?;

@@ -11,7 +11,7 @@ mod sessions;
 #[cfg(test)]
 mod tests;
 
-use folkmoot_replication::meta::{is_disabling, role_record};
+use folkmoot_replication::meta::{is_disabling, loss_of, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
@@ -21,7 +21,7 @@ use crate::ClusterPort;
 
 pub use changes::{
     By, Change, change, complete_disablings, mark_disabled_roles, mark_if_disabled,
-    mark_sessions_ended, mark_signed_out, sign_out_at_home,
+    mark_sessions_ended, mark_signed_out, return_after_loss, sign_out_at_home,
 };
 pub use makers::{Deed, maker_may};
 pub use sessions::{SessionClaim, admits_password, is_live};
@@ -87,7 +87,8 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
             state,
         } => match sessions.sessions.iter().find(|held| held.id == claim.id) {
             Some(session) => is_live((user, person), session, state, now_ms),
-            None => !claim.has_ended(sessions),
+            // A row that began again no longer shows which sessions had ended.
+            None => !claim.has_ended(sessions) && !is_lost(state, user),
         },
         Credential::Dated {
             made_ms,
@@ -125,7 +126,8 @@ pub fn judge_by_role(
     }
     let person = PersonValue {
         signed_out_ms: record.ended_ms,
-        ..with_mark(state, user, PersonValue::default())
+        disabled: record.disabled || is_disabling(state, &record.user),
+        ..PersonValue::default()
     };
     let password_ms = 0;
     judge(
@@ -151,10 +153,29 @@ pub fn predates_role(state: &MetaState, user: UserId, made_ms: u64) -> bool {
 /// have missed the disabling. The meta state is on every node.
 #[must_use]
 pub fn with_mark(state: &MetaState, user: UserId, mut person: PersonValue) -> PersonValue {
+    person.disabled |= awaits_admission(state, user, &person);
+    if let Some(loss) = loss_of(state, user) {
+        // Any of them may have been signed out, or disabled for a time.
+        person.signed_out_ms = person.signed_out_ms.max(loss.lost_ms);
+        person.disabled_ms = person.disabled_ms.max(loss.lost_ms);
+    }
     let user = user.to_bytes();
     person.disabled |= role_record(state, &user).is_some_and(|record| record.disabled);
     person.disabled |= is_disabling(state, &user);
     person
+}
+
+/// Whether the rows of this person were lost with their home.
+#[must_use]
+pub fn is_lost(state: &MetaState, user: UserId) -> bool {
+    loss_of(state, user).is_some()
+}
+
+/// Whether the home of this person was given up, and nobody has decided about their access since.
+/// `person`: their row, without marks.
+#[must_use]
+pub fn awaits_admission(state: &MetaState, user: UserId, person: &PersonValue) -> bool {
+    loss_of(state, user).is_some_and(|loss| !loss.admitted && person.disabled_ms < loss.lost_ms)
 }
 
 /// The person in this row. A new user has none yet.

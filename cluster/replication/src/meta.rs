@@ -12,6 +12,7 @@ mod challenges;
 mod checks;
 mod console_passkeys;
 mod hooks;
+mod lost_users;
 mod makers;
 mod owner_link;
 mod provider_roles;
@@ -39,6 +40,7 @@ use crate::placement::{FOUNDER, plan};
 pub use bots::is_long_bot;
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
+pub use lost_users::{loss_of, new_user_id};
 pub use makers::{OWNER, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
 pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
@@ -90,7 +92,10 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SettleShard(settled)) => voter_changes::settle(state, &settled),
         Some(meta_command::Op::DrainNode(drain)) => voter_changes::drain(state, &drain),
         Some(meta_command::Op::RemoveNode(remove)) => voter_changes::remove(state, &remove),
-        Some(meta_command::Op::RemoveRegion(remove)) => removed_regions::remove(state, &remove),
+        Some(meta_command::Op::RemoveRegion(remove)) => {
+            removed_regions::remove(state, now, &remove)
+        }
+        Some(meta_command::Op::AdmitLostUsers(region)) => lost_users::admit(state, region),
         Some(meta_command::Op::SplitShard(split)) => splits::start(state, &split),
         Some(meta_command::Op::SettleSplit(settled)) => splits::settle(state, &settled),
         Some(meta_command::Op::AddHook(hook)) => hooks::add(state, now, hook),

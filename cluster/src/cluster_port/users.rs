@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_chat::{check_token_age, directory_place};
 use folkmoot_ports::{ClusterPort, erasure};
+use folkmoot_replication::meta::new_user_id;
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
 };
@@ -115,12 +116,15 @@ impl NodePort {
 
     /// An id for a user who is at home in the region of this node.
     fn new_id(&self) -> Result<UserId, Fault> {
-        let home = self.view.placement().region_id(&self.region);
+        let placement = self.view.placement();
+        let home = placement
+            .region_id(&self.region)
+            .ok_or(Code::UnknownRegion)?;
         let mut random = [0; 13];
         self.random.fill(&mut random);
         let [high, low, unique @ ..] = random;
         let slot = Slot(u16::from_be_bytes([high, low]));
-        Ok(UserId::new(home.ok_or(Code::UnknownRegion)?, slot, unique))
+        Ok(new_user_id(placement.state(), home, slot, unique))
     }
 
     /// The user of `(realm, subject)`, which is `candidate` unless the directory had one.

@@ -1,4 +1,4 @@
-//! The request and the answer of `POST /v1/regions/{region}/remove`.
+//! The request and the answers of `POST /v1/regions/{region}/remove` and `…/admit`.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,4 +26,11 @@ pub struct RemovalAnswer {
     /// What to do about each silent node that keeps the key of the CA.
     #[serde(default)]
     pub ca_warnings: Vec<String>,
+}
+
+/// The lost users of a region have access again.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Admission {
+    /// The name of the region.
+    pub admitted: String,
 }

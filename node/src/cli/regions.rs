@@ -1,4 +1,4 @@
-//! `region ls`, `region goal` and `region remove`.
+//! `region ls`, `region goal`, `region remove` and `region admit`.
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
@@ -22,6 +22,15 @@ const REGIONS: &[Column] = &[
 ];
 
 pub(super) fn commands(region: Command) -> Command {
+    let admit = Command::new("admit")
+        .about("Let in all users whose home was given up with a region")
+        .long_about(
+            "Let in all users whose home was given up with a region, also those who were disabled \
+             before. Guests get the default kind. So first repeat `user disable` and `user kind`, \
+             or admit people one by one with `user enable`.",
+        )
+        .arg(Arg::new("region").required(true).help("Name of the region"));
+    let region = region.subcommand(admit);
     region.subcommand(remove_command()).subcommand(
         Command::new("goal")
             .about("Set the survival goal of a region")
@@ -99,11 +108,21 @@ async fn remove(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     out!("region {region} is removed, and region {heir} has its shards")
 }
 
+async fn admit(api: &AdminClient, region: &str) -> anyhow::Result<()> {
+    let path = format!("/v1/regions/{region}/admit");
+    let answer = api.post(&path, &json!({})).await?;
+    if api.json {
+        return json_lines(&answer);
+    }
+    out!("the lost users of region {region} can sign in again")
+}
+
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
         Some(("ls", _)) => views::list(api, "/v1/regions", "regions", REGIONS).await,
         Some(("goal", args)) => set_goal(api, args).await,
         Some(("remove", args)) => remove(api, args).await,
+        Some(("admit", args)) => admit(api, views::text(args, "region")).await,
         _ => bail!("unknown command"),
     }
 }

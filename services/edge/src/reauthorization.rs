@@ -7,7 +7,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::access::{Credential, End, SessionClaim, judge, sessions_of, with_mark};
+use folkmoot_ports::access::{
+    Credential, End, SessionClaim, awaits_admission, judge, sessions_of, with_mark,
+};
 use folkmoot_ports::consent::{Consent, consent_of, contact_in, is_friend};
 use folkmoot_ports::{kinds, member_of, team};
 use folkmoot_wire::proto::{Head, MemberValue, PersonValue, Rights, SessionsValue, row};
@@ -140,12 +142,14 @@ impl Core {
     pub(crate) async fn known_person(&self, user: UserId) -> Result<KnownPerson, Fault> {
         let read = timeout(ACCESS_WAIT, kinds::person(&*self.cluster_port, user)).await;
         let read = read.ok().and_then(Result::ok);
-        if read.is_none() && !self.cluster_port.has_lease(&user.self_group()) {
+        let placement = self.cluster_port.placement();
+        // Only the row says that a lost user was enabled.
+        let needs_row = awaits_admission(placement.state(), user, &PersonValue::default());
+        if read.is_none() && (needs_row || !self.cluster_port.has_lease(&user.self_group())) {
             let detail = "the home region of this user has not answered for too long: \
                           this node no longer knows whether the user has access";
             return Err(Fault::new(Code::Unavailable, detail));
         }
-        let placement = self.cluster_port.placement();
         Ok(KnownPerson {
             has_answer: read.is_some(),
             person: with_mark(placement.state(), user, read.unwrap_or_default()),

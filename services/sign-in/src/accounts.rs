@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use bytes::Bytes;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
-use folkmoot_ports::access::{Credential, judge};
+use folkmoot_ports::access::{Credential, is_lost, judge};
 use folkmoot_ports::erasure;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
@@ -199,6 +199,10 @@ impl SignIn {
         new: &NewAccount,
         hash: String,
     ) -> Result<Proof, Refusal> {
+        // Whoever chose the name of a lost account would get its groups and its role.
+        if is_lost(self.cluster_port.placement().state(), user) {
+            return Err(Refusal::NameTaken);
+        }
         let create = Change::Create(CredentialsValue {
             name: new.name.clone(),
             password: hash.clone(),

@@ -122,7 +122,9 @@ impl SignIn {
         // That refusal comes last, because the owner must see who waits.
         let waits = waits_for_owner(&account.person, now_ms);
         if !waits {
-            judge(Credential::Standing, &account.person, now_ms).map_err(Fault::from)?;
+            let placement = self.cluster_port.placement();
+            let known = with_mark(placement.state(), user, account.person.clone());
+            judge(Credential::Standing, &known, now_ms).map_err(Fault::from)?;
         }
         let held = providers::identity(&account.credentials, &identity.realm);
         held.as_ref().map(check_not_paused).transpose()?;

@@ -1,7 +1,7 @@
 //! The first sign-in of a person at a provider. Their account has no more rights than the link that
 //! has led them here, and deleting an account is no way out of its kind, its end or its bans.
 
-use folkmoot_ports::access::{Credential, judge};
+use folkmoot_ports::access::{Credential, judge, return_after_loss};
 use folkmoot_ports::kinds;
 use folkmoot_ports::provider_people::holder;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -42,6 +42,7 @@ impl SignIn {
             if account.exists() {
                 return Ok((user, account, None));
             }
+            return_after_loss(&*self.cluster_port, user, account.person).await?;
         }
         let invitation = match link {
             Some(link) => self.restricting_link(link, entry.user.is_some()).await?,

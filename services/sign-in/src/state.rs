@@ -138,6 +138,7 @@ impl SignIn {
         ) {
             return Ok(Err(End::Outlived));
         }
+        let placement = self.cluster_port.placement();
         let held = &account.credentials;
         let password_ms = held.link_made_ms.max(held.password_changed_ms);
         Ok(judge(
@@ -145,7 +146,7 @@ impl SignIn {
                 made_ms,
                 password_ms,
             },
-            &account.person,
+            &with_mark(placement.state(), user, account.person),
             self.cluster_port.wall_ms(),
         ))
     }

@@ -9,7 +9,7 @@ use folkmoot_client::{Carrier, GroupId, Post, Upload};
 use folkmoot_demo::ports;
 
 use crate::node::{Cluster, Node, Running, command, until};
-use crate::people::{connect, make_group, runtime};
+use crate::people::{builder, connect, make_group, runtime};
 
 const RUNBOOKS: &str = include_str!("../../../docs/operating/runbooks.md");
 
@@ -155,6 +155,10 @@ fn a_lost_region_is_given_up_and_its_node_cannot_come_back() {
     let mut cluster = Cluster::start(&["eu", "ue"], &["--shards=1"]);
     let (lounge, lounge_id) = make_group(&cluster.nodes[0], "lounge", "eu");
     make_group(&cluster.nodes[0], "lost", "ue");
+    let runtime = runtime();
+    for subject in ["bob", "cat", "dan"] {
+        runtime.block_on(connect(&cluster.nodes[1], subject, Carrier::Quic));
+    }
     cluster.nodes[1].kill();
     let eu = &cluster.nodes[0];
     let [_, without_loss, with_loss] = removals("ue");
@@ -168,6 +172,24 @@ fn a_lost_region_is_given_up_and_its_node_cannot_come_back() {
         let added = eu.ask(&["hold", "add", "case-7"]);
         added.status.success().then_some(())
     });
+
+    let enters = |subject: &str| {
+        let client = builder(eu, subject, Carrier::Quic);
+        runtime.block_on(client.connect()).is_ok()
+    };
+    let change = |verb: &str, person: &str| {
+        until("a change at the new home", || {
+            let changed = eu.ask(&["user", verb, person]);
+            changed.status.success().then_some(())
+        });
+    };
+    change("enable", "sub:bob");
+    until("Bob's return", || enters("bob").then_some(()));
+    assert!(!enters("cat"));
+    change("disable", "sub:dan");
+    eu.json(&["region", "admit", "ue"]);
+    until("Cat's return", || enters("cat").then_some(()));
+    assert!(!enters("dan"));
 
     cluster.nodes[1].refuses();
     assert_eq!(cluster.nodes[1].ended().code(), Some(3));

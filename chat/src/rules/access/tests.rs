@@ -137,3 +137,23 @@ fn only_disabling_and_enabling_end_what_a_user_holds() {
     assert!(ends(Some(false), false));
     assert!(!ends(Some(false), false));
 }
+
+#[test]
+fn only_a_change_after_a_loss_creates_the_self_group() {
+    for (apply_version, after_loss, creates) in [
+        (version::APPLY_RECOVERY, true, true),
+        (version::APPLY_RECOVERY, false, false),
+        (version::APPLY_CREDENTIALS, true, false),
+    ] {
+        let mut home = Home::new();
+        home.raise(apply_version);
+        let disable = command::Op::SetAccess(SetAccess {
+            disabled: Some(true),
+            after_loss,
+            ..SetAccess::default()
+        });
+        let outcome = got(&home.quiet(Some(user(1).self_group()), disable));
+        assert_eq!(outcome == Got::Done, creates);
+        assert!(!creates || person(&home).disabled_ms > 0);
+    }
+}

@@ -16,8 +16,8 @@ use folkmoot_wire::{Code, Fault, UserId, limits, version};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::timeout;
 
-use super::{person_of, with_mark};
-use crate::ClusterPort;
+use super::{Credential, awaits_admission, is_lost, judge, person_of, with_mark};
+use crate::{ClusterPort, kinds};
 
 /// Number of people whose homes are asked at the same time.
 const AT_ONCE: usize = 32;
@@ -84,7 +84,11 @@ pub async fn change(
                 false => Ok(()),
             };
         }
-        if is_marked == Some(true) || is_disabling(placement.state(), &mark.user) {
+        let is_undecided = is_lost(placement.state(), user) && {
+            let person = kinds::person(cluster_port, user).await?;
+            awaits_admission(placement.state(), user, &person)
+        };
+        if is_undecided || is_marked == Some(true) || is_disabling(placement.state(), &mark.user) {
             // The home may have missed the disabling, and then still has the person's sessions.
             change_at_home(cluster_port, user, Change::Disable).await?;
             settle(cluster_port, user).await?;
@@ -214,6 +218,28 @@ pub async fn sign_out_at_home(cluster_port: &dyn ClusterPort, user: UserId) -> R
     change_at_home(cluster_port, user, Change::SignOut).await
 }
 
+/// If the home of this person was given up, gives them the self group that a new account needs.
+///
+/// # Errors
+/// `user_disabled` until they are admitted; when their new home has not confirmed it.
+pub async fn return_after_loss(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    person: PersonValue,
+) -> Result<(), Fault> {
+    let placement = cluster_port.placement();
+    if !is_lost(placement.state(), user) {
+        return Ok(());
+    }
+    let person = with_mark(placement.state(), user, person);
+    judge(Credential::Standing, &person, cluster_port.wall_ms())?;
+    let set = command::Op::SetAccess(SetAccess {
+        after_loss: true,
+        ..SetAccess::default()
+    });
+    cluster_port.propose(user.self_group(), set).await.map(drop)
+}
+
 /// Tells all nodes that the sessions of a person have ended in another way, as by a password link.
 ///
 /// # Errors
@@ -280,6 +306,7 @@ async fn change_at_home(
     let set = command::Op::SetAccess(SetAccess {
         disabled: change.new_state(),
         end_sessions: change == Change::SignOut,
+        after_loss: is_lost(cluster_port.placement().state(), user),
         ..SetAccess::default()
     });
     match cluster_port.propose(user.self_group(), set).await {

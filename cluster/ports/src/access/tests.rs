@@ -1,4 +1,6 @@
-use folkmoot_wire::proto::{AccountSession, ApiKey, Maker, Provider, RoleRecord, Setting};
+use folkmoot_wire::proto::{
+    AccountSession, ApiKey, LostUsers, Maker, Provider, RoleRecord, Setting,
+};
 use folkmoot_wire::{RegionId, Slot, limits, providers};
 
 use super::*;
@@ -224,6 +226,48 @@ fn a_disabling_counts_before_the_home_has_it() {
         judge_by_role(&state, user(1), (THEN, None)),
         Err(End::Disabled)
     );
+}
+
+#[test]
+fn a_lost_user_needs_a_decision_and_a_new_credential() {
+    let lost = user(1);
+    for (admitted, row, issued_ms, expected) in [
+        (false, (false, 0), THEN, Err(End::Disabled)),
+        // A copy from before the loss may have missed a disabling.
+        (false, (false, MADE), THEN, Err(End::Disabled)),
+        (false, (false, THEN + 1), THEN, Ok(())),
+        (false, (false, THEN + 1), MADE, Err(End::Outlived)),
+        (true, (false, 0), THEN, Ok(())),
+        (true, (false, 0), MADE, Err(End::Outlived)),
+        (true, (true, THEN + 1), THEN, Err(End::Disabled)),
+    ] {
+        let state = MetaState {
+            lost_users: vec![LostUsers {
+                region: lost.region().0.into(),
+                slot_from: 0,
+                slot_to: u16::MAX.into(),
+                shard: 9,
+                lost_ms: THEN,
+                admitted,
+            }],
+            ..MetaState::default()
+        };
+        let person = PersonValue {
+            disabled: row.0,
+            disabled_ms: row.1,
+            ..PersonValue::default()
+        };
+        let person = with_mark(&state, lost, person);
+        let token = Credential::ApplicationToken { issued_ms };
+        assert_eq!(judge(token, &person, THEN), expected, "{admitted} {row:?}");
+        let session = Credential::Session {
+            user: lost,
+            claim: CLAIM,
+            sessions: &SessionsValue::default(),
+            state: &state,
+        };
+        assert!(judge(session, &person, THEN).is_err());
+    }
 }
 
 #[test]

@@ -9,13 +9,14 @@ use folkmoot_wire::proto::{MetaState, RemoveRegion, ShardRecord};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::{invalid, supports};
+use super::lost_users;
 use crate::placement::plan::takes_votes;
 
 /// The state remembers this many lost shards, and then forgets the oldest.
 const GIVEN_UP_MAX: usize = 4 * limits::SHARDS_PER_REGION_MAX as usize;
 
 /// Gives the shards of a region to its heir, and drains its nodes. A repetition changes nothing.
-pub(super) fn remove(state: &mut MetaState, remove: &RemoveRegion) -> Result<u32, Fault> {
+pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_RECOVERY) {
         let detail = "not all nodes support the removal of regions yet";
         return Err(Fault::new(Code::UnknownRequest, detail));
@@ -45,7 +46,7 @@ pub(super) fn remove(state: &mut MetaState, remove: &RemoveRegion) -> Result<u32
         node.draining |= node.region == remove.region && !node.left;
     }
     for shard in &remove.give_up {
-        give_up(state, *shard, remove.heir_node);
+        give_up(state, now, *shard, remove.heir_node);
     }
     Ok(0)
 }
@@ -74,7 +75,7 @@ fn check_loss(state: &MetaState, kept: &[u32], lost: &[u32]) -> Result<(), Fault
     Ok(())
 }
 
-fn give_up(state: &mut MetaState, shard: u32, voter: u32) {
+fn give_up(state: &mut MetaState, now: u64, shard: u32, voter: u32) {
     let Some(at) = state.shards.iter().position(|record| record.id == shard) else {
         return;
     };
@@ -90,6 +91,7 @@ fn give_up(state: &mut MetaState, shard: u32, voter: u32) {
         ..ShardRecord::default()
     });
     state.next_shard += 1;
+    lost_users::add(state, now, &lost);
     if state.given_up.len() >= GIVEN_UP_MAX {
         state.given_up.remove(0);
     }

@@ -7,7 +7,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ops::region_removal::{RemovalAnswer, RemovalRequest};
+use folkmoot_ops::region_removal::{Admission, RemovalAnswer, RemovalRequest};
 use folkmoot_replication::meta;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;
@@ -84,6 +84,22 @@ pub(super) async fn remove(
     }))
 }
 
+/// Lets in all users of the shards that were given up with a region.
+pub(super) async fn admit(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Result<Json<Admission>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let placement = cluster.view.placement();
+    let unknown = || Fault::new(Code::UnknownRegion, format!("there is no region {name}"));
+    let id = placement.region_id(&name).ok_or_else(unknown)?;
+    let op = Op::AdmitLostUsers(id.0.into());
+    // Older voters would not know the command.
+    tried_out(&placement, op.clone())?;
+    cluster.change_meta(op).await?;
+    Ok(Json(Admission { admitted: name }))
+}
+
 fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<NodeId, Fault> {
     let mut nodes = placement.nodes_in(heir);
     let found = nodes.find(|(id, node)| takes_votes(node) && cluster.reaches(*id));
@@ -130,7 +146,7 @@ async fn losses(
         let numbers: Vec<String> = shards.iter().map(u32::to_string).collect();
         lost.push(format!(
             "{} without a majority ({}): the groups that were created there or moved there, the region's reports, \
-             held copies and audit log, and the accounts, profiles and lists of its users. Disabled users of the region can sign in again",
+             held copies and audit log, and the accounts, profiles and lists of its users. Nobody then knows who was disabled, so these users are refused until `folkmoot user enable` or `folkmoot region admit`",
             counted(shards.len(), "shard"),
             listed(&numbers)
         ));

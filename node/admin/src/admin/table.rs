@@ -47,6 +47,7 @@ fn cluster() -> Vec<Route> {
         Route::change("/ca/rotate", Right::OperateCluster, "ca.rotate", "Begins the change to a new CA, if `after` is the number of the latest change", ca::rotate).body(&["after"]),
         Route::read("/regions", Right::SeeCluster, "Lists the regions", regions::list).open_on_machine(),
         Route::change("/regions/{region}/remove", Right::OperateCluster, "region.remove", "Gives the shards of a region to the region `to`, and drains its nodes, which you then remove. It needs `yes`, or `accept_loss` if data would be lost", super::region_removal::remove).body(&["to", "yes", "accept_loss"]),
+        Route::change("/regions/{region}/admit", Right::ManageAccess, "region.admit", "Lets in all users whose home was given up with a region, also those who were disabled before", super::region_removal::admit),
         Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region. `survival_goal` is `node`, `region` or `topology`; `voters` is optional. `will_survive` in the answer says what the shards will survive. `keep_survival` refuses a goal with which that is less than at present", previews::set_goal).query(&["previewed"]).body(&["survival_goal", "voters", "keep_survival"]),
         Route::read("/shards", Right::SeeCluster, "Lists the shards", shards::list).open_on_machine(),
         Route::read("/shards/{shard}", Right::SeeCluster, "Shows the nodes that have a shard", holders::show).open_on_machine(),

@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot, version};
 
-use crate::meta::apply;
+use crate::meta::{apply, loss_of, new_user_id};
 use crate::placement::Placement;
 use crate::placement::plan::{Health, View};
 use crate::preview::preview;
@@ -104,6 +104,29 @@ fn a_lost_shard_begins_again_once_and_under_a_new_id() {
     assert_eq!(placement.shard_since(ShardId(3), &group), Some(home));
     assert!(placement.is_given_up(ShardId(3)));
     assert_eq!(placement.shards().count(), 3);
+}
+
+#[test]
+fn the_users_of_a_lost_shard_are_told_from_later_ones_and_from_others() {
+    let mut state = cluster();
+    let new = |state: &MetaState, region| new_user_id(state, RegionId(region), Slot(5), [7; 11]);
+    let admitted = |state: &MetaState, user| loss_of(state, user).map(|loss| loss.admitted);
+    let (old, other) = (new(&state, 3), new(&state, 2));
+    assert!(!run(&mut state, Op::AdmitLostUsers(3)));
+    assert!(run(&mut state, removal("ap", 2, &[3])));
+    let later = new(&state, 3);
+    let all = [old, other, later].map(|user| admitted(&state, user));
+    assert_eq!(all, [Some(false), None, None]);
+
+    assert!(run(&mut state, Op::AdmitLostUsers(3)));
+    assert!(run(&mut state, removal("ap", 2, &[3])));
+    assert_eq!(admitted(&state, old), Some(true));
+
+    // The shard that has taken the slots is lost too.
+    assert!(run(&mut state, removal("us", 1, &[4])));
+    let all = [old, other, later].map(|user| admitted(&state, user));
+    assert_eq!(all, [Some(false), None, Some(false)]);
+    assert_eq!(state.lost_users.len(), 1);
 }
 
 #[test]

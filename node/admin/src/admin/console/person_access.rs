@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
-use folkmoot_ports::access::{Change, change};
+use folkmoot_ports::access::{Change, change, is_lost};
 use folkmoot_ports::kinds;
 use folkmoot_ports::people::check_only;
 use folkmoot_sign_in::Ending;
@@ -26,6 +26,7 @@ pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result
     check_only(&*lookup.cluster.cluster_port, text, user).await?;
     // The meta shard can take its part of a change while the home does not answer.
     if role_of(lookup.placement.state(), user).is_none()
+        && !is_lost(lookup.placement.state(), user)
         && !is_cut_off(&admin.running, user)
         && let Err(fault) = find(&lookup, &user.to_string()).await
         && !fault.code.temporary()

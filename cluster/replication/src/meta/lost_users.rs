@@ -1,0 +1,62 @@
+//! The users whose home was given up. Only that home knew who was disabled, so all of them are
+//! refused until an owner decides.
+
+use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
+use folkmoot_wire::{Fault, RegionId, Slot, UserId};
+
+use super::checks::invalid;
+
+/// Replaces the earlier losses of these slots. The list is bounded, because only splits make ranges.
+pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
+    state.lost_users.retain(|held| {
+        held.region != lost.region || held.slot_from < lost.slot_from || held.slot_to > lost.slot_to
+    });
+    state.lost_users.push(LostUsers {
+        region: lost.region,
+        slot_from: lost.slot_from,
+        slot_to: lost.slot_to,
+        shard: lost.id,
+        lost_ms: now,
+        admitted: false,
+    });
+}
+
+/// Lets the lost users of a region in again. No state has any before apply version 17.
+pub(super) fn admit(state: &mut MetaState, region: u32) -> Result<u32, Fault> {
+    if state.lost_users.iter().all(|held| held.region != region) {
+        return Err(invalid("no shard of this region was given up"));
+    }
+    for held in &mut state.lost_users {
+        held.admitted |= held.region == region;
+    }
+    Ok(0)
+}
+
+fn latest(state: &MetaState, region: RegionId, slot: Slot) -> Option<&LostUsers> {
+    state.lost_users.iter().rfind(|held| {
+        held.region == u32::from(region.0)
+            && (held.slot_from..=held.slot_to).contains(&u32::from(slot.0))
+    })
+}
+
+/// The id of a new user. After a loss, `unique` begins with the number of the lost shard, which
+/// tells the user from the lost ones without a request.
+#[must_use]
+pub fn new_user_id(
+    state: &MetaState,
+    region: RegionId,
+    slot: Slot,
+    mut unique: [u8; 11],
+) -> UserId {
+    if let Some(loss) = latest(state, region, slot) {
+        unique[..4].copy_from_slice(&loss.shard.to_be_bytes());
+    }
+    UserId::new(region, slot, unique)
+}
+
+/// The latest loss of this user's home, if the user is older than it.
+#[must_use]
+pub fn loss_of(state: &MetaState, user: UserId) -> Option<&LostUsers> {
+    let loss = latest(state, user.region(), user.slot());
+    loss.filter(|loss| !user.unique().starts_with(&loss.shard.to_be_bytes()))
+}
