@@ -73,6 +73,7 @@ use crate::config::Config;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
+use crate::ending_copies::CopiedEndings;
 use crate::endings::StoredEndings;
 use crate::erasures::Erasures;
 use crate::file_budget::FileBudget;
@@ -477,7 +478,8 @@ async fn open(
     finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node, &erasures).await?;
     let endings = Arc::new(StoredEndings::new(Arc::clone(&node.cluster.store)));
-    let sign_in = SignIn::new(node.cluster.cluster_port.clone(), endings.clone(), accounts);
+    let copied = CopiedEndings::start(&node, &endings);
+    let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
     let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
     let providers = Arc::new(Providers {

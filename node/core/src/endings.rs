@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use anyhow::ensure;
-use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_sign_in::{Ending, Endings};
+use folkmoot_sign_in::Ending;
 use folkmoot_storage::{Batch, Direction, Pair, Store, StoreError, Table, keys};
+use folkmoot_wire::{Code, Fault};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 
-/// Most endings in one queue. A further one is logged and dropped.
+/// Most endings in one queue. A further one is refused.
 const WAITING_MAX: usize = 1_000;
 /// The numbers of the queues, which are part of the keys.
 const CHECKED: u8 = 0;
@@ -43,33 +43,20 @@ fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
 }
 
-/// Blocks until the ending is durable. A repeated one has the same key.
-fn write(store: &dyn Store, ending: &Ending) -> anyhow::Result<()> {
-    let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
-    let key = keys::node::ending(queue, blake3::hash(&json).as_bytes());
-    if store.get(Table::Node, &key)?.is_none() {
-        let has_room = waiting(store, queue)?.len() < WAITING_MAX;
-        ensure!(has_room, "too much waits for the end of an outage");
-        let mut batch = Batch::new();
-        batch.put(Table::Node, key, json);
-        store.write(batch)?;
+/// Blocks until the endings are durable. A repeated one has the same key.
+fn write(store: &dyn Store, endings: &[Ending]) -> anyhow::Result<()> {
+    for ending in endings {
+        let (queue, json) = (queue_of(ending), serde_json::to_vec(ending)?);
+        let key = keys::node::ending(queue, blake3::hash(&json).as_bytes());
+        if store.get(Table::Node, &key)?.is_none() {
+            let has_room = waiting(store, queue)?.len() < WAITING_MAX;
+            ensure!(has_room, "too much waits for the end of an outage");
+            let mut batch = Batch::new();
+            batch.put(Table::Node, key, json);
+            store.write(batch)?;
+        }
     }
     Ok(store.sync()?)
-}
-
-#[async_trait]
-impl Endings for StoredEndings {
-    async fn keep(&self, ending: Ending) -> bool {
-        let (store, what) = (Arc::clone(&self.store), ending.what());
-        let written = spawn_blocking(move || write(&*store, &ending)).await;
-        if let Err(error) = written.unwrap_or_else(|error| Err(error.into())) {
-            tracing::error!(%error, what, "this access stays: sign the person out everywhere");
-            return false;
-        }
-        tracing::warn!(what, "cannot end access now: this node tries again");
-        self.has_new.notify_one();
-        true
-    }
 }
 
 impl StoredEndings {
@@ -78,6 +65,15 @@ impl StoredEndings {
             store,
             has_new: Notify::new(),
         }
+    }
+
+    /// Returns when the endings are on disk.
+    pub(crate) async fn add(&self, endings: Vec<Ending>) -> Result<(), Fault> {
+        let store = Arc::clone(&self.store);
+        let written = spawn_blocking(move || write(&*store, &endings)).await;
+        self.has_new.notify_one();
+        let written = written.unwrap_or_else(|error| Err(error.into()));
+        written.map_err(|error| Fault::new(Code::Internal, error.to_string()))
     }
 
     /// Calls `complete` once for each ending, and forgets the ending when that returns. Runs until
@@ -109,7 +105,7 @@ impl StoredEndings {
         }
     }
 
-    fn all(&self) -> Vec<(Bytes, Ending)> {
+    pub(crate) fn all(&self) -> Vec<(Bytes, Ending)> {
         let mut all = Vec::new();
         for queue in [CHECKED, SEARCHES, UNCHECKED] {
             let pairs = waiting(&*self.store, queue).unwrap_or_else(|error| {
@@ -158,7 +154,7 @@ mod tests {
         let store = Arc::new(MemStore::new());
         let before = Arc::new(StoredEndings::new(store.clone()));
         for _ in 0..2 {
-            assert!(before.keep(sign_out()).await);
+            before.add(vec![sign_out()]).await.unwrap();
         }
         assert!(before.run(|_| pending::<()>()).now_or_never().is_none());
 
@@ -183,9 +179,9 @@ mod tests {
             with_consoles: false,
         };
         for index in 0..WAITING_MAX {
-            write(&store, &cookie(index)).unwrap();
+            write(&store, &[cookie(index)]).unwrap();
         }
-        assert!(write(&store, &cookie(WAITING_MAX)).is_err());
-        assert!(write(&store, &sign_out()).is_ok());
+        assert!(write(&store, &[cookie(WAITING_MAX)]).is_err());
+        assert!(write(&store, &[sign_out()]).is_ok());
     }
 }

@@ -15,6 +15,7 @@ pub mod config;
 pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
+pub mod ending_copies;
 mod endings;
 pub mod erasures;
 pub mod file_budget;

@@ -1,6 +1,7 @@
 //! The ends of access that have failed in an outage, where no caller would repeat them.
 
 use async_trait::async_trait;
+use folkmoot_wire::Fault;
 use serde::{Deserialize, Serialize};
 
 use crate::oidc::Logout;
@@ -65,10 +66,37 @@ impl Ending {
     }
 }
 
-/// Completes endings after the outage, also if the node restarts meanwhile.
+/// How well an ending is stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kept {
+    /// On two nodes, or on the only one of the cluster.
+    Safely,
+    /// On one of several nodes.
+    Once,
+    Nowhere,
+}
+
+impl Kept {
+    /// Adds to the error of the first attempt what becomes of the ending.
+    #[must_use]
+    pub fn explain(self, fault: Fault) -> Fault {
+        let outlook = match self {
+            Self::Safely => "The sign-out is stored, and completes by itself after the outage",
+            Self::Once => {
+                "The sign-out completes by itself after the outage, unless the only node that has stored it is lost: check the sessions then"
+            }
+            Self::Nowhere => "No node has stored the sign-out: repeat it after the outage",
+        };
+        let detail = format!(
+            "a part of the cluster does not answer, so access has not ended yet. {outlook}"
+        );
+        Fault { detail, ..fault }
+    }
+}
+
+/// Completes endings after the outage, also if the node restarts or is lost meanwhile.
 #[async_trait]
 pub trait Endings: Send + Sync {
-    /// Returns true when the ending is on disk. A failure is only logged: the caller has an error
-    /// to report already.
-    async fn keep(&self, ending: Ending) -> bool;
+    /// Returns when the ending is on disk. Each node that has it completes it, so it may run twice.
+    async fn keep(&self, ending: Ending) -> Kept;
 }

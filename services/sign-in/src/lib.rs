@@ -32,7 +32,7 @@ mod url;
 
 pub use accounts::{NewAccount, Proof};
 pub use device::{CONSOLE_DEVICE, device_name};
-pub use endings::{Ending, Endings};
+pub use endings::{Ending, Endings, Kept};
 pub use invitations::{Entered, Invitation};
 pub use links::Link;
 pub use names::sign_in_name;

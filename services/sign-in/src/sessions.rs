@@ -290,14 +290,16 @@ impl SignIn {
     /// As [`SignIn::end_sessions`], for a browser that loses its cookie and so cannot ask again.
     ///
     /// # Errors
-    /// When the home of the user is unreachable. This node then ends the sessions once it is back.
+    /// When the home of the user is unreachable. The sessions then end once it is back.
     pub async fn sign_out(&self, user: UserId, ids: Vec<u64>) -> Result<(), Fault> {
-        let ended = self.end_sessions(user, ids.clone()).await;
-        if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
-            let user = user.to_string();
-            self.endings.keep(Ending::Sessions { user, ids }).await;
+        match self.end_sessions(user, ids.clone()).await {
+            Err(fault) if fault.code.temporary() => {
+                let user = user.to_string();
+                let kept = self.endings.keep(Ending::Sessions { user, ids }).await;
+                Err(kept.explain(fault))
+            }
+            ended => ended,
         }
-        ended
     }
 
     /// Signs out the browser that has sent this header `Cookie`, unless it belongs to the person who
@@ -331,15 +333,17 @@ impl SignIn {
             }
             Err(fault) => Err(fault),
         };
-        if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
-            let ending = Ending::Cookie {
-                user: user.to_string(),
-                hash,
-                with_consoles,
-            };
-            self.endings.keep(ending).await;
+        match ended {
+            Err(fault) if fault.code.temporary() => {
+                let ending = Ending::Cookie {
+                    user: user.to_string(),
+                    hash,
+                    with_consoles,
+                };
+                Err(self.endings.keep(ending).await.explain(fault))
+            }
+            ended => ended,
         }
-        ended
     }
 
     /// Makes one attempt at an [`Ending::Cookie`].

@@ -7,6 +7,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
+use folkmoot_node_core::ending_copies;
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
@@ -159,7 +160,7 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
 
 #[derive(Deserialize)]
 pub(super) struct RemoveQuery {
-    /// Gives up the files that only this node has: a drain moves only shards.
+    /// Gives up the files and sign-outs that only this node has: a drain moves only shards.
     #[serde(default)]
     accept_loss: bool,
 }
@@ -172,7 +173,9 @@ pub(super) async fn remove(
 ) -> Result<Json<Value>, Refusal> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
+    let handed_over = ending_copies::hand_over(&admin.running.node.cluster, node).await;
     if !query.accept_loss {
+        handed_over?;
         node_files::check_none(&admin.running, node).await?;
     }
     let op = Op::RemoveNode(RemoveNode { node: node.0 });

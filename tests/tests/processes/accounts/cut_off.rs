@@ -83,12 +83,23 @@ mod full_size {
 
     #[test]
     fn sign_outs_without_the_home_outlast_a_crash_of_their_node() {
-        let mut cluster = Cluster::start(&["eu", "us"], &[&FLAGS[..], &["--shards=1"]].concat());
+        sign_out_in_an_outage(&["eu", "us"], "unless the only node");
+    }
+
+    #[test]
+    fn sign_outs_without_the_home_outlast_the_loss_of_their_node() {
+        sign_out_in_an_outage(&["eu", "us", "eu"], "is stored");
+    }
+
+    /// The node that takes the sign-outs crashes. It returns only if no other one is in its region.
+    fn sign_out_in_an_outage(regions: &[&str], outlook: &str) {
+        let mut cluster = Cluster::start(regions, &[&FLAGS[..], &["--shards=1"]].concat());
+        let taker = if regions.len() > 2 { 2 } else { 0 };
         let runtime = runtime();
         let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
         let link = secret_of(&text(&eu.json(&["owner"])["link"]));
         let key = text(&eu.json(&["key", "create", "--name", "ops", "--role", "owner"])["key"]);
-        let operator = App::with_key(eu, &key);
+        let operator = App::with_key(&cluster.nodes[taker], &key);
         let (mut bob, mut cat) = (Browser::new(us), Browser::new(us));
         let cats = runtime.block_on(async {
             let (_, team) = found_team(eu, &link).await;
@@ -96,7 +107,7 @@ mod full_size {
             ok(patiently(async || bob.accept(&invitation, "Bob").await).await);
             ok(patiently(async || cat.accept(&invitation, "Cat").await).await)
         });
-        let mut leaving = bob.copy_at(eu);
+        let mut leaving = bob.copy_at(&cluster.nodes[taker]);
 
         cluster.nodes[1].kill();
         runtime.block_on(async {
@@ -107,10 +118,12 @@ mod full_size {
             );
             assert_eq!((own.0, ordered.0), (503, 503));
             let said = ordered.1.to_string();
-            assert!(said.contains("completes by itself"), "{said}");
+            assert!(said.contains(outlook), "{said}");
         });
-        cluster.nodes[0].kill();
-        cluster.nodes.iter_mut().for_each(Node::again);
+        cluster.nodes[taker].kill();
+        cluster.nodes[taker.min(1)..2]
+            .iter_mut()
+            .for_each(Node::again);
 
         for browser in [bob, cat] {
             let mut copy = browser.copy_at(&cluster.nodes[1]);

@@ -48,10 +48,12 @@ pub(in crate::admin) async fn sign_out(
     if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
         let user = user.to_string();
         let ending = Ending::Everywhere { user };
-        if admin.running.sign_in.endings.keep(ending).await {
-            let detail = "a part of the cluster does not answer, so this person may still be signed in. This node has stored the sign-out, which completes by itself after the outage. Disabling them works at once";
-            return Err(Fault::new(Code::Unavailable, detail).into());
-        }
+        let kept = admin.running.sign_in.endings.keep(ending).await;
+        let mut fault = kept.explain(Code::Unavailable.into());
+        fault
+            .detail
+            .push_str(". Disabling the person works at once");
+        return Err(fault.into());
     }
     ended?;
     Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))

@@ -1,0 +1,163 @@
+//! Copies the ends of access that wait for an outage to other nodes, which complete them too.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use folkmoot_cluster::Cluster;
+use folkmoot_replication::placement::Placement;
+use folkmoot_sign_in::{Ending, Endings, Kept};
+use folkmoot_wire::proto::NodeRecord;
+use folkmoot_wire::{Code, Fault, NodeId};
+
+use crate::endings::StoredEndings;
+use crate::node::Node;
+use crate::questions::{self, WAIT};
+
+/// The topics: store these endings; how many do you have; copy all of them to others.
+const KEEP: &str = "keep_endings";
+const COUNT: &str = "count_endings";
+const HAND_OVER: &str = "hand_over_endings";
+/// Most nodes that are asked to store one ending.
+const ASKED_MAX: usize = 4;
+/// Most endings in one question.
+const PAGE: usize = 100;
+/// How long the removal of a node waits for its copies.
+const HAND_OVER_WAIT: Duration = Duration::from_secs(8);
+
+/// Keeps each ending on two nodes.
+pub(crate) struct CopiedEndings {
+    node: Arc<Node>,
+    stored: Arc<StoredEndings>,
+}
+
+impl CopiedEndings {
+    /// Also answers the other nodes from now on.
+    pub(crate) fn start(node: &Arc<Node>, stored: &Arc<StoredEndings>) -> Arc<Self> {
+        let own = Arc::clone(stored);
+        questions::serve(&node.cluster, KEEP, move |endings: Vec<Ending>| {
+            let own = Arc::clone(&own);
+            async move { own.add(endings).await }
+        });
+        let own = Arc::clone(stored);
+        questions::serve(&node.cluster, COUNT, move |(): ()| {
+            std::future::ready(Ok(own.all().len()))
+        });
+        let (own, weak) = (Arc::clone(stored), Arc::downgrade(node));
+        questions::serve(&node.cluster, HAND_OVER, move |(): ()| {
+            let (all, node) = (own.all(), weak.upgrade());
+            async move {
+                let node = node.ok_or(Code::Unavailable)?;
+                let all: Vec<Ending> = all.into_iter().map(|(_, ending)| ending).collect();
+                for page in all.chunks(PAGE) {
+                    if copy(&node.cluster, page, 2).await == 0 {
+                        return Err(Fault::from(Code::Unavailable));
+                    }
+                }
+                Ok(())
+            }
+        });
+        let (node, stored) = (Arc::clone(node), Arc::clone(stored));
+        Arc::new(Self { node, stored })
+    }
+}
+
+#[async_trait]
+impl Endings for CopiedEndings {
+    async fn keep(&self, ending: Ending) -> Kept {
+        let cluster: &Cluster = &self.node.cluster;
+        let what = ending.what();
+        let stored = self.stored.add(vec![ending.clone()]).await;
+        if let Err(fault) = &stored {
+            tracing::error!(%fault, what, "this node cannot store an end of access");
+        }
+        let placement = cluster.view.placement();
+        let stays_here = stored.is_ok() && placement.node(cluster.me()).is_some_and(stays);
+        let copies = copy(cluster, &[ending], 2 - usize::from(stays_here)).await;
+        let nodes = copies + usize::from(stored.is_ok());
+        if nodes == 0 {
+            tracing::error!(what, "this access stays: sign the person out everywhere");
+            return Kept::Nowhere;
+        }
+        tracing::warn!(
+            what,
+            nodes,
+            "cannot end access now: the nodes that have stored it try again"
+        );
+        match nodes > 1 || placement.nodes().count() == 1 {
+            true => Kept::Safely,
+            false => Kept::Once,
+        }
+    }
+}
+
+fn stays(node: &NodeRecord) -> bool {
+    !node.temporary && !node.draining
+}
+
+/// The other nodes that stay in the cluster, those of other regions first.
+fn keepers(placement: &Placement, me: NodeId) -> Vec<NodeId> {
+    let others = placement
+        .nodes()
+        .filter(|(id, node)| *id != me && stays(node));
+    let mut keepers: Vec<NodeId> = others.map(|(id, _)| id).collect();
+    keepers.sort_by_key(|id| placement.region_of_node(*id) == placement.region_of_node(me));
+    keepers
+}
+
+/// Returns how many other nodes have stored the endings: at most `wanted`.
+async fn copy(cluster: &Cluster, endings: &[Ending], wanted: usize) -> usize {
+    let mut keepers = keepers(&cluster.view.placement(), cluster.me());
+    keepers.retain(|node| cluster.view.alive(*node));
+    let mut copies = 0;
+    for node in keepers.into_iter().take(ASKED_MAX) {
+        let answer = questions::ask::<()>(cluster, node, KEEP, &endings, WAIT).await;
+        copies += usize::from(answer.is_ok());
+        if copies == wanted {
+            break;
+        }
+    }
+    copies
+}
+
+/// Lets a node copy its endings to others before it leaves. A silent one cannot: its endings have
+/// only their earlier copies.
+///
+/// # Errors
+/// `invalid` if the node has endings that no other one has taken.
+pub async fn hand_over(cluster: &Cluster, node: NodeId) -> Result<(), Fault> {
+    let Ok(count @ 1..) = questions::ask::<usize>(cluster, node, COUNT, &(), WAIT).await else {
+        return Ok(());
+    };
+    let copied = questions::ask::<()>(cluster, node, HAND_OVER, &(), HAND_OVER_WAIT).await;
+    copied.map_err(|_| {
+        let detail = format!(
+            "sign-outs wait on node {node} for the end of an outage ({count}), and other nodes have not taken all of them. Try again, or add --accept-loss: those sessions may then stay valid"
+        );
+        Fault::new(Code::Invalid, detail)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::MetaState;
+
+    use super::*;
+
+    #[test]
+    fn copies_go_to_nodes_that_stay_and_to_other_regions_first() {
+        let node = |id, region: &str| NodeRecord {
+            id,
+            region: region.into(),
+            temporary: id == 3,
+            draining: id == 4,
+            left: id == 5,
+            ..NodeRecord::default()
+        };
+        let mut state = MetaState::default();
+        state.nodes.extend((1..=2).map(|id| node(id, "eu")));
+        state.nodes.extend((3..=6).map(|id| node(id, "us")));
+        let placement = Placement::new(Arc::new(state));
+        assert_eq!(keepers(&placement, NodeId(1)), [NodeId(6), NodeId(2)]);
+    }
+}
