@@ -480,8 +480,8 @@ fn the_self_group_is_emptied_in_steps_and_stays_empty() {
     let access = |disabled| {
         Op::SetAccess(SetAccess {
             disabled,
-            end_sessions: false,
             sub: SECRET.into(),
+            ..SetAccess::default()
         })
     };
     let ops = (0..DELETED_ROWS).map(draft).chain([access(None)]);
