@@ -48,7 +48,7 @@ pub async fn restore_store(
     // This layer also erases the text of a message when it stores its recall.
     let store = Indexed::over(files)?;
     let compared_states = replay::all_shards(reader, plan, &store, progress).await?;
-    let former = (plan.meta.clone(), plan.series_count);
+    let former = (plan.meta_with_losses(now_ms), plan.series_count);
     let meta = one_node::hand_to_founder(&*store, former, replaced, now_ms)?;
     let named_files = NamedFiles::of(&*store)?;
     store.close()?;

@@ -23,7 +23,7 @@ const REGIONS: &[Column] = &[
 
 pub(super) fn commands(region: Command) -> Command {
     let admit = Command::new("admit")
-        .about("Let in all users whose home was given up with a region")
+        .about("Let in all users whose home was given up with a region or in a restore")
         .long_about(
             "Let in all users whose home was given up with a region, also those who were disabled \
              before. Guests get the default kind. So first repeat `user disable` and `user kind`, \

@@ -265,6 +265,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
             ms => note!("Shard {shard} loses everything after {}", second(ms)),
         }
     }
+    note_lost_users(&plan);
     let began_ms = restored_folder::begin(folder)?;
     let (config, place) = configure(args, folder, &kit.configuration).await?;
     note!("Uploaded files go to {}", place.name);
@@ -332,6 +333,22 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         files.problems.len()
     );
     Ok(config)
+}
+
+fn note_lost_users(plan: &Plan) {
+    for lost in plan.lost_shards() {
+        let (shard, mut regions) = (lost.id, plan.meta.regions.iter());
+        let region = regions.find(|region| region.id == lost.region);
+        note!(
+            "Shard {shard} begins empty. Its users are refused until `folkmoot user enable` or `folkmoot region admit {}`",
+            region.map_or("REGION", |region| region.name.as_str())
+        );
+        if plan.meta.directory.iter().any(|range| range.shard == shard) {
+            note!(
+                "Shard {shard} had entries of the user directory. Those people return as new users, even if they were disabled: block them in your application or provider first"
+            );
+        }
+    }
 }
 
 /// Makes the last node of a cluster a cluster of its own. Returns its configuration.

@@ -246,7 +246,7 @@ fn a_lost_user_needs_a_decision_and_a_new_credential() {
                 region: lost.region().0.into(),
                 slot_from: 0,
                 slot_to: u16::MAX.into(),
-                shard: 9,
+                mark: 9,
                 lost_ms: THEN,
                 admitted,
             }],

@@ -2,12 +2,17 @@
 //! refused until an owner decides.
 
 use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
-use folkmoot_wire::{Fault, RegionId, Slot, UserId};
+use folkmoot_wire::{Fault, RegionId, Slot, UserId, version};
 
 use super::checks::invalid;
 
 /// Replaces the earlier losses of these slots. The list is bounded, because only splits make ranges.
 pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
+    // A restored shard keeps its id, and can be lost again. A restore to an earlier time also
+    // forgets marks, so they follow the clock.
+    let marks = state.lost_users.iter().map(|held| held.mark);
+    let unused = marks.max().unwrap_or(0).wrapping_add(1);
+    let mark = unused.max(u32::try_from(now / 1_000).unwrap_or(0));
     state.lost_users.retain(|held| {
         held.region != lost.region || held.slot_from < lost.slot_from || held.slot_to > lost.slot_to
     });
@@ -15,10 +20,17 @@ pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
         region: lost.region,
         slot_from: lost.slot_from,
         slot_to: lost.slot_to,
-        shard: lost.id,
+        mark,
         lost_ms: now,
         admitted: false,
     });
+}
+
+/// Records that a restore begins this shard empty. The node that restores is the only voter, so it
+/// can raise the apply version: an older release must not run this state, and let the users in.
+pub fn lose_in_restore(state: &mut MetaState, now: u64, lost: &ShardRecord) {
+    state.apply_version = state.apply_version.max(version::APPLY_RECOVERY);
+    add(state, now, lost);
 }
 
 /// Lets the lost users of a region in again. No state has any before apply version 17.
@@ -39,7 +51,7 @@ fn latest(state: &MetaState, region: RegionId, slot: Slot) -> Option<&LostUsers>
     })
 }
 
-/// The id of a new user. After a loss, `unique` begins with the number of the lost shard, which
+/// The id of a new user. After a loss, `unique` begins with the mark of that loss, which
 /// tells the user from the lost ones without a request.
 #[must_use]
 pub fn new_user_id(
@@ -49,7 +61,7 @@ pub fn new_user_id(
     mut unique: [u8; 11],
 ) -> UserId {
     if let Some(loss) = latest(state, region, slot) {
-        unique[..4].copy_from_slice(&loss.shard.to_be_bytes());
+        unique[..4].copy_from_slice(&loss.mark.to_be_bytes());
     }
     UserId::new(region, slot, unique)
 }
@@ -58,5 +70,5 @@ pub fn new_user_id(
 #[must_use]
 pub fn loss_of(state: &MetaState, user: UserId) -> Option<&LostUsers> {
     let loss = latest(state, user.region(), user.slot());
-    loss.filter(|loss| !user.unique().starts_with(&loss.shard.to_be_bytes()))
+    loss.filter(|loss| !user.unique().starts_with(&loss.mark.to_be_bytes()))
 }

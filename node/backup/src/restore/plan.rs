@@ -11,7 +11,7 @@ use folkmoot_replication::meta;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Op, keys, value};
 use folkmoot_wire::ShardId;
-use folkmoot_wire::proto::{MetaCommand, MetaState};
+use folkmoot_wire::proto::{MetaCommand, MetaState, ShardRecord};
 use futures_util::TryStreamExt;
 use prost::Message;
 
@@ -128,6 +128,30 @@ impl Plan {
             series_count: catalog.series.len() as u32,
             meta,
         })
+    }
+
+    /// The shards that begin empty, because the backup has neither their data nor their parent's.
+    #[must_use]
+    pub fn lost_shards(&self) -> Vec<&ShardRecord> {
+        let mut lost: Vec<&ShardRecord> = Vec::new();
+        for (id, plan) in self.shards.iter().filter(|(_, plan)| plan.state.is_none()) {
+            let record = self.meta.shards.iter().find(|record| record.id == id.0);
+            let record = record.filter(|record| match Shard::from(*record).parent {
+                Some(parent) => lost.iter().any(|lost| lost.id == parent.0),
+                None => plan.log.pieces.is_empty() && self.short_shards.contains(&(*id, 0)),
+            });
+            lost.extend(record);
+        }
+        lost
+    }
+
+    /// The meta state that refuses the users of the lost shards, who may have been disabled.
+    pub(super) fn meta_with_losses(&self, now_ms: u64) -> MetaState {
+        let mut state = self.meta.clone();
+        for lost in self.lost_shards() {
+            meta::lose_in_restore(&mut state, now_ms, lost);
+        }
+        state
     }
 
     /// How many bytes the restore loads at most, without files.

@@ -1,4 +1,4 @@
-use folkmoot_wire::proto::ShardRecord;
+use folkmoot_wire::{RegionId, Slot, version};
 
 use super::*;
 use crate::calendar::monday_of;
@@ -46,4 +46,55 @@ async fn only_a_copy_that_accepts_loss_gets_an_empty_shard_for_a_lost_state() {
         assert_eq!(plan, is_planned.then_some((0, 0)));
         assert_eq!(planner.short_shards == [(id, 0)], is_planned);
     }
+}
+
+#[test]
+fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
+    // 1 is lost, 2 ends early, 3 has lost only its marks, and 4 and 5 are children of 1 and 2.
+    let records = [(1, 0), (2, 0), (3, 0), (4, 1), (5, 2)].map(|(id, parent)| ShardRecord {
+        id,
+        parent,
+        region: 1,
+        slot_from: id,
+        slot_to: id,
+        ..ShardRecord::default()
+    });
+    let shard_plan = |id: u32| ShardPlan {
+        state: matches!(id, 2 | 3).then(|| Point {
+            pages: Vec::new(),
+            last_slot: u16::MAX,
+            groups: String::new(),
+        }),
+        after: 0,
+        log: ShardObjects::default().chain(0),
+        later_states: Vec::new(),
+        state_bytes: 0,
+    };
+    let ends = [(1, 0), (2, 5), (3, 0), (4, 0), (5, 0)];
+    let mut plan = Plan {
+        at_ms: 9,
+        meta: MetaState {
+            shards: records.to_vec(),
+            apply_version: version::APPLY_RECOVERY - 1,
+            ..MetaState::default()
+        },
+        short_shards: ends.map(|(id, ms)| (ShardId(id), ms)).to_vec(),
+        shards: (1..=5).map(|id| (ShardId(id), shard_plan(id))).collect(),
+        series_count: 1,
+    };
+    let new = |state: &MetaState, slot| meta::new_user_id(state, RegionId(1), Slot(slot), [7; 11]);
+    let restored = plan.meta_with_losses(10);
+    let is_lost = |slot| meta::loss_of(&restored, new(&plan.meta, slot)).is_some();
+    let lost = [1, 2, 3, 4, 5].map(is_lost);
+    assert_eq!(lost, [true, false, false, true, false]);
+    assert_eq!(restored.apply_version, version::APPLY_RECOVERY);
+
+    let later = new(&restored, 1);
+    assert!(meta::loss_of(&restored, later).is_none());
+    let former = std::mem::replace(&mut plan.meta, restored);
+    assert!(meta::loss_of(&plan.meta_with_losses(10), later).is_some());
+
+    // Without a loss, the former release can still run the result.
+    (plan.meta, plan.short_shards) = (former, Vec::new());
+    assert_eq!(plan.meta_with_losses(10), plan.meta);
 }
