@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
-use folkmoot_ports::access::{Change, change};
+use folkmoot_ports::access::{Change, change, is_lost};
 use folkmoot_ports::kinds;
 use folkmoot_ports::people::check_only;
 use folkmoot_sign_in::Ending;
@@ -26,6 +26,7 @@ pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result
     check_only(&*lookup.cluster.cluster_port, text, user).await?;
     // The meta shard can take its part of a change while the home does not answer.
     if role_of(lookup.placement.state(), user).is_none()
+        && !is_lost(lookup.placement.state(), user)
         && !is_cut_off(&admin.running, user)
         && let Err(fault) = find(&lookup, &user.to_string()).await
         && !fault.code.temporary()
@@ -47,10 +48,12 @@ pub(in crate::admin) async fn sign_out(
     if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
         let user = user.to_string();
         let ending = Ending::Everywhere { user };
-        if admin.running.sign_in.endings.keep(ending).await {
-            let detail = "a part of the cluster does not answer, so this person may still be signed in. This node has stored the sign-out, which completes by itself after the outage. Disabling them works at once";
-            return Err(Fault::new(Code::Unavailable, detail).into());
-        }
+        let kept = admin.running.sign_in.endings.keep(ending).await;
+        let mut fault = kept.explain(Code::Unavailable.into());
+        fault
+            .detail
+            .push_str(". Disabling the person works at once");
+        return Err(fault.into());
     }
     ended?;
     Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))
