@@ -230,6 +230,42 @@ async fn an_addition_outlasts_an_election_at_the_home_of_its_user() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_additions_of_a_batch_wait_only_once_for_a_silent_home() {
+    let world = World::with(super::limits::talkative());
+    let ann = chatting(&world, "ann").await;
+    let mut bob = chatting(&world, "bob").await;
+    let group = bob.create("tea", |_| {}).await;
+    // The additions gather behind this message.
+    *world.latency.lock() = Duration::from_millis(100);
+    let first = bob.entry(group, Kind::Message, text("welcome"));
+    bob.ask(Request::Send(first)).await;
+    tokio::time::sleep(Duration::from_millis(10)).await;
+    // More than the edge asks for at once. Ann, whose home answers, has her turn after the wait.
+    let away = (0..40).map(|number| UserId::new(RegionId(1), Slot(0), [number; 11]));
+    let away: Vec<UserId> = away.collect();
+    (world.silent_groups.lock()).extend(away.iter().map(|user| user.self_group()));
+    let mut asked = Vec::new();
+    for user in away.iter().map(|user| user.to_bytes()).chain([ann.user()]) {
+        let mut add = bob.entry(
+            group,
+            Kind::Join,
+            JoinBody::default().encode_to_vec().into(),
+        );
+        add.subject = user;
+        asked.push(bob.ask(Request::Send(add)).await);
+    }
+    // A second wait would still run now.
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    world.silent_groups.lock().clear();
+    let added = bob.answer(asked.pop().unwrap()).await;
+    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+    for id in asked {
+        let (_, refusal) = error(bob.answer(id).await);
+        assert!(refusal.message.contains("does not answer"), "{refusal:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn wrong_requests_are_refused() {
     let (world, mut ann, bob) = ann_and_bob().await;
     let me = ann.user();
