@@ -1,6 +1,7 @@
 //! Writes and reads the objects of a backup. The name of each ends with a hash of its label and
 //! its bytes, so a reader notices an object that has changed or that has another one's place.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -51,12 +52,13 @@ impl Repository {
     /// Begins a backup, or continues one of the same cluster and key.
     ///
     /// # Errors
-    /// When the place has another backup, or cannot be written.
+    /// When the place has another backup or is inside one, or cannot be written.
     pub async fn create(
         location: &Location,
         key: PublicKey,
         cluster: &str,
     ) -> anyhow::Result<Self> {
+        check_outside_of_backups(Path::new(&location.url)).await?;
         let storage = location.create().await?;
         let label = Label {
             format: FORMAT,
@@ -163,6 +165,24 @@ impl Repository {
         let found = self.find(name).await?;
         found.with_context(|| format!("{name} is missing in {}", self.storage.url))
     }
+}
+
+/// A new backup inside the folder of another one would be deleted or moved with it.
+async fn check_outside_of_backups(place: &Path) -> anyhow::Result<()> {
+    let exists = |path| async move { tokio::fs::try_exists(path).await.unwrap_or(false) };
+    if !place.is_absolute() || exists(place.join(LABEL)).await {
+        return Ok(());
+    }
+    let folders: Vec<&Path> = place.ancestors().skip(1).collect();
+    for folder in folders {
+        ensure!(
+            !(exists(folder.join(LABEL)).await && exists(folder.join(WEEKS)).await),
+            "{} is inside the backup in {}: choose a folder outside of it",
+            place.display(),
+            folder.display()
+        );
+    }
+    Ok(())
 }
 
 /// Opens the place of a backup, for what needs no key.

@@ -28,6 +28,21 @@ pub(crate) async fn backup_in(folder: &Path) -> Reader {
 }
 
 #[tokio::test]
+async fn no_backup_begins_inside_another_one() {
+    let folder = tempfile::tempdir().unwrap();
+    backup_in(folder.path()).await;
+    std::fs::create_dir(folder.path().join("backup/weeks")).unwrap();
+    let inner = folder.path().join("backup/new/inner");
+    let location = Location {
+        url: inner.display().to_string(),
+        ..Location::default()
+    };
+    let created = Repository::create(&location, RecoveryKey::generate().public(), "00").await;
+    assert!(created.err().unwrap().to_string().contains("is inside"));
+    assert!(!inner.exists());
+}
+
+#[tokio::test]
 async fn a_backup_without_its_label_opens_with_the_right_key() {
     let folder = tempfile::tempdir().unwrap();
     let location = Location {

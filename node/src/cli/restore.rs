@@ -411,23 +411,27 @@ fn unfinished(error: anyhow::Error) -> anyhow::Error {
     anyhow!("{error:#}. The restore is unfinished and must be run again")
 }
 
-/// Of the keys of the configuration, a copy takes only its folder, its admin port and the bucket of the
-/// archive.
+/// Of the keys of the configuration, a copy takes only its folder, its ports on loopback and the
+/// bucket of the archive.
 fn check_flags_of_copy(flags: &[(&str, String)]) -> anyhow::Result<()> {
     for (name, value) in flags {
         match *name {
             "data" => {}
             name if name.starts_with("s3_") => {}
+            "listen" if is_loopback(value) => {}
+            "listen" => note!("A copy listens only on loopback, so --listen {value} has no effect"),
             "admin" => ensure!(
-                value
-                    .parse::<SocketAddr>()
-                    .is_ok_and(|address| address.ip().is_loopback()),
+                is_loopback(value),
                 "a copy listens only on loopback: give --admin an address such as 127.0.0.1:7446, or leave it out"
             ),
             _ => note!("--{} has no effect on a copy", name.replace('_', "-")),
         }
     }
     Ok(())
+}
+
+fn is_loopback(address: &str) -> bool {
+    (address.parse::<SocketAddr>()).is_ok_and(|address| address.ip().is_loopback())
 }
 
 /// Writes and loads the configuration of the restored node: that of the kit, and above it
@@ -454,11 +458,10 @@ async fn configure(
         restored_folder::lend_archive(folder, &bucket)?;
         keys.retain(|name, _| name == "issuer");
         keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
-        keys.extend(
-            flags
-                .get("admin")
-                .map(|address| ("admin".to_owned(), address.clone())),
-        );
+        for name in ["admin", "listen"] {
+            let address = flags.get(name).filter(|address| is_loopback(address));
+            keys.extend(address.map(|address| (name.to_owned(), address.clone())));
+        }
     } else {
         keys.extend(given);
         keys.retain(|name, _| match is_of_bucket(name) {

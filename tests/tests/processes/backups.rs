@@ -320,7 +320,8 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
         .expect("dissolved");
     node.json(&["backup", "now"]);
 
-    let mut restore = backup.restore_command("copy", &[&before, "--beside"]);
+    let flags = [&before, "--beside", "--listen=127.0.0.2:0"];
+    let mut restore = backup.restore_command("copy", &flags);
     let mut beside = Process::from(
         restore
             .stdout(Stdio::null())
@@ -331,6 +332,8 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
         assert!(beside.ended().is_none());
         Running::read(&backup.data("copy")).filter(Running::ready)
     });
+    let written = std::fs::read_to_string(backup.data("copy").join("restored.toml"));
+    assert!(written.expect("a file").contains("127.0.0.2:0"));
     let ask_copy = |args: &[&str]| {
         let asked = command()
             .args(["--at-admin", &copy.admin])

@@ -338,7 +338,9 @@ impl Planner<'_> {
 
 fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
     match objects.last_index() {
-        None => format!("the backup has nothing of shard {id}"),
+        None => format!(
+            "shard {id}, with its groups and users, is missing in the backup: it was not saved yet, or its objects were deleted"
+        ),
         Some(last) if last > log.last => format!(
             "a piece of the log of shard {id} is missing after entry {}",
             log.last
