@@ -12,9 +12,15 @@ use crate::repository::Repository;
 
 /// The object that says when the last restored cluster went live.
 const LIVE: &str = "live.json";
-/// Longer than another cluster takes from reading that object to writing it. Not every place can
-/// write on a condition.
-const RIVAL_WRITES_WITHIN: Duration = Duration::from_secs(2);
+/// How long a node serves clients after it has begun to read that object.
+pub const LEASE_MS: u64 = 9_000;
+/// How long a restored cluster waits after it has written the object: until all leases have ended.
+/// A rival that has read the object before writes it within this time too. Not every place can write
+/// on a condition.
+pub const HANDOVER: Duration = Duration::from_millis(LEASE_MS + 1_000);
+/// How often a restored cluster tries to take the backup, and the pause in between.
+const ATTEMPTS: usize = 3;
+const RETRY: Duration = Duration::from_secs(1);
 
 #[derive(Serialize, Deserialize, PartialEq, Eq)]
 struct Live {
@@ -32,6 +38,17 @@ struct Live {
     second(*.0)
 )]
 pub struct Replaced(u64);
+
+/// Why a restored cluster has not got a backup that it can read.
+#[derive(Debug, thiserror::Error)]
+pub enum Unclaimed {
+    #[error("another cluster that was restored from this backup has gone live")]
+    Taken,
+    #[error(
+        "{0}. Without a claim in the backup, the original and other restored clusters would not learn of this one: let this node write there, and repeat the command. If the place is read-only for good, add --accept-loss"
+    )]
+    Unwritten(String),
+}
 
 /// The last time at which any cluster saved a log in this backup; 0: never.
 ///
@@ -60,35 +77,45 @@ async fn read(repository: &Repository) -> anyhow::Result<Option<Live>> {
     Ok(found.filter(|live| live.cluster == repository.cluster))
 }
 
-/// Takes the backup for a cluster that is about to go live at `since_ms`. Of several restores that
-/// try this at once, one succeeds.
+/// Takes the backup for a cluster that is about to go live, and waits until older ones have noticed.
+/// Of several restores that try this at once, one succeeds. Returns the time of the claim: `since_ms`,
+/// unless the former claim is later.
 ///
 /// # Errors
-/// When another cluster has taken it since this restore began, or the repository cannot be read.
+/// When the repository cannot be read; [`Unclaimed`]. With `replaces_rival`, a claim that another
+/// cluster has made since this restore began is no error.
 pub async fn compete(
     repository: &Repository,
     restored_ms: u64,
     since_ms: u64,
-) -> anyhow::Result<()> {
-    const TAKEN: &str = "another cluster that was restored from this backup has gone live";
-    let is_rival = |live: Live| live.since_ms > restored_ms && live.restored_ms != restored_ms;
-    ensure!(!read(repository).await?.is_some_and(is_rival), TAKEN);
-    let own = Live {
-        cluster: repository.cluster.clone(),
-        since_ms,
-        restored_ms,
+    replaces_rival: bool,
+) -> anyhow::Result<u64> {
+    let is_rival = |live: &Live| live.since_ms > restored_ms && live.restored_ms != restored_ms;
+    let attempt = || async move {
+        let former = read(repository).await?;
+        let may_write = replaces_rival || !former.as_ref().is_some_and(is_rival);
+        ensure!(may_write, Unclaimed::Taken);
+        let own = Live {
+            cluster: repository.cluster.clone(),
+            since_ms: since_ms.max(former.map_or(0, |live| live.since_ms.saturating_add(1))),
+            restored_ms,
+        };
+        let json = serde_json::to_vec(&own)?;
+        let written = repository.storage.put(LIVE, json).await;
+        written.map_err(|error| Unclaimed::Unwritten(format!("{error:#}")))?;
+        tokio::time::sleep(HANDOVER).await;
+        let found = read(repository).await?;
+        ensure!(found.as_ref() == Some(&own), Unclaimed::Taken);
+        anyhow::Ok(own.since_ms)
     };
-    let json = serde_json::to_vec(&own)?;
-    let written = repository.storage.put(LIVE, json).await;
-    tokio::time::sleep(RIVAL_WRITES_WITHIN).await;
-    let found = read(repository).await?;
-    let has_won = match written {
-        Ok(()) => found == Some(own),
-        // The place may be a replica that takes no writes. The first round reports that.
-        Err(_) => !found.is_some_and(is_rival),
-    };
-    ensure!(has_won, TAKEN);
-    Ok(())
+    for _ in 1..ATTEMPTS {
+        match attempt().await {
+            Err(error) if !matches!(error.downcast_ref(), Some(Unclaimed::Taken)) => {}
+            decided => return decided,
+        }
+        tokio::time::sleep(RETRY).await;
+    }
+    attempt().await
 }
 
 /// Takes the backup for a cluster that went live at `since_ms`; 0: it was never restored.
@@ -137,14 +164,43 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let repository = &backup_in(folder.path()).await.repository;
         claim(repository, 5).await.unwrap();
-        let both = tokio::join!(compete(repository, 10, 20), compete(repository, 11, 20));
+        let compete = |restored_ms, since_ms| compete(repository, restored_ms, since_ms, false);
+        let both = tokio::join!(compete(10, 20), compete(11, 20));
         assert_ne!(both.0.is_ok(), both.1.is_ok());
         let (winner, loser) = if both.0.is_ok() { (10, 11) } else { (11, 10) };
-        compete(repository, loser, 30).await.unwrap_err();
+        compete(loser, 30).await.unwrap_err();
         // Its command may have been killed.
-        compete(repository, winner, 30).await.unwrap();
+        compete(winner, 30).await.unwrap();
         claim(repository, 30).await.unwrap();
         // A restore that begins later replaces it, once it has stopped.
-        compete(repository, 40, 50).await.unwrap();
+        compete(40, 50).await.unwrap();
+        // So does one that is told to, also if its clock is behind.
+        assert_eq!(
+            super::compete(repository, loser, 45, true).await.unwrap(),
+            51
+        );
+    }
+
+    /// Behind a link to nowhere, reads find nothing and writes fail.
+    #[tokio::test(start_paused = true)]
+    async fn a_restore_goes_live_only_once_its_claim_is_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let repository = &backup_in(folder.path()).await.repository;
+        let (place, disk) = (folder.path().join("backup"), folder.path().join("disk"));
+        std::fs::remove_dir_all(&place).unwrap();
+        std::os::unix::fs::symlink(&disk, &place).unwrap();
+        let error = compete(repository, 10, 20, true).await.unwrap_err();
+        assert!(matches!(
+            error.downcast_ref(),
+            Some(Unclaimed::Unwritten(_))
+        ));
+
+        let mounted = async {
+            tokio::time::sleep(RETRY / 2).await;
+            std::fs::create_dir(&disk).unwrap();
+        };
+        let (claimed, ()) = tokio::join!(compete(repository, 10, 20, false), mounted);
+        assert_eq!(claimed.unwrap(), 20);
+        assert_eq!(claimed_ms(repository).await.unwrap(), 20);
     }
 }

@@ -6,6 +6,7 @@ mod archive;
 mod cleanup;
 mod kept_logs;
 mod last_round;
+mod lease;
 pub mod original;
 mod states;
 mod waiting_folders;
@@ -50,8 +51,6 @@ const ROUND_EVERY: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(10);
 /// Time between two looks for shards that cannot wait for the next round.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// Time for a node to learn that its cluster has moved the backup or gone live itself.
-const CATCH_UP: Duration = Duration::from_secs(2);
 /// Logs that a node saves at the same time.
 const LOGS_AT_ONCE: usize = 16;
 /// How long deletion notes wait for a backup that is off. Beyond it: should the same backup
@@ -203,21 +202,6 @@ impl Backups {
         Ok(repository)
     }
 
-    /// As [`Self::open`]. If the cluster was replaced, the node stops serving. It looks twice, because
-    /// its settings may be outdated, and only a restart undoes this.
-    async fn open_or_give_way(&self, settings: &Settings) -> anyhow::Result<Repository> {
-        match self.open(settings).await {
-            Err(error) if error.is::<Replaced>() && !self.node.is_replaced() => {}
-            opened => return opened,
-        }
-        sleep(CATCH_UP).await;
-        let opened = self.open(settings).await;
-        if matches!(&opened, Err(error) if error.is::<Replaced>()) {
-            self.node.give_way_to_restored();
-        }
-        opened
-    }
-
     /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
     /// is turned off gets it if possible: it can still be restored, but its place may be gone.
     pub(crate) async fn note_erasure(
@@ -250,11 +234,13 @@ impl Backups {
             let active = self.active_settings();
             let work = async {
                 let Some((settings, series)) = &active else {
+                    self.node.edge.set_lease(u64::MAX);
                     self.release_logs();
                     return self.remove_deletion_notes().await;
                 };
                 let (rounds, next_round) = watch::channel(Round::default());
                 tokio::join!(
+                    self.keep_lease(settings),
                     self.keep_logs(),
                     self.save_logs(settings, *series, rounds),
                     self.save_states(*series, next_round.clone()),
@@ -340,7 +326,7 @@ impl Backups {
             };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
-                let (repository, result) = match self.open_or_give_way(settings).await {
+                let (repository, result) = match self.open(settings).await {
                     Ok(repository) => {
                         let result = self.save_each_log(settings, &repository).await;
                         (Some(repository), result)

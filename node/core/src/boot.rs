@@ -417,6 +417,8 @@ async fn open(
             link_previews: config.is_on("link_previews"),
             previews: Some(previews),
             forwarder: calls.clone().map(|calls| calls as _),
+            // Until `Backups` has looked whether the cluster was replaced.
+            lease_ms: 0,
             may_invite_accounts: accounts.may_invite_accounts,
             steering: Arc::clone(&steering),
             commands: Some(Arc::clone(&commands) as Arc<dyn CommandService>),

@@ -99,8 +99,9 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
 
 pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let accepts_loss = args.get_flag("accept_loss");
-    if !accepts_loss {
-        note!("Checking that the original cluster has stopped. This can take 75 seconds");
+    match accepts_loss {
+        true => note!("Giving the original cluster 10 seconds to send its users away"),
+        false => note!("Checking that the original cluster has stopped. This can take 85 seconds"),
     }
     let request = json!({ "accept_loss": accepts_loss });
     let answer = api.post("/v1/restore/go-live", &request).await?;
@@ -108,6 +109,11 @@ pub(super) async fn go_live(api: &AdminClient, args: &ArgMatches) -> anyhow::Res
         return json_lines(&answer);
     }
     out!("The cluster is live: it sends pushes, calls hooks and bots, and pays again")?;
+    if let Some(until) = answer["original_until"].as_str().filter(|_| accepts_loss) {
+        out!(
+            "If the original still runs, it now saves its last messages. In a minute, you can export their groups from `folkmoot restore URL --key FILE --data DIR --beside --at {until}`"
+        )?;
+    }
     match answer["backup"].is_null() {
         true => out!("It has no backup: begin one with `folkmoot backup URL`"),
         false => out!(

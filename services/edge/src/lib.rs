@@ -197,6 +197,17 @@ impl Edge {
         self.background.wait().await;
     }
 
+    /// From `end_ms` on, in milliseconds since 1970, the requests of clients wait for the next lease.
+    pub fn set_lease(&self, end_ms: u64) {
+        self.core.lease_ms.send_replace(end_ms);
+    }
+
+    /// Waits until the edge has a [lease](Self::set_lease), or drains.
+    pub async fn leased(&self) {
+        let leased = self.core.leased();
+        self.core.draining.run_until_cancelled(leased).await;
+    }
+
     /// Whether this edge sends its clients to other edges.
     #[must_use]
     pub fn is_leaving(&self) -> bool {

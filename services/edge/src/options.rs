@@ -42,6 +42,8 @@ pub struct EdgeOptions {
     pub stall: Duration,
     /// How long a drain waits for the sessions to end.
     pub drain: Duration,
+    /// The end of the first [lease](crate::Edge::set_lease). By default it never ends.
+    pub lease_ms: u64,
     /// Whether users can look up others by their ids in the application.
     pub find_users: bool,
     /// Whether users get previews of links from [`EdgeOptions::previews`].
@@ -84,6 +86,7 @@ impl Default for EdgeOptions {
             idle: limits::SESSION_IDLE,
             stall: limits::SESSION_STALL,
             drain: Duration::from_secs(10),
+            lease_ms: u64::MAX,
             find_users: true,
             link_previews: true,
             encryption: EncryptionMode::Offer,

@@ -74,6 +74,8 @@ pub(crate) struct Core {
     pub(crate) draining: CancellationToken,
     /// While true, as `draining`: the clock of this node is wrong.
     pub(crate) away: watch::Sender<bool>,
+    /// From this time on, in milliseconds since 1970, the requests of clients wait.
+    pub(crate) lease_ms: watch::Sender<u64>,
     /// The edge has ended.
     pub(crate) stopped: CancellationToken,
     /// Data that is missing for bumps.
@@ -130,6 +132,7 @@ impl Core {
             handshakes: Arc::new(Admission::new(options.handshakes, limits::HANDSHAKE_WAIT)),
             refusals: WaiterLimit::new(limits::TURNED_AWAY),
             quotas: UserQuotas::new(options.user_limits),
+            lease_ms: watch::Sender::new(options.lease_ms),
             find_users: options.find_users.into(),
             link_previews: options.link_previews.into(),
             report_quota: ReportQuota::default(),
@@ -218,6 +221,17 @@ impl Core {
         let mut away = self.away.subscribe();
         if away.wait_for(|away| *away).await.is_err() {
             std::future::pending().await
+        }
+    }
+
+    /// Waits until the edge has a lease. The time of day also counts a sleep of the machine.
+    pub(crate) async fn leased(&self) {
+        let holds = |end_ms: &u64| *end_ms == u64::MAX || self.cluster_port.wall_ms() < *end_ms;
+        let end_ms = *self.lease_ms.borrow();
+        if !holds(&end_ms) {
+            let mut lease = self.lease_ms.subscribe();
+            // The sender lives as long as `self`.
+            let _ = Box::pin(lease.wait_for(holds)).await;
         }
     }
 

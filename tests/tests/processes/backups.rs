@@ -368,7 +368,7 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
     cluster.nodes[0].again();
     let old = &cluster.nodes[0];
     until("the old node", || {
-        old.log().contains("no longer saves into it").then_some(())
+        old.log().contains("sends its users away").then_some(())
     });
     until("its admin API", || old.at.get("/v1/backup"));
     bad_input::assert_fails(&old.ask(&["backup", "now"]), "no longer saves into it");

@@ -7,6 +7,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::State;
+use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::Catalog;
 use folkmoot_backup::check::{self, Report};
 use folkmoot_backup::keys::PublicKey;
@@ -29,6 +30,9 @@ use super::state::{Admin, Refusal};
 const TRY_OUT_WAIT: Duration = Duration::from_secs(60);
 /// The most bytes of a URL with its access key.
 const LOCATION_MAX: usize = 2_048;
+
+/// A second claim of the same cluster would make the first one look replaced.
+static GOING_LIVE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
 
 #[derive(Deserialize)]
 pub(super) struct SetRequest {
@@ -334,30 +338,32 @@ fn next_live_ms(cluster: &Cluster) -> u64 {
     cluster.wall_ms().max(former_ms + 1)
 }
 
-/// Takes the backup unless another cluster may run. Returns the time at which this one goes live.
-async fn take_over_backup(cluster: &Cluster) -> Result<u64, Fault> {
+/// Takes the backup unless another cluster may run. Returns the time of the claim, if there is one.
+async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Option<u64>, Fault> {
     let Some(settings) = current(cluster).ok().filter(|it| it.series.is_some()) else {
-        return Ok(next_live_ms(cluster));
+        return Ok(None);
     };
     let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
         .parse()
         .unwrap_or(0);
     let shares_files = !setting(cluster.view.placement().state(), SHARES_FILES).is_empty();
-    let mut checked =
-        original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
+    let mut checked = Ok(());
+    if !accepts_loss {
+        checked =
+            original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
+    }
     // The check takes its time, in which a second request may have succeeded.
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already"));
     }
-    let since_ms = next_live_ms(cluster);
-    if checked.is_ok() {
-        checked = original::take_over(&settings, restored_ms, since_ms).await;
-    }
-    checked.map(|()| since_ms).map_err(|error| {
+    checked.map_err(|error| {
         conflict(format!(
-            "{error:#}. Going live replaces that cluster: it loses its backup and sends its users away, what they have written since the restore is lost, and this one deletes files in their common `media` or `s3_bucket`. A drill ends here. Otherwise stop that cluster and restore again, or repeat the command with --accept-loss"
+            "{error:#}. Going live replaces that cluster: it loses its backup and sends its users away, what they have written since the restore is missing here, and this one deletes files in their common `media` or `s3_bucket`. A drill ends here. Otherwise stop that cluster and restore again, or repeat the command with --accept-loss"
         ))
-    })
+    })?;
+    let times = (restored_ms, next_live_ms(cluster));
+    let claimed = original::take_over(&settings, shares_files, accepts_loss, times);
+    claimed.await.map_err(refused)
 }
 
 pub(super) async fn go_live(
@@ -371,6 +377,8 @@ pub(super) async fn go_live(
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?,
     };
     let cluster = &admin.running.node.cluster;
+    let _alone =
+        (GOING_LIVE.try_lock()).map_err(|_| conflict("this cluster is going live already"))?;
     if !is_paused(cluster.view.placement().state()) {
         return Err(conflict("this cluster is live already").into());
     }
@@ -378,21 +386,23 @@ pub(super) async fn go_live(
         let detail = "this node is a copy from `restore --beside`, and cannot go live";
         return Err(conflict(detail).into());
     }
-    let since_ms = match request.accept_loss {
-        true => next_live_ms(cluster),
-        false => take_over_backup(cluster).await?,
-    };
+    let claimed_ms = take_over_backup(cluster, request.accept_loss).await?;
+    let since_ms = claimed_ms.unwrap_or_else(|| next_live_ms(cluster));
+    // After the last lease of the original, and before the new series.
+    let original_until = claimed_ms.map(|_| second(cluster.wall_ms().saturating_sub(1)));
     let settings = current(cluster)
         .ok()
         .filter(|settings| settings.series.is_some());
     if let Some(settings) = settings.clone() {
         settings.with_new_series(cluster).store(cluster).await?;
     }
-    // From the first round on, this is in the backup, where old nodes that return see it.
+    // Without a claim, the first round that succeeds writes this into the backup.
     settings::set(cluster, LIVE_SINCE, since_ms.to_string()).await?;
     settings::set(cluster, PAUSED, String::new()).await?;
     let url = settings.map(|settings| settings.location.url);
-    Ok(Json(json!({ "live": true, "backup": url })))
+    Ok(Json(
+        json!({ "live": true, "backup": url, "original_until": original_until }),
+    ))
 }
 
 #[cfg(test)]

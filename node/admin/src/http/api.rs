@@ -98,8 +98,11 @@ async fn refuse_changes_if_replaced(
     request: Request,
     next: Next,
 ) -> Response {
-    if node.is_replaced() && request.method() != Method::GET {
-        return Failure::from(Fault::new(Code::Unavailable, REPLACED)).into_response();
+    if request.method() != Method::GET {
+        node.edge.leased().await;
+        if node.is_replaced() {
+            return Failure::from(Fault::new(Code::Unavailable, REPLACED)).into_response();
+        }
     }
     next.run(request).await
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use folkmoot_backup::calendar::second;
-use folkmoot_backup::live::{claimed_ms, compete, last_write_ms};
+use folkmoot_backup::live::{Unclaimed, claimed_ms, compete, last_write_ms};
 use folkmoot_backup::repository::Repository;
 use tokio::time::sleep;
 
@@ -37,15 +37,45 @@ pub async fn check_stopped(
     }
 }
 
-/// Takes the backup, if there is one, before the cluster goes live at `since_ms`. Two restores that
-/// have both found it silent would otherwise both go live.
+/// Takes the backup before the cluster goes live at `since_ms`, and waits until its original has
+/// noticed. Returns the time of the claim; `None`: the cluster may go live without one.
 ///
 /// # Errors
 /// As [`compete`].
-pub async fn take_over(settings: &Settings, restored_ms: u64, since_ms: u64) -> anyhow::Result<()> {
-    match settings.open().await {
-        Err(error) if is_gone(&error) => Ok(()),
-        opened => compete(&opened?, restored_ms, since_ms).await,
+pub async fn take_over(
+    settings: &Settings,
+    shares_files: bool,
+    accepts_loss: bool,
+    (restored_ms, since_ms): (u64, u64),
+) -> anyhow::Result<Option<u64>> {
+    let claim =
+        async { compete(&settings.open().await?, restored_ms, since_ms, accepts_loss).await };
+    match claim.await {
+        Err(error) if needs_no_claim(&error, shares_files, accepts_loss) => {
+            tracing::warn!(
+                why = format!("{error:#}"),
+                "going live without a claim in the backup, so no other cluster learns of it"
+            );
+            Ok(None)
+        }
+        claimed => claimed.map(Some),
+    }
+}
+
+/// A cluster that can write neither the backup nor the files of another one destroys nothing.
+fn needs_no_claim(error: &anyhow::Error, shares_files: bool, accepts_loss: bool) -> bool {
+    let read_only = [
+        "Read-only file system",
+        "Permission denied",
+        "403 Forbidden",
+    ];
+    match error.downcast_ref::<Unclaimed>() {
+        Some(Unclaimed::Taken) => false,
+        Some(Unclaimed::Unwritten(why)) => {
+            read_only.iter().any(|answer| why.contains(answer)) && (accepts_loss || !shares_files)
+        }
+        // The server of the place may be lost for ever.
+        None => accepts_loss || is_gone(error),
     }
 }
 
@@ -124,6 +154,22 @@ mod tests {
             };
             check_stopped(&settings, false, 0, 0).await.unwrap();
             check_stopped(&settings, true, 0, 0).await.unwrap_err();
+        }
+    }
+
+    #[test]
+    fn of_the_places_that_answer_only_a_read_only_one_needs_no_claim() {
+        let unwritten = |why: &str| anyhow::Error::new(Unclaimed::Unwritten(why.to_owned()));
+        // Without shared files; with them; with them and the flag.
+        for (error, expected) in [
+            (unwritten("Read-only file system"), [true, false, true]),
+            (unwritten("503 Service Unavailable"), [false; 3]),
+            (Unclaimed::Taken.into(), [false; 3]),
+            (anyhow::anyhow!("connection refused"), [false, false, true]),
+        ] {
+            let cases = [(false, false), (true, false), (true, true)];
+            let found = cases.map(|(shares, accepts)| needs_no_claim(&error, shares, accepts));
+            assert_eq!(found, expected, "{error}");
         }
     }
 

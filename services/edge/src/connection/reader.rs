@@ -52,6 +52,7 @@ impl Session {
 
     /// Accepts one frame. Returns an error if the session has to end.
     async fn accept(self: &Arc<Self>, frame: Bytes) -> Result<(), End> {
+        self.core.leased().await;
         let len = frame.len();
         let frame = ClientFrame::decode(frame)
             .map_err(|error| close(Code::MalformedFrame, error.to_string()))?;

@@ -26,6 +26,29 @@ pub(super) fn talkative() -> EdgeOptions {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_message_after_the_end_of_the_lease_waits_for_the_next_one() {
+    use folkmoot_ports::ClusterPort;
+
+    for is_renewed in [true, false] {
+        let world = World::new();
+        world.edge().set_lease(world.wall_ms() + 9_000);
+        let mut ann = Client::connect(&world, "ann").await;
+        let group = ann.create("tea", |_| {}).await;
+        world.slept_ms.store(10_000, Ordering::Relaxed);
+        let message = ann.entry(group, Kind::Message, text("still there?"));
+        ann.ask(Request::Send(message)).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        match is_renewed {
+            true => world.edge().set_lease(world.wall_ms() + 9_000),
+            false => world.edge().drain().await,
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        let head = world.head(group).await.unwrap().unwrap();
+        assert_eq!(head.seq, 1 + u64::from(is_renewed));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_silent_client_is_disconnected() {
     let world = World::new();
     let mut without_stream = Client::silent(&world, false);

@@ -4,8 +4,8 @@ use std::fs;
 
 use folkmoot_client::{Carrier, Post, Upload};
 
-use super::Backup;
 use super::bad_input::assert_fails;
+use super::{Backup, texts_in};
 use crate::node::{Cluster, Running, json, until};
 use crate::people::{connect, make_group, runtime};
 
@@ -16,7 +16,7 @@ fn a_drill_changes_nothing_of_the_original_until_it_replaces_it() {
     let flag = format!("--media={}", media.display());
     let cluster = Cluster::start(&["eu"], &["--shards=1", &flag]);
     let real = &cluster.nodes[0];
-    let (lounge, _) = make_group(real, "lounge", "eu");
+    let (lounge, id) = make_group(real, "lounge", "eu");
     fs::write(&contract, "signed").expect("a file");
     runtime.block_on(async {
         let ann = connect(real, "ann", Carrier::Quic).await;
@@ -39,14 +39,22 @@ fn a_drill_changes_nothing_of_the_original_until_it_replaces_it() {
     assert_fails(&brought_back, "may still use");
     assert!(real.at.ready() && !files.exists());
 
-    drill.json(&["restore", "--go-live", "--accept-loss"]);
+    runtime.block_on(async {
+        let group = connect(real, "ann", Carrier::Quic).await.group(lounge);
+        group.send("the last word").await.expect("committed");
+    });
+    let live = drill.json(&["restore", "--go-live", "--accept-loss"]);
     let waiting = backup.data("drill").join("waiting-files");
     until("the file in its place", || {
         (files.exists() && !waiting.exists()).then_some(())
     });
     drill.ask(&["backup", "now"]);
     until("the end of the original", || {
-        real.ask(&["backup", "now"]);
-        (!real.at.ready()).then_some(())
+        (real.log().contains("the backup has the last messages")).then_some(())
     });
+    assert!(!real.at.ready());
+    let at = format!("--at={}", live["original_until"].as_str().expect("a time"));
+    json(&backup.restore("rescued", &[&at]));
+    let rescued = texts_in(&backup.data("rescued"), &id);
+    assert_eq!(rescued, ["here it is", "the last word"]);
 }

@@ -1,0 +1,154 @@
+//! A node serves clients only for a short time after each look at the claim on its backup. A restored
+//! cluster writes its claim, and waits longer than that before it goes live.
+
+use std::pin::pin;
+use std::time::Duration;
+
+use folkmoot_backup::live::{HANDOVER, LEASE_MS, claimed_ms};
+use folkmoot_backup::repository::Repository;
+use folkmoot_ports::ClusterPort;
+use futures_util::future::join_all;
+use tokio::sync::OnceCell;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+use super::Backups;
+use super::settings::{Settings, live_since_ms};
+
+/// Time between two looks, of one request each. With [`LOOK_WAIT`], it is shorter than the lease.
+const LOOK_EVERY: Duration = Duration::from_secs(5);
+/// After this time without an answer, the node serves anyway: a broken bucket must not stop the chat.
+const LOOK_WAIT: Duration = Duration::from_secs(3);
+/// Time for a node to learn that its cluster has moved the backup or gone live itself.
+const CATCH_UP: Duration = Duration::from_secs(2);
+/// A node that finds an older claim saves nothing: no restore would reach what it has taken since.
+const FRESH_CLAIM_MS: u64 = 60_000;
+
+impl Backups {
+    /// Renews the lease of the edge until a restored cluster has replaced this one.
+    pub(super) async fn keep_lease(&self, settings: &Settings) {
+        let (node, opened) = (&self.node, &OnceCell::new());
+        let own_ms = || live_since_ms(node.cluster.view.placement().state());
+        let look = || async move {
+            let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
+            // The rounds report failures.
+            let found_ms = claimed_ms(repository).await.ok()?;
+            (found_ms > own_ms()).then_some(found_ms)
+        };
+        let now_ms = || node.cluster.cluster_port.wall_ms();
+        let mut has_served = false;
+        let found_ms = loop {
+            let set_lease = |end_ms: u64| {
+                has_served |= end_ms > 0;
+                node.edge.set_lease(end_ms);
+            };
+            let found_ms = renew_until_claimed(look, now_ms, set_lease).await;
+            // The settings of this node may be outdated, and only a restart undoes what follows.
+            sleep(CATCH_UP).await;
+            if found_ms > own_ms() {
+                break found_ms;
+            }
+        };
+        node.give_way_to_restored();
+        tracing::error!(
+            "a restored cluster has replaced this one, so this node sends its users away"
+        );
+        if has_served
+            && now_ms().saturating_sub(found_ms) < FRESH_CLAIM_MS
+            && let Some(repository) = opened.get()
+        {
+            // By then, the leases of the other nodes have ended too.
+            sleep(HANDOVER).await;
+            self.save_last_messages(repository).await;
+        }
+    }
+
+    /// Saves the logs into this cluster's series, which ends where that of the restored one begins.
+    async fn save_last_messages(&self, repository: &Repository) {
+        let (journal, mut failure) = (&self.node.cluster.journal, None);
+        for writers in self.writers().chunks(super::LOGS_AT_ONCE) {
+            let mut saves = Vec::new();
+            for writer in writers {
+                saves.push(writer.save_log(repository, journal, self.now_ms()));
+            }
+            failure = failure.or(join_all(saves).await.into_iter().find_map(Result::err));
+        }
+        match failure {
+            None => tracing::info!("the backup has the last messages of this replaced node"),
+            Some(error) => tracing::warn!(
+                why = format!("{error:#}"),
+                "the backup lacks the last messages of this replaced node: keep its data folder until you have exported their groups"
+            ),
+        }
+    }
+}
+
+/// Renews the lease until `look` returns the time of a newer claim. Ends it then, and returns that time.
+async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
+    look: impl Fn() -> F,
+    now_ms: impl Fn() -> u64,
+    mut set_lease: impl FnMut(u64),
+) -> u64 {
+    set_lease(0);
+    loop {
+        // A lease counts from before its wait, so a node that was paused in between gets none.
+        let (began, mut waits_since_ms) = (Instant::now(), now_ms());
+        let mut end_ms = waits_since_ms + LEASE_MS;
+        // One look at a time: each one at a folder that hangs would take another thread.
+        let mut answer = pin!(look());
+        let found = loop {
+            if let Ok(found) = timeout(LOOK_WAIT, &mut answer).await {
+                break found;
+            }
+            end_ms = std::mem::replace(&mut waits_since_ms, now_ms()) + LEASE_MS;
+            set_lease(end_ms);
+        };
+        if let Some(found_ms) = found {
+            set_lease(0);
+            return found_ms;
+        }
+        set_lease(end_ms);
+        sleep_until(began + LOOK_EVERY).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    /// The ends of the leases, in seconds. The first look takes `takes`, and the machine sleeps for
+    /// `slept_ms` during it. The third one finds a claim.
+    async fn leases(takes: Duration, slept_ms: u64) -> Vec<u64> {
+        let (start, looks, slept) = (Instant::now(), &Cell::new(0), &Cell::new(0));
+        let look = || async move {
+            if looks.replace(looks.get() + 1) == 0 {
+                slept.set(slept_ms);
+                sleep(takes).await;
+            }
+            (looks.get() == 3).then_some(7)
+        };
+        let now_ms = || u64::try_from(start.elapsed().as_millis()).unwrap() + slept.get();
+        let mut ends = Vec::new();
+        let found_ms = renew_until_claimed(look, now_ms, |end_ms| ends.push(end_ms / 1_000)).await;
+        assert_eq!((found_ms, looks.get()), (7, 3));
+        ends
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_has_a_lease_from_its_first_look_until_it_finds_a_claim() {
+        assert_eq!(leases(Duration::ZERO, 0).await, [0, 9, 14, 0]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_place_that_hangs_does_not_end_the_lease() {
+        let ends = leases(Duration::from_secs(10), 0).await;
+        assert_eq!(ends, [0, 9, 12, 15, 15, 19, 0]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_answer_from_before_a_pause_gives_no_lease_after_it() {
+        let ends = leases(Duration::from_secs(4), 100_000).await;
+        assert_eq!(ends, [0, 9, 9, 114, 0]);
+    }
+}
