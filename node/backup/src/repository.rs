@@ -1,7 +1,7 @@
 //! Writes and reads the objects of a backup. The name of each ends with a hash of its label and
 //! its bytes, so a reader notices an object that has changed or that has another one's place.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -169,7 +169,7 @@ impl Repository {
 
 /// A new backup inside the folder of another one would be deleted or moved with it.
 async fn check_outside_of_backups(place: &Path) -> anyhow::Result<()> {
-    let exists = |path| async move { tokio::fs::try_exists(path).await.unwrap_or(false) };
+    let exists = |path: PathBuf| async move { tokio::fs::try_exists(path).await.unwrap_or(false) };
     if !place.is_absolute() || exists(place.join(LABEL)).await {
         return Ok(());
     }

@@ -320,7 +320,7 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
         .expect("dissolved");
     node.json(&["backup", "now"]);
 
-    let flags = [&before, "--beside", "--listen=127.0.0.2:0"];
+    let flags = [&*before, "--beside", "--listen=127.0.0.2:0"];
     let mut restore = backup.restore_command("copy", &flags);
     let mut beside = Process::from(
         restore

@@ -243,9 +243,9 @@ async fn the_additions_of_a_batch_wait_only_once_for_a_silent_home() {
     // More than the edge asks for at once. Ann, whose home answers, has her turn after the wait.
     let away = (0..40).map(|number| UserId::new(RegionId(1), Slot(0), [number; 11]));
     let away: Vec<UserId> = away.collect();
-    (world.silent_groups.lock()).extend(away.iter().map(|user| user.self_group()));
+    (world.silent_groups.lock()).extend(away.iter().map(UserId::self_group));
     let mut asked = Vec::new();
-    for user in away.iter().map(|user| user.to_bytes()).chain([ann.user()]) {
+    for user in away.iter().map(UserId::to_bytes).chain([ann.user()]) {
         let mut add = bob.entry(
             group,
             Kind::Join,
