@@ -173,7 +173,7 @@ for (const [Ann, Bob] of casts(WholeBrowser, Firefox)) test(`ann in ${Ann.title}
     await ann.press("Send the voice message", ".recorder");
     // On a slow machine, the first try can fail. Then people press the button again.
     await bob.sees(`(() => {
-      const audio = document.querySelector(".timeline audio");
+      const audio = document.querySelector("body > audio");
       if (!audio?.src || audio.error) document.querySelector('.timeline [aria-label="Play: Voice message"]:enabled')?.click();
       return audio?.duration > 0;
     })()`, "the voice");
