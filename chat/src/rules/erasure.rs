@@ -73,7 +73,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     {
         let user = UserId::from_slice(&recall.user).map_err(invalid)?;
         let is_held = match &recall.hold_check {
-            Some(check) => holds::covers_group(group, check)?,
+            Some(check) => check.users.contains(&recall.user) || holds::covers_group(group, check)?,
             None => false,
         };
         made::sweep(group, user, &(times.since_ms..=times.until_ms), is_held)?;

@@ -14,7 +14,7 @@ use crate::answer::{Answer, ApplyError, done};
 use crate::state::group::Group;
 
 /// Removes what a user has made at these times, in milliseconds since 1970. A hold copies only
-/// messages, so notes and stickers stay in a group that `is_held`.
+/// messages, so notes and stickers stay if the group or the user `is_held`.
 pub(super) fn sweep(
     group: &mut Group,
     user: UserId,
@@ -97,14 +97,21 @@ pub(super) fn clear_value(group: &mut Group, value: &mut GroupValue) -> Result<(
 /// stay, as in a sweep: a refusal would reveal the hold.
 pub(crate) fn remove_items(group: &mut Group, remove: RemoveItems) -> Answer {
     group.shared_value()?.ok_or(Code::NotFound)?;
+    let mut held: &[Bytes] = &[];
     if let Some(check) = &remove.hold_check {
         holds::require_known_holds(group, check.meta_version)?;
         if holds::covers_group(group, check)? {
             return done();
         }
+        // The member row of a held author may have been collected.
+        held = &check.users;
     }
-    notes::delete_where(group, |id, _| remove.notes.contains(&id))?;
-    stickers::delete_where(group, |sticker| remove.stickers.contains(&sticker.object))?;
+    notes::delete_where(group, |id, note| {
+        remove.notes.contains(&id) && !held.iter().any(|user| note.is_also_by(user))
+    })?;
+    stickers::delete_where(group, |sticker| {
+        remove.stickers.contains(&sticker.object) && !held.contains(&sticker.by)
+    })?;
     done()
 }
 

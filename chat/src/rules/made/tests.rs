@@ -190,6 +190,42 @@ fn a_sweep_spares_what_is_older_held_or_shared_and_a_moderator_removes_it() {
 }
 
 #[test]
+fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
+    let mut home = home(version::APPLY_RECOVERY);
+    let (id, author) = (group(1), user(2));
+    for op in [
+        write_note(&home, id, author),
+        set_sticker(author, false, false),
+    ] {
+        assert_eq!(run(&mut home, id, op), Got::Done);
+    }
+    // COLLECT
+    assert!(home.row(id, RowKey::Member(author)).is_none());
+    let hold_check = Some(HoldCheck {
+        users: vec![author.to_bytes()],
+        ..HoldCheck::default()
+    });
+    let sweep = Op::RecallAll(RecallAll {
+        user: author.to_bytes(),
+        items: Some(SweptTimes {
+            since_ms: 0,
+            until_ms: u64::MAX,
+        }),
+        hold_check: hold_check.clone(),
+        ..RecallAll::default()
+    });
+    let remove = Op::RemoveItems(RemoveItems {
+        notes: vec![7],
+        stickers: vec![Bytes::from_static(b"picture")],
+        hold_check,
+    });
+    for op in [sweep, remove] {
+        assert_eq!(run(&mut home, id, op), Got::Done);
+        assert!(is_there(&home, id, Made::Note) && is_there(&home, id, Made::Sticker));
+    }
+}
+
+#[test]
 fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
     let (mut home, id) = (
         home(version::APPLY_RECOVERY),
