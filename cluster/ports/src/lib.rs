@@ -3,6 +3,7 @@
 
 pub mod access;
 pub mod archive;
+pub mod blocks;
 pub mod bots;
 pub mod call_log;
 pub mod calls;

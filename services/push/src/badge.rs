@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::ReadState;
+use folkmoot_ports::blocks::hide_mentions;
 use folkmoot_ports::calls::group_of;
 use folkmoot_wire::proto::{MemberSelf, NotifyAbout, OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -79,6 +80,11 @@ impl Push {
                 None => _ = unread.cursors.insert(group, 0),
             }
         }
+        let states = with_unread
+            .iter_mut()
+            .map(|(group, state)| (*group, state))
+            .collect();
+        Box::pin(hide_mentions(&*self.cluster_port, user, states)).await;
         for part in with_unread.chunks(AT_ONCE) {
             let counts = part
                 .iter()

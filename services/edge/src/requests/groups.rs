@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::blocks::hide_mentions;
 use folkmoot_ports::{HeadCounters, ReadState};
 use folkmoot_wire::proto::{
     GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row,
@@ -17,7 +18,6 @@ use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
 use tokio::time::{sleep, timeout};
 
 use super::arguments::{group_id, invalid};
-use super::blocks::hide_mentions;
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use super::private::hidden_in_groups;
@@ -164,7 +164,12 @@ async fn with_standings(
         .iter_mut()
         .map(|one| (one.group, &mut one.standing))
         .collect();
-    Box::pin(hide_mentions(session, states)).await;
+    Box::pin(hide_mentions(
+        &*session.core.cluster_port,
+        session.user,
+        states,
+    ))
+    .await;
     let has_edits = |state: &ReadState| state.inbox.iter().any(|of| !of.unread_edits.is_empty());
     let unread = groups
         .iter()
@@ -501,6 +506,16 @@ pub(super) async fn get_unread(
             Some(_) => {}
         }
     }
+    let states = with_unread
+        .iter_mut()
+        .map(|(group, state)| (*group, state))
+        .collect();
+    Box::pin(hide_mentions(
+        &*session.core.cluster_port,
+        session.user,
+        states,
+    ))
+    .await;
     let groups: Vec<GroupId> = with_unread.iter().map(|(group, _)| *group).collect();
     let hidden = hidden_in_groups(session, &groups).await;
     for (group, known) in with_unread {

@@ -1,12 +1,12 @@
 //! The threads that a user follows, and the inbox.
 
+use folkmoot_ports::blocks::hide_mentions;
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
 use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, hiding, limits};
 use prost::Message;
 
 use super::arguments::{group_id, invalid};
-use super::blocks::hide_mentions;
 use super::groups::newest;
 use super::ok_or_refusal;
 use super::private::hidden_in_groups;
@@ -63,7 +63,12 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
         .iter_mut()
         .map(|(group, state)| (**group, state))
         .collect();
-    Box::pin(hide_mentions(session, states)).await;
+    Box::pin(hide_mentions(
+        &*session.core.cluster_port,
+        session.user,
+        states,
+    ))
+    .await;
     for (group, state) in known {
         let unread = state.mentions.min(state.unread()) as usize;
         let Some(mut inbox) = state.inbox else {

@@ -8,8 +8,8 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Contact, ContactState, Contacts, GetContacts, GetDetails, GetInbox, JoinBody, Kind, OpenDirect,
-    SetCard, UpdateContact, UpdateDetails, WatchPresence,
+    Contact, ContactState, Contacts, GetContacts, GetDetails, GetInbox, GetUnread, JoinBody, Kind,
+    OpenDirect, SetCard, UpdateContact, UpdateDetails, WatchPresence,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, RegionId, Slot, UserId, limits};
@@ -299,6 +299,9 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
         let Body::Inbox(inbox) = ann.call(Request::GetInbox(GetInbox { groups })).await else {
             panic!("no inbox");
         };
+        let Body::Unread(unread) = ann.call(Request::GetUnread(GetUnread::default())).await else {
+            panic!("no counts");
+        };
         let users = vec![ann.user()];
         let Body::People(found) = bob.call(Request::GetDetails(GetDetails { users })).await else {
             panic!("no details");
@@ -310,10 +313,11 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
         };
         let shown = [
             inbox.groups[0].unread_mentions == 1,
+            unread.groups.iter().any(|count| count.mentions == 1),
             found.people[0].status == "at home",
             seen.users.iter().any(|user| user.online),
         ];
-        assert_eq!(shown, [!is_blocked; 3]);
+        assert_eq!(shown, [!is_blocked; 4]);
         *world.contact_latency.lock() = None;
         // A watch that stays is checked only after a pause.
         let (group, users) = (inbox.groups[0].group.clone(), Vec::new());
