@@ -20,12 +20,14 @@ use super::world::World;
 use crate::EdgeOptions;
 
 const NEW_FOR: Duration = Duration::from_secs(10);
+const LISTED: &str = "casino";
 
+/// Has the limits for new people, and refuses one word in texts that make no entry.
 #[derive(Debug)]
-struct OnlyLimits;
+pub(super) struct Rules;
 
 #[async_trait]
-impl ModerationService for OnlyLimits {
+impl ModerationService for Rules {
     fn is_on(&self) -> bool {
         true
     }
@@ -36,6 +38,14 @@ impl ModerationService for OnlyLimits {
 
     fn has_dropped_rules_of(&self, _: &folkmoot_wire::proto::RuleReport) -> bool {
         false
+    }
+
+    fn has_lists_for(&self, _: GroupId) -> bool {
+        true
+    }
+
+    fn finds_new_words(&self, _: GroupId, before: &str, after: &str) -> bool {
+        after.contains(LISTED) && !before.contains(LISTED)
     }
 
     fn must_review(&self, _: GroupId, _: &[Op]) -> bool {
@@ -56,15 +66,23 @@ impl ModerationService for OnlyLimits {
         Ok(())
     }
 
-    async fn admit_texts(&self, _: UserId, _: Option<GroupId>, _: &[&str]) -> Result<(), Fault> {
-        Ok(())
+    async fn admit_texts(
+        &self,
+        _: UserId,
+        _: Option<GroupId>,
+        texts: &[&str],
+    ) -> Result<(), Fault> {
+        match texts.iter().any(|text| text.contains(LISTED)) {
+            true => Err(folkmoot_wire::Code::Forbidden.into()),
+            false => Ok(()),
+        }
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_limits_hold_in_all_sessions_and_end_by_themselves() {
     let world = World::with(EdgeOptions {
-        moderation: Some(Arc::new(OnlyLimits)),
+        moderation: Some(Arc::new(Rules)),
         ..EdgeOptions::default()
     });
     let ann = Client::connect(&world, "ann").await;
