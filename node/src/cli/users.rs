@@ -209,6 +209,9 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
         return out!("{person} ({id}) can sign in again");
     }
     out!("{person} ({id}) is disabled")?;
+    if let Err(error) = print_owned_groups(api, &id).await {
+        out!("cannot list the groups that they own: {error}")?;
+    }
     let titles = [
         ("revoked_keys", "revoked keys"),
         ("keys", "their keys that go on working"),
@@ -237,4 +240,55 @@ async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> a
         out!("an owner's link names no maker: `folkmoot owner` replaces it")?;
     }
     Ok(())
+}
+
+async fn print_owned_groups(api: &AdminClient, id: &str) -> anyhow::Result<()> {
+    let (path, mut page) = (format!("/v1/people/{id}/groups"), String::new());
+    loop {
+        let answer = api.get_with(&path, &[("page", page.as_str())]).await?;
+        for line in items(&answer["groups"]).iter().filter_map(ownership) {
+            out!("{line}")?;
+        }
+        match answer["next"].as_str() {
+            Some(next) => next.clone_into(&mut page),
+            None => return Ok(()),
+        }
+    }
+}
+
+/// The line about a group of a disabled person, if it may need a new owner.
+fn ownership(group: &Value) -> Option<String> {
+    let (name, id) = (table::text(&group["name"]), table::text(&group["id"]));
+    match group["role"].as_str() {
+        Some("owner") if group["dissolved"] != true => Some(format!(
+            "they own {name} ({id}): give it a new owner in the console"
+        )),
+        Some(_) => None,
+        None => Some(format!("they may own {id}, which cannot be read now")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{ownership, with_end};
+
+    #[test]
+    fn a_disabling_names_the_groups_that_may_need_an_owner() {
+        let line = |role: Option<&str>, dissolved: bool| {
+            ownership(&json!({ "id": "g1", "name": "Tea", "role": role, "dissolved": dissolved }))
+        };
+        assert!(line(Some("owner"), false).unwrap().contains("own Tea (g1)"));
+        assert!(line(None, false).unwrap().contains("may own g1"));
+        assert_eq!(line(Some("owner"), true), None);
+        assert_eq!(line(Some("admin"), false), None);
+    }
+
+    #[test]
+    fn a_list_shows_when_the_access_of_a_guest_ends() {
+        let guest = with_end(&json!({ "until_ms": 86_400_000 }));
+        assert_eq!(guest["ends"], "1970-01-02T00:00:00Z");
+        assert!(with_end(&json!({ "until_ms": null }))["ends"].is_null());
+    }
 }

@@ -9,7 +9,7 @@ use folkmoot_node_core::erasures::Status;
 use folkmoot_ops::audit_export::Line;
 use folkmoot_ports::LogRange;
 use folkmoot_ports::erasure::progress;
-use folkmoot_wire::proto::SweepWait;
+use folkmoot_wire::proto::{SweepProgress, SweepWait};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use serde_json::{Value, json};
 
@@ -45,22 +45,26 @@ pub(super) async fn show(
         certified = certificate(running, user, sweep.certificate).await?;
         "certified"
     };
-    let detail = match reached.waits_for() {
-        SweepWait::Packets => {
-            "a red packet of this person has not ended. Its message stays until then"
-        }
-        SweepWait::Nothing | SweepWait::Hold | SweepWait::Region => reached.detail.as_str(),
-    };
     Ok(Json(json!({
         "id": user.to_string(),
         "state": state,
-        "detail": detail,
+        "detail": reason(&reached),
         "groups": reached.groups,
         "groups_done": reached.groups_done,
         "nodes": status.nodes,
         "backup_error": status.backup_error,
         "certificate": certified,
     })))
+}
+
+/// Why an erasure waits.
+fn reason(reached: &SweepProgress) -> &str {
+    match reached.waits_for() {
+        SweepWait::Packets => {
+            "a red packet of this person has not ended. Its message stays until then"
+        }
+        SweepWait::Nothing | SweepWait::Hold | SweepWait::Region => reached.detail.as_str(),
+    }
 }
 
 /// The values of a certificate, with its place in the audit log.
@@ -88,4 +92,19 @@ async fn certificate(running: &Running, user: UserId, seq: u64) -> Result<Value,
     });
     let detail = "this node's copy of the audit log lacks the certificate: try again";
     found.ok_or_else(|| Fault::new(Code::Unavailable, detail))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{SweepProgress, SweepWait, reason};
+
+    #[test]
+    fn an_erasure_that_waits_says_why() {
+        let mut reached = SweepProgress::default();
+        reached.set_waits_for(SweepWait::Packets);
+        assert!(reason(&reached).contains("red packet"));
+        reached.set_waits_for(SweepWait::Region);
+        reached.detail = "unavailable".into();
+        assert_eq!(reason(&reached), "unavailable");
+    }
 }

@@ -52,6 +52,11 @@ fn commands_and_applications_name_a_person_alike() {
     assert_eq!(shop.get("/v1/users/sub:bbo").0, 404);
     let made = node.json(&["group", "create", "orders", "--owner", "sub:fay"]);
     assert_eq!(shop.get("/v1/users/sub:fay").1["id"], made["owner"]);
+    // A colleague who is no member can take a group over.
+    let orders = made["group"].as_str().expect("an id");
+    let heir = json!({ "user": bob });
+    let given = node.at.post(&format!("/v1/groups/{orders}/owner"), &heir);
+    assert_eq!(given.expect("an answer")["owner"], bob);
 
     assert_eq!(
         node.json(&["user", "ls", "twins@"])

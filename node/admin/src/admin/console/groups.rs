@@ -155,14 +155,14 @@ async fn member_json(lookup: &Lookup<'_>, row: Row) -> Option<Value> {
     // `None`: the person's home does not answer.
     let person = lookup.row(user.self_group(), RowKey::Person).await.ok();
     let disabled = person.map(|row| match row {
-        Some(row::Value::Person(person)) => !has_access(lookup, &person),
+        Some(row::Value::Person(person)) => !has_access(&person, lookup.cluster.wall_ms()),
         _ => false,
     });
     Some(json!({ "id": user.to_string(), "name": name, "role": role, "disabled": disabled }))
 }
 
-fn has_access(lookup: &Lookup<'_>, person: &PersonValue) -> bool {
-    !person.disabled && !(1..=lookup.cluster.wall_ms()).contains(&person.until_ms)
+fn has_access(person: &PersonValue, now_ms: u64) -> bool {
+    !person.disabled && !(1..=now_ms).contains(&person.until_ms)
 }
 
 pub(super) fn role_name(member: &MemberValue) -> &'static str {
@@ -206,7 +206,7 @@ pub(in crate::admin) async fn set_owner(
         _ => {
             let person = kinds::person(&*lookup.cluster.cluster_port, user).await?;
             if !team::is_colleague(lookup.placement.state(), &person)
-                || !has_access(&lookup, &person)
+                || !has_access(&person, lookup.cluster.wall_ms())
             {
                 return Err(no_member().into());
             }
@@ -292,4 +292,23 @@ pub(in crate::admin) async fn freeze(
 pub(super) async fn act(lookup: &Lookup<'_>, group: GroupId, append: Append) -> Result<(), Fault> {
     let op = team::as_application(&*lookup.cluster.cluster_port, OPERATOR, append)?;
     lookup.change(group, op).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{PersonValue, has_access};
+
+    #[test]
+    fn access_ends_with_a_disabling_or_with_its_time() {
+        let has = |disabled, until_ms| {
+            let person = PersonValue {
+                disabled,
+                until_ms,
+                ..PersonValue::default()
+            };
+            has_access(&person, 1_000)
+        };
+        assert!(has(false, 0) && has(false, 1_001));
+        assert!(!has(false, 1_000) && !has(true, 0));
+    }
 }
