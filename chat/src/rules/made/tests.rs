@@ -199,7 +199,10 @@ fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
     ] {
         assert_eq!(run(&mut home, id, op), Got::Done);
     }
-    // COLLECT
+    let leave = home.fresh(author, Kind::Leave);
+    assert!(matches!(home.one(id, leave), Got::Seq(_)));
+    let collect = home.collectable(id);
+    home.run(vec![collect]);
     assert!(home.row(id, RowKey::Member(author)).is_none());
     let hold_check = Some(HoldCheck {
         users: vec![author.to_bytes()],

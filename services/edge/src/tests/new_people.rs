@@ -73,7 +73,7 @@ impl ModerationService for Rules {
         texts: &[&str],
     ) -> Result<(), Fault> {
         match texts.iter().any(|text| text.contains(LISTED)) {
-            true => Err(folkmoot_wire::Code::Forbidden.into()),
+            true => Err(Code::Forbidden.into()),
             false => Ok(()),
         }
     }

@@ -55,8 +55,12 @@ fn commands_and_applications_name_a_person_alike() {
     // A colleague who is no member can take a group over.
     let orders = made["group"].as_str().expect("an id");
     let heir = json!({ "user": bob });
-    let given = node.at.post(&format!("/v1/groups/{orders}/owner"), &heir);
-    assert_eq!(given.expect("an answer")["owner"], bob);
+    let request = format!("POST /v1/groups/{orders}/owner");
+    let (status, given) = node
+        .at
+        .http(&request, &heir.to_string())
+        .expect("an answer");
+    assert!(status == 200 && given.contains(&bob), "{given}");
 
     assert_eq!(
         node.json(&["user", "ls", "twins@"])
