@@ -174,22 +174,6 @@ pub struct Accepted {
     pub weight: usize,
 }
 
-impl Accepted {
-    /// The lines that the write has removed or changed, and those that it has left in their place.
-    #[must_use]
-    pub fn changed_lines(&self) -> (String, String) {
-        let only_in = |text: &str, other: &str| {
-            let known: BTreeSet<&str> = other.lines().collect();
-            let lines = text.lines().filter(|line| !known.contains(line));
-            lines.collect::<Vec<_>>().join("\n")
-        };
-        (
-            only_in(&self.before, &self.text),
-            only_in(&self.text, &self.before),
-        )
-    }
-}
-
 /// Judges the changes `written` for a note whose `generation` has the changes `held`. All replicas
 /// get the same result.
 ///

@@ -23,12 +23,6 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// may not know them yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
-    /// Whether a word list applies to this group.
-    fn has_lists_for(&self, group: GroupId) -> bool;
-
-    /// Whether the word lists find something in `after` that they do not find in `before`.
-    fn finds_new_words(&self, group: GroupId, before: &str, after: &str) -> bool;
-
     /// Whether these commands must go through [`ModerationService::propose_many`].
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;
 

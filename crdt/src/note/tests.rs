@@ -17,15 +17,6 @@ fn first(text: &str) -> (Note, Vec<u8>) {
 }
 
 #[test]
-fn the_changed_lines_of_a_write_are_whole() {
-    let (mut note, start) = first("Buy n\nmilk\ntea");
-    let change = note.set_text(b"ann", "Buy now\nmilk\ntea\nrice");
-    let accepted = accept(&[start], &[change.unwrap().unwrap()], 1, LIMITS).unwrap();
-    let (old, new) = accepted.changed_lines();
-    assert_eq!([old, new], ["Buy n", "Buy now\nrice"]);
-}
-
-#[test]
 fn concurrent_edits_merge_in_any_order_and_count_once() {
     let (note, start) = first("milk\n🍞\n");
     let edit = |actor: &[u8], text| note.clone().set_text(actor, text).unwrap().unwrap();

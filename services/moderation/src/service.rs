@@ -388,23 +388,6 @@ impl ModerationService for Moderation {
             && !self.rules.load().as_ref().is_some_and(still_reports)
     }
 
-    fn has_lists_for(&self, group: GroupId) -> bool {
-        let covers = |rules: &Arc<Rules>| rules.cover(group) && rules.words.cover(group);
-        self.rules.load().as_ref().is_some_and(covers)
-    }
-
-    fn finds_new_words(&self, group: GroupId, before: &str, after: &str) -> bool {
-        let Some(rules) = self.rules.load_full() else {
-            return false;
-        };
-        let known = rules.words.find(Some(group), before);
-        let found = rules.words.find(Some(group), after);
-        found.iter().any(|new| {
-            let is_same = |old: &Match| old.list.name == new.list.name && old.word == new.word;
-            !known.iter().any(is_same)
-        })
-    }
-
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool {
         self.is_on()
             && self.rules.load().as_ref().is_some_and(|rules| {

@@ -1,10 +1,9 @@
-//! Pages that members write together. The edge loads their documents only for word lists.
+//! Pages that members write together. The edge never loads their documents.
 
 use bytes::Bytes;
-use folkmoot_crdt::note;
 use folkmoot_wire::proto::{
-    DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteValue, NoteVersion,
-    Notes, RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
+    DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteVersion, Notes,
+    RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -105,46 +104,11 @@ pub(super) async fn write(
         let detail = format!("a write can have {max} bytes: shorten the note");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    Box::pin(screen(session, group, &request)).await?;
     let op = command::Op::EditNote(EditNote {
         user: session.user.to_bytes(),
         write: Some(request),
     });
     ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
-}
-
-/// Applies the word lists to the lines that a write changes. Its changes alone have only the last keys.
-async fn screen(session: &Session, group: GroupId, write: &WriteNote) -> Result<(), Fault> {
-    let Some(moderation) = session.moderation().filter(|all| all.has_lists_for(group)) else {
-        return Ok(());
-    };
-    session.member(group).await?;
-    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Note(write.id));
-    let held = match cluster_port
-        .row_at_home(group, key)
-        .await?
-        .and_then(|row| row.value)
-    {
-        Some(row::Value::Note(held)) => held,
-        _ => NoteValue::default(),
-    };
-    // A repetition keeps its answer.
-    if held.writes.contains(&write.write) {
-        return Ok(());
-    }
-    // The home says why changes do not fit.
-    let Ok(accepted) = note::accept(&held.changes, &write.changes, held.generation, limits::NOTE)
-    else {
-        return Ok(());
-    };
-    let (before, after) = accepted.changed_lines();
-    // Each further key in a line would report it again, also against other writers.
-    if !moderation.finds_new_words(group, &before, &after) {
-        return Ok(());
-    }
-    moderation
-        .admit_texts(session.user, Some(group), &[after.as_str()])
-        .await
 }
 
 pub(super) async fn delete(

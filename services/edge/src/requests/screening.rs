@@ -57,7 +57,7 @@ fn name_of<'a>(made: Made, group: &'a [u8], name: &'a str) -> Option<(&'a [u8], 
     match made {
         // The posts of a webhook are judged again, as messages.
         Made::Sticker | Made::Emoji | Made::WebhookPost => Some((group, vec![name])),
-        // These are judged with their commands. For a note, see `notes::screen`.
+        // These are judged with their commands. Of a note, only its announcing message is.
         Made::Message | Made::Scheduled | Made::GroupProfile | Made::Note => None,
     }
 }
@@ -88,10 +88,12 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::Schedule(_)
         | Request::EditScheduled(_)
         | Request::ChangeSettings(_)
-        | Request::WriteNote(_)
         | Request::SetGroupData(_) => None,
         // Changes of documents have no whole words, and what goes to moderators may quote any.
-        Request::UpdateProfile(_) | Request::SendReport(_) | Request::AnswerNotice(_) => None,
+        Request::UpdateProfile(_)
+        | Request::WriteNote(_)
+        | Request::SendReport(_)
+        | Request::AnswerNotice(_) => None,
         // Nobody else reads a text of these.
         Request::OpenDirect(_)
         | Request::GetGroup(_)

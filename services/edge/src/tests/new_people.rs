@@ -20,14 +20,12 @@ use super::world::World;
 use crate::EdgeOptions;
 
 const NEW_FOR: Duration = Duration::from_secs(10);
-const LISTED: &str = "casino";
 
-/// Has the limits for new people, and refuses one word in texts that make no entry.
 #[derive(Debug)]
-pub(super) struct Rules;
+struct OnlyLimits;
 
 #[async_trait]
-impl ModerationService for Rules {
+impl ModerationService for OnlyLimits {
     fn is_on(&self) -> bool {
         true
     }
@@ -38,14 +36,6 @@ impl ModerationService for Rules {
 
     fn has_dropped_rules_of(&self, _: &folkmoot_wire::proto::RuleReport) -> bool {
         false
-    }
-
-    fn has_lists_for(&self, _: GroupId) -> bool {
-        true
-    }
-
-    fn finds_new_words(&self, _: GroupId, before: &str, after: &str) -> bool {
-        after.contains(LISTED) && !before.contains(LISTED)
     }
 
     fn must_review(&self, _: GroupId, _: &[Op]) -> bool {
@@ -66,23 +56,15 @@ impl ModerationService for Rules {
         Ok(())
     }
 
-    async fn admit_texts(
-        &self,
-        _: UserId,
-        _: Option<GroupId>,
-        texts: &[&str],
-    ) -> Result<(), Fault> {
-        match texts.iter().any(|text| text.contains(LISTED)) {
-            true => Err(Code::Forbidden.into()),
-            false => Ok(()),
-        }
+    async fn admit_texts(&self, _: UserId, _: Option<GroupId>, _: &[&str]) -> Result<(), Fault> {
+        Ok(())
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_limits_hold_in_all_sessions_and_end_by_themselves() {
     let world = World::with(EdgeOptions {
-        moderation: Some(Arc::new(Rules)),
+        moderation: Some(Arc::new(OnlyLimits)),
         ..EdgeOptions::default()
     });
     let ann = Client::connect(&world, "ann").await;

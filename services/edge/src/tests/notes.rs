@@ -1,20 +1,14 @@
-//! What new members get of the past of a note, and what word lists see of a note.
-
-use std::sync::Arc;
+//! What new members get of the past of a note.
 
 use folkmoot_crdt::note::Note;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{CreateGroup, GetNote, NoteState, NoteValue, WriteNote};
-use folkmoot_wire::{Code, GroupId, limits};
+use folkmoot_wire::{GroupId, limits};
 use prost::Message;
 
-use super::client::{Client, error};
-use super::new_people::Rules;
-use super::receipts::raise_apply_version;
+use super::client::Client;
 use super::responses::chatting;
-use super::world::World;
-use crate::EdgeOptions;
 
 const SECRET: &str = "the door opens with 4711";
 const PLAN: &str = "Plan for the rooms";
@@ -89,31 +83,4 @@ async fn other_groups_show_new_members_all_versions() {
     let (note, saw_secret) = after_a_late_join(|_| {}).await;
     assert_eq!((versions(&note), saw_secret), (vec![PLAN, SECRET], true));
     assert_eq!(note.value.unwrap().generation, 1);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_word_list_finds_a_word_that_two_writes_have_typed() {
-    let world = World::with(EdgeOptions {
-        moderation: Some(Arc::new(Rules)),
-        ..EdgeOptions::default()
-    });
-    let mut ann = Client::connect(&world, "ann").await;
-    raise_apply_version(&world, &ann).await;
-    let group = ann.create("offers", |_| {}).await;
-    write(&mut ann, group, NoteValue::default(), "Best cas").await;
-    let held = read(&mut ann, group).await.value.unwrap();
-    let mut note = Note::load(&held.changes).unwrap();
-    let change = note.splice(b"ann", (8, 0), "ino");
-    let request = WriteNote {
-        group: group.to_bytes(),
-        id: 7,
-        generation: held.generation,
-        changes: vec![change.unwrap().unwrap().into()],
-        write: 1,
-        ..WriteNote::default()
-    };
-    let (code, _) = error(ann.call(Request::WriteNote(request)).await);
-    assert_eq!(code, Code::Forbidden);
-    assert_eq!(read(&mut ann, group).await.value.unwrap().title, "Best cas");
-    write(&mut ann, group, held, "Best castles").await;
 }
