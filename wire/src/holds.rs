@@ -5,6 +5,8 @@ use crate::{GroupId, UserId};
 
 /// The detail of the refusal after which a node copies a message. It must not reveal the hold.
 pub const NOT_COPIED: &str = "the server cannot recall this message now: try again";
+/// The detail with which an erasure waits, although no hold names its person. Only operators see it.
+pub const KEEPS_ITEMS: &str = "a hold keeps notes or stickers in a group of only this person";
 
 impl RetentionHold {
     /// Whether this is a hold of all groups.

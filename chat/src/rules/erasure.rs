@@ -72,11 +72,8 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
         && group.supports(version::APPLY_RECOVERY)
     {
         let user = UserId::from_slice(&recall.user).map_err(invalid)?;
-        let is_held = match &recall.hold_check {
-            Some(check) => check.users.contains(&recall.user) || holds::covers_group(group, check)?,
-            None => false,
-        };
-        made::sweep(group, user, &(times.since_ms..=times.until_ms), is_held)?;
+        let held = holds::HeldItems::of(group, recall.hold_check.as_ref())?;
+        made::sweep(group, user, &(times.since_ms..=times.until_ms), &held)?;
     }
     for (seqs, only_forgets) in [(&messages, false), (&names, true)] {
         for seq in seqs {
@@ -139,7 +136,8 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     }
     if made::is_personal(group, user, &value)? {
         cut::require_staying(group)?;
-        made::empty_personal(group, &mut value)?;
+        let held = holds::HeldItems::of(group, forget.hold_check.as_ref())?;
+        made::empty_personal(group, &mut value, &held)?;
     }
     if group.id().self_user().is_some_and(|other| other != user) {
         forget_contact(group, user, &forget.notices_in)?;

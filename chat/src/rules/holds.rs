@@ -1,11 +1,14 @@
 //! Recalls under a hold. A shard does not know the holds, so each recall brings them along. Apply
 //! decides whether one covers the message, and whether the proposer's copy has all its edits.
+//! Notes and stickers get no copies: they stay.
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, DROPPED_COPIES, ENTRIES_SINCE_COPY};
-use folkmoot_wire::proto::{DropCopies, EntryHeader, HoldCheck, Kind, Retention};
+use folkmoot_wire::proto::{
+    DropCopies, EntryHeader, HoldCheck, Kind, NoteValue, Retention, Sticker,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, limits, safeguard, version};
 
@@ -63,7 +66,7 @@ pub(crate) fn require_copies(
 }
 
 /// Whether a hold names the group, or one of its present or former members.
-pub(super) fn covers_group(group: &mut Group, check: &HoldCheck) -> Result<bool, ApplyError> {
+fn covers_group(group: &mut Group, check: &HoldCheck) -> Result<bool, ApplyError> {
     let mut is_whole = check.whole_group;
     for user in check
         .users
@@ -73,6 +76,41 @@ pub(super) fn covers_group(group: &mut Group, check: &HoldCheck) -> Result<bool,
         is_whole = is_whole || group.raw_row(RowKey::Member(user))?.is_some();
     }
     Ok(is_whole)
+}
+
+/// The notes and stickers of a group that nobody may delete.
+#[derive(Default)]
+pub(super) struct HeldItems<'a> {
+    all: bool,
+    /// The member row of a held author may have been collected.
+    authors: &'a [Bytes],
+}
+
+impl<'a> HeldItems<'a> {
+    /// Refuses a check that may lack the newest hold.
+    pub(super) fn of(group: &mut Group, check: Option<&'a HoldCheck>) -> Checked<Self> {
+        let Some(check) = check.filter(|_| group.supports(version::APPLY_RECOVERY)) else {
+            return Ok(Self::default());
+        };
+        require_known_holds(group, check.meta_version)?;
+        Ok(Self {
+            all: covers_group(group, check)?,
+            authors: &check.users,
+        })
+    }
+
+    pub(super) fn has_note(&self, note: &NoteValue) -> bool {
+        self.all || self.authors.iter().any(|user| note.is_also_by(user))
+    }
+
+    pub(super) fn has_sticker(&self, sticker: &Sticker) -> bool {
+        self.all || self.authors.contains(&sticker.by)
+    }
+}
+
+/// Refuses a member who would delete a held item. The words must not name the hold.
+pub(super) fn refuse_deletion() -> Answer {
+    refuse(Code::Forbidden, "this cannot be deleted at present")
 }
 
 /// The messages of these entries that a hold covers, unless they are recalled already.

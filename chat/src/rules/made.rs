@@ -3,23 +3,24 @@
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
+use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::limits::erasure::DELETED_ROWS;
 use folkmoot_wire::made::Made;
-use folkmoot_wire::proto::{GroupKind, GroupValue, RemoveItems};
-use folkmoot_wire::row::RowKind;
+use folkmoot_wire::proto::{GroupKind, GroupValue, NoteValue, RemoveItems, StickersValue};
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, UserId};
 
-use super::{holds, invites, notes, scheduled, stickers};
-use crate::answer::{Answer, ApplyError, done};
+use super::holds::HeldItems;
+use super::{invites, notes, scheduled, stickers};
+use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// Removes what a user has made at these times, in milliseconds since 1970. A hold copies only
-/// messages, so notes and stickers stay if the group or the user `is_held`.
+/// Removes what a user has made at these times, in milliseconds since 1970.
 pub(super) fn sweep(
     group: &mut Group,
     user: UserId,
     times: &RangeInclusive<u64>,
-    is_held: bool,
+    held: &HeldItems,
 ) -> Result<(), ApplyError> {
     let value = group.value()?.unwrap_or_default();
     if is_personal(group, user, &value)? {
@@ -31,11 +32,10 @@ pub(super) fn sweep(
             // The leader finds them in the log, and recalls them.
             Made::Message | Made::WebhookPost => {}
             Made::Scheduled => scheduled::cancel_all(group, user)?,
-            Made::Note | Made::Sticker | Made::Emoji if is_held => {}
-            Made::Note => notes::delete_where(group, |_, note| {
+            Made::Note => notes::delete_where(group, held, |_, note| {
                 note.is_only_by(&id) && times.contains(&note.changed_ms)
             })?,
-            Made::Sticker | Made::Emoji => stickers::delete_where(group, |sticker| {
+            Made::Sticker | Made::Emoji => stickers::delete_where(group, held, |sticker| {
                 Made::of_sticker(sticker) == *made
                     && sticker.by == id
                     && times.contains(&sticker.added_ms)
@@ -75,14 +75,28 @@ fn erased_rows(made: Made) -> &'static [RowKind] {
     }
 }
 
-/// Deletes what an erased user has made in a personal group, apart from its log.
-pub(super) fn empty_personal(group: &mut Group, value: &mut GroupValue) -> Result<(), ApplyError> {
+/// Deletes what an erased user has made in a personal group, apart from its log. The erasure waits
+/// while something is held: nothing else would delete it after the hold.
+pub(super) fn empty_personal(
+    group: &mut Group,
+    value: &mut GroupValue,
+    held: &HeldItems,
+) -> Checked<()> {
+    let pictures: StickersValue = group.row_or_default(RowKey::Stickers)?;
+    let mut waits = pictures.stickers.iter().any(|one| held.has_sticker(one));
+    for key in group.row_keys(&[RowKind::Note as u8], DELETED_ROWS)? {
+        let note: NoteValue = group.row_or_default(key)?;
+        waits |= !note.deleted && held.has_note(&note);
+    }
+    if waits {
+        return refuse(Code::Forbidden, KEEPS_ITEMS);
+    }
     for kind in Made::ALL.iter().flat_map(|made| erased_rows(*made)) {
         for key in group.row_keys(&[*kind as u8], DELETED_ROWS)? {
             group.delete(key)?;
         }
     }
-    clear_value(group, value)
+    Ok(clear_value(group, value)?)
 }
 
 /// Stores the row of the group without its name, data and picture.
@@ -94,24 +108,12 @@ pub(super) fn clear_value(group: &mut Group, value: &mut GroupValue) -> Result<(
 }
 
 /// Deletes notes and stickers for a moderator, also in a frozen or dissolved group. Under a hold they
-/// stay, as in a sweep: a refusal would reveal the hold.
+/// stay, as in a sweep, and the rest of the decision goes on.
 pub(crate) fn remove_items(group: &mut Group, remove: RemoveItems) -> Answer {
     group.shared_value()?.ok_or(Code::NotFound)?;
-    let mut held: &[Bytes] = &[];
-    if let Some(check) = &remove.hold_check {
-        holds::require_known_holds(group, check.meta_version)?;
-        if holds::covers_group(group, check)? {
-            return done();
-        }
-        // The member row of a held author may have been collected.
-        held = &check.users;
-    }
-    notes::delete_where(group, |id, note| {
-        remove.notes.contains(&id) && !held.iter().any(|user| note.is_also_by(user))
-    })?;
-    stickers::delete_where(group, |sticker| {
-        remove.stickers.contains(&sticker.object) && !held.contains(&sticker.by)
-    })?;
+    let held = HeldItems::of(group, remove.hold_check.as_ref())?;
+    notes::delete_where(group, &held, |id, _| remove.notes.contains(&id))?;
+    stickers::delete_where(group, &held, |one| remove.stickers.contains(&one.object))?;
     done()
 }
 

@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, UserId, limits, version};
 
+use super::holds::{self, HeldItems};
 use super::{features, posting};
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
@@ -201,19 +202,24 @@ pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
         let detail = "only its creator and admins can delete a note";
         return refuse(Code::Forbidden, detail);
     }
+    if HeldItems::of(group, remove.hold_check.as_ref())?.has_note(&value) {
+        return holds::refuse_deletion();
+    }
     delete(group, remove.id, &value)?;
     done()
 }
 
-/// Deletes the notes for which `goes` holds. It gets the id and the row.
+/// Deletes the notes for which `goes` is true, unless they are held. It gets the id and the row.
 pub(super) fn delete_where(
     group: &mut Group,
+    held: &HeldItems,
     goes: impl Fn(u64, &NoteValue) -> bool,
 ) -> Result<(), ApplyError> {
     for key in group.row_keys(&[RowKind::Note as u8], 3 * limits::NOTES)? {
         let value: NoteValue = group.row_or_default(key)?;
         if let RowKey::Note(id) = key
             && !value.deleted
+            && !held.has_note(&value)
             && goes(id, &value)
         {
             delete(group, id, &value)?;

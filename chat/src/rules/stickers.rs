@@ -4,6 +4,7 @@ use folkmoot_wire::proto::{GroupFeature, SetSticker, Sticker, StickersValue};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
 
+use super::holds::{self, HeldItems};
 use super::{features, posting};
 use crate::answer::{Answer, ApplyError, done, invalid, refuse};
 use crate::state::group::Group;
@@ -29,7 +30,12 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
             let detail = "only admins can remove the stickers of other members";
             return refuse(Code::Forbidden, detail);
         }
-        (Some(_), true) => value.stickers.retain(|held| held.name != sticker.name),
+        (Some(held), true) => {
+            if HeldItems::of(group, set.hold_check.as_ref())?.has_sticker(held) {
+                return holds::refuse_deletion();
+            }
+            value.stickers.retain(|held| held.name != sticker.name);
+        }
         (Some(held), false) if held.object == sticker.object => return done(),
         (Some(_), false) => {
             let detail = "another emoji or sticker has this name: choose a different one";
@@ -51,14 +57,17 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
     done()
 }
 
-/// Deletes the stickers and emoji for which `goes` holds.
+/// Deletes the stickers and emoji for which `goes` is true, unless they are held.
 pub(super) fn delete_where(
     group: &mut Group,
+    held: &HeldItems,
     goes: impl Fn(&Sticker) -> bool,
 ) -> Result<(), ApplyError> {
     let mut value: StickersValue = group.row_or_default(RowKey::Stickers)?;
     let before = value.stickers.len();
-    value.stickers.retain(|sticker| !goes(sticker));
+    value
+        .stickers
+        .retain(|sticker| held.has_sticker(sticker) || !goes(sticker));
     if value.stickers.len() == before {
         return Ok(());
     }

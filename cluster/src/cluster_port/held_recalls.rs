@@ -30,6 +30,9 @@ pub(super) fn is_unchecked(op: &Op) -> bool {
     match op {
         Op::RecallAll(all) => all.hold_check.is_none(),
         Op::RemoveItems(remove) => remove.hold_check.is_none(),
+        Op::RemoveNote(remove) => remove.hold_check.is_none(),
+        Op::SetSticker(set) => set.removed && set.hold_check.is_none(),
+        Op::ForgetUser(forget) => forget.hold_check.is_none(),
         _ => op.append().is_some_and(is_open),
     }
 }
@@ -40,6 +43,9 @@ fn checked(op: &Op, check: &HoldCheck) -> Op {
     match &mut op {
         Op::RecallAll(all) => all.hold_check = Some(check.clone()),
         Op::RemoveItems(remove) => remove.hold_check = Some(check.clone()),
+        Op::RemoveNote(remove) => remove.hold_check = Some(check.clone()),
+        Op::SetSticker(set) if set.removed => set.hold_check = Some(check.clone()),
+        Op::ForgetUser(forget) => forget.hold_check = Some(check.clone()),
         Op::Append(append)
         | Op::ForApplication(ForApplication {
             append: Some(append),

@@ -238,7 +238,7 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
     await user.press("Erase");
     await user.click("dialog [name=understood]");
     await confirm("Erase");
-    await user.reads("A hold names this person");
+    await user.reads("A hold covers data of this person");
     await node.post("/v1/holds/lawsuit/end", {});
     await browser.until(`document.body.innerText.includes("The erasure is complete")`, "the certificate", 180);
     await inspect("certificate");

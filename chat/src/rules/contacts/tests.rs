@@ -266,6 +266,7 @@ fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
     let remove_note = command::Op::RemoveNote(RemoveNote {
         user: user(2).to_bytes(),
         id: 7,
+        hold_check: None,
     });
     for answer in [
         set_in(&mut home, group, user(2), keep(1)),

@@ -338,6 +338,7 @@ fn saved_messages_lose_their_notes_and_other_groups_keep_them() {
                 ..Sticker::default()
             }),
             removed: false,
+            hold_check: None,
         });
         for op in [write, sticker] {
             assert_eq!(run(&mut home, id, op), Got::Done);

@@ -5,9 +5,9 @@ use folkmoot_wire::limits::erasure::REMOVED_MEMBERS;
 use folkmoot_wire::made::Made;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    AddScheduled, Append, CreateBody, EditNote, ForApplication, ForgetUser, GroupKind, HoldCheck,
-    Invite, Kind, RecallAll, RemoveItems, RemoveNote, ScheduledMessage, SetInvite, SetSticker,
-    Sticker, SweptTimes, TakeDown, WriteNote, outcome, row,
+    AddScheduled, Append, CreateBody, EditNote, FenceCuts, ForApplication, ForgetUser, GroupKind,
+    HoldCheck, Invite, Kind, RecallAll, RemoveItems, RemoveNote, ScheduledMessage, SetInvite,
+    SetSticker, Sticker, SweptTimes, TakeDown, WriteNote, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, version};
@@ -63,6 +63,7 @@ fn set_sticker(by: UserId, emoji: bool, removed: bool) -> Op {
             ..Sticker::default()
         }),
         removed,
+        hold_check: None,
     })
 }
 
@@ -250,6 +251,7 @@ fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
     let remove_note = Op::RemoveNote(RemoveNote {
         user: user(2).to_bytes(),
         id: 7,
+        hold_check: None,
     });
     for (made, op) in [
         (Made::Note, remove_note),
@@ -257,6 +259,101 @@ fn either_side_of_a_direct_chat_deletes_also_after_an_erasure() {
     ] {
         assert_eq!(run(&mut home, id, op), Got::Done);
         assert!(!is_there(&home, id, made), "{made:?}");
+    }
+}
+
+fn holding(whole_group: bool, person: u8, meta_version: u64) -> HoldCheck {
+    HoldCheck {
+        meta_version,
+        whole_group,
+        users: vec![user(person).to_bytes()],
+        ..HoldCheck::default()
+    }
+}
+
+fn delete(home: &mut Home, id: GroupId, by: UserId, made: Made, check: HoldCheck) -> Got {
+    let op = match made {
+        Made::Note => Op::RemoveNote(RemoveNote {
+            user: by.to_bytes(),
+            id: 7,
+            hold_check: Some(check),
+        }),
+        _ => Op::SetSticker(SetSticker {
+            user: by.to_bytes(),
+            sticker: Some(Sticker {
+                name: "spam".into(),
+                ..Sticker::default()
+            }),
+            removed: true,
+            hold_check: Some(check),
+        }),
+    };
+    run(home, id, op)
+}
+
+#[test]
+fn members_delete_nothing_that_is_held() {
+    let direct = GroupId::direct(&ann(), &user(2));
+    for (id, by) in [(group(1), ann()), (direct, user(2))] {
+        let mut home = home(version::APPLY_RECOVERY);
+        let body = CreateBody {
+            kind: GroupKind::Direct as i32,
+            ..CreateBody::default()
+        };
+        let created = home.act(direct, Kind::Create, ann(), user(2), &body);
+        assert_eq!(created, Got::Seq(1));
+        home.quiet(None, Op::FenceCuts(FenceCuts { meta_version: 5 }));
+        for made in [Made::Note, Made::Sticker] {
+            make(&mut home, id, made);
+            // A hold of the group, of each member, and one that the proposer may not know.
+            for (check, code) in [
+                (holding(true, 9, 5), Code::Forbidden),
+                (holding(false, 1, 5), Code::Forbidden),
+                (holding(false, 2, 5), Code::Forbidden),
+                (holding(false, 9, 4), Code::Busy),
+            ] {
+                assert_eq!(delete(&mut home, id, by, made, check), Got::No(code));
+                assert!(is_there(&home, id, made), "{made:?}");
+            }
+            let of_stranger = holding(false, 9, 5);
+            assert_eq!(delete(&mut home, id, by, made, of_stranger), Got::Done);
+            assert!(!is_there(&home, id, made), "{made:?}");
+        }
+    }
+}
+
+#[test]
+fn an_earlier_apply_version_ignores_the_holds_of_items() {
+    let mut home = home(version::APPLY_MODERATION);
+    for made in [Made::Note, Made::Sticker] {
+        make(&mut home, group(1), made);
+        let check = holding(true, 9, 0);
+        assert_eq!(delete(&mut home, group(1), ann(), made, check), Got::Done);
+        assert!(!is_there(&home, group(1), made), "{made:?}");
+    }
+}
+
+#[test]
+fn an_erasure_empties_a_personal_group_only_after_its_hold() {
+    for made in [Made::Note, Made::Sticker] {
+        let (mut home, id) = (home(version::APPLY_RECOVERY), group(2));
+        let body = CreateBody {
+            kind: GroupKind::Group as i32,
+            name: "Saved".into(),
+            member_cap: 1,
+            ..CreateBody::default()
+        };
+        assert_eq!(home.act(id, Kind::Create, ann(), ann(), &body), Got::Seq(1));
+        make(&mut home, id, made);
+        for (is_held, answer) in [(true, Got::No(Code::Forbidden)), (false, Got::Done)] {
+            let forget = Op::ForgetUser(ForgetUser {
+                user: ann().to_bytes(),
+                hold_check: Some(holding(is_held, 9, 0)),
+                ..ForgetUser::default()
+            });
+            assert_eq!(run(&mut home, id, forget), answer);
+            assert_eq!(is_there(&home, id, made), is_held, "{made:?}");
+        }
     }
 }
 

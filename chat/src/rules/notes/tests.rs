@@ -59,7 +59,11 @@ fn write(home: &mut Home, by: u8, id: u64, text: &str) -> Got {
 
 fn remove(home: &mut Home, by: u8, id: u64) -> Got {
     let user = user(by).to_bytes();
-    let remove = command::Op::RemoveNote(RemoveNote { user, id });
+    let remove = command::Op::RemoveNote(RemoveNote {
+        user,
+        id,
+        hold_check: None,
+    });
     got(&home.quiet(Some(group(1)), remove))
 }
 

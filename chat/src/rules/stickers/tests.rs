@@ -15,6 +15,7 @@ fn set(home: &mut Home, by: u8, name: &str, file: Option<u8>) -> Got {
             ..Sticker::default()
         }),
         removed: file.is_none(),
+        hold_check: None,
     };
     got(&home.quiet(Some(group(1)), command::Op::SetSticker(set)))
 }

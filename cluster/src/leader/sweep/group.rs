@@ -8,6 +8,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
 use folkmoot_ports::media::files_of;
 use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_of};
+use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::limits::erasure::RECALLS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
@@ -79,7 +80,14 @@ impl Scope<'_> {
             // The semaphore is never closed.
             let _turn = self.node.steps.acquire().await;
             place.unread = Some(match place.unread {
-                None => self.enter(group, place).await?,
+                None => match self.enter(group, place).await {
+                    // No failure: the next pass tries to enter again.
+                    Err(fault) if fault.detail == KEEPS_ITEMS => {
+                        place.waits_for_archive = false;
+                        return Ok(());
+                    }
+                    last => last?,
+                },
                 Some(last) => self.sweep_page(group, last, &mut place.packets).await?,
             });
             // A local read waits for nothing, and must let the messages of the node pass.
@@ -137,6 +145,7 @@ impl Scope<'_> {
             if_present: !place.is_certain,
             heir,
             notices_in: place.notices_in.clone(),
+            hold_check: None,
         });
         swept(self.node.port.propose(group, forget).await?)
     }

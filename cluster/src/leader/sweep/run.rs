@@ -10,6 +10,7 @@ use folkmoot_ports::access::{self, By, Change, person_of};
 use folkmoot_ports::media::files_of_row;
 use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
 use folkmoot_replication::meta::role_record;
+use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
@@ -153,8 +154,10 @@ impl<'a> Run<'a> {
             fault = self.keep_noting(scope) => return Err(fault),
             passed = self.pass(scope, left) => passed,
         };
+        // A pass without errors has entered each group, unless a hold keeps its items.
+        let keeps_items = passed.is_ok() && left.places.values().any(|one| one.unread.is_none());
         let waits_for = match &passed {
-            _ if is_held => SweepWait::Hold,
+            _ if is_held || keeps_items => SweepWait::Hold,
             Err(_) => SweepWait::Region,
             Ok(()) if left.places.is_empty() => SweepWait::Nothing,
             Ok(()) => SweepWait::Packets,
@@ -162,10 +165,11 @@ impl<'a> Run<'a> {
         let progress = {
             let mut progress = scope.progress.lock();
             progress.set_waits_for(waits_for);
-            progress.detail = passed
-                .err()
-                .map(|fault| fault.to_string())
-                .unwrap_or_default();
+            progress.detail = match passed {
+                Err(fault) => fault.to_string(),
+                Ok(()) if keeps_items => KEEPS_ITEMS.to_owned(),
+                Ok(()) => String::new(),
+            };
             progress.clone()
         };
         if waits_for == SweepWait::Nothing {

@@ -18,6 +18,7 @@ use folkmoot_ports::access::{self, By, Change};
 use folkmoot_ports::erasure::progress;
 use folkmoot_replication::meta::role_record;
 use folkmoot_transport::{Connection, Listener, PeerKind};
+use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::{EraseUser, SweepWait, command};
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::{Instant, sleep};
@@ -150,6 +151,7 @@ async fn check_erased(
     // Neither ends while the node waits. The progress can be older than the end of a hold.
     match reached.waits_for() {
         SweepWait::Packets => Ok(None),
+        SweepWait::Hold if reached.detail == KEEPS_ITEMS => Ok(None),
         SweepWait::Hold if holds.is_some_and(|holds| holds.holds_user(&user)) => {
             tracing::warn!(%user, "a restored hold keeps an erased person, and members see their messages: see `folkmoot hold ls`");
             Ok(None)

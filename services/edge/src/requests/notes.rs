@@ -119,6 +119,7 @@ pub(super) async fn delete(
     let op = command::Op::RemoveNote(RemoveNote {
         user: session.user.to_bytes(),
         id: request.id,
+        hold_check: None,
     });
     ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
 }

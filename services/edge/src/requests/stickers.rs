@@ -60,6 +60,7 @@ async fn set(
         user: session.user.to_bytes(),
         sticker: Some(sticker),
         removed,
+        hold_check: None,
     });
     ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
 }

@@ -112,6 +112,7 @@ async fn the_copy_has_the_note_and_the_emoji_that_the_message_shows() {
                 ..Sticker::default()
             }),
             removed: false,
+            hold_check: None,
         });
         world.propose(group, add).await.unwrap();
     }

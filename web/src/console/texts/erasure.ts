@@ -22,8 +22,8 @@ export const erasure = {
   states: { running: text("Running", "进行中"), waiting: text("Waiting", "等待中"), done: text("Done", "已完成") },
   waitsFor: {
     hold: text(
-      "A hold names this person. The erasure continues when it ends",
-      "该用户处于法律保全中，保全结束后会继续抹除",
+      "A hold covers data of this person. The erasure continues when it ends",
+      "该用户的数据处于法律保全中，保全结束后会继续抹除",
     ),
     red_packets: text("It continues when the person's red packets have ended", "该用户的红包结束后会继续"),
     region: text("It continues when all regions answer", "所有区域恢复响应后会继续"),
