@@ -3842,7 +3842,7 @@ var init_keys_pb = __esm({
   "src/gen/folkmoot/v1/keys_pb.ts"() {
     "use strict";
     init_codegenv2();
-    file_folkmoot_v1_keys = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9rZXlzLnByb3RvEgtmb2xrbW9vdC52MSIqCg1FbmNyeXB0ZWRCb2R5EgwKBHNhbHQYASABKAwSCwoDYm94GAIgASgMIiQKBExlYWYSDAoEdXNlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYi0wEKCVJla2V5Qm9keRIOCgZudW1iZXIYASABKAQSDgoGY29tbWl0GAIgASgMEg8KB3dlbGNvbWUYAyABKAwSIAoFYWRkZWQYBCADKAsyES5mb2xrbW9vdC52MS5MZWFmEiIKB3JlbW92ZWQYBSADKAsyES5mb2xrbW9vdC52MS5MZWFmEhcKD25ld19oaXN0b3J5X2tleRgGIAEoCBIPCgdyZXN0YXJ0GAcgASgIEg0KBWNoZWNrGAggASgGEhYKDnByZXZpb3VzX2NoZWNrGAkgASgGIjYKB0tleUNvcHkSDAoEdXNlchgBIAEoDBIPCgdoaXN0b3J5GAIgASgEEgwKBGNvcHkYAyABKAwilQEKBVJla2V5Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSJAoEYm9keRgDIAEoCzIWLmZvbGttb290LnYxLlJla2V5Qm9keRIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSItCgxHaXZlVXBMZWF2ZXMSDQoFZ3JvdXAYASABKAwSDgoGbnVtYmVyGAIgASgEIjAKDEdldEdyb3VwS2V5cxINCgVncm91cBgBIAEoDBIRCgl3aXRoX3RyZWUYAiABKAgibwoJR3JvdXBLZXlzEg0KBWdyb3VwGAEgASgMEioKBXZhbHVlGAIgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWUSJwoEdHJlZRgDIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZSI3CgxHZXRLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJRCglLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSJwoGY29waWVzGAIgAygLMhcuZm9sa21vb3QudjEuT3duS2V5Q29weRIMCgRuZXh0GAMgASgEIlcKCk93bktleUNvcHkSDgoGbnVtYmVyGAEgASgEEgsKA3NlcRgCIAEoBBINCgVjaGVjaxgDIAEoBhIPCgdoaXN0b3J5GAQgASgEEgwKBGNvcHkYBSABKAwiHAoLS2V5c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwiugEKDkdyb3VwS2V5c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIOCgZudW1iZXIYAiABKAQSDgoGb2xkZXN0GAMgASgEEgsKA3NlcRgEIAEoBBINCgVjaGVjaxgFIAEoBhInCgdob2xkZXJzGAYgAygLMhYuZm9sa21vb3QudjEuS2V5SG9sZGVyEg8KB2xlYXZpbmcYByADKAwSDwoHd2FpdGluZxgIIAMoDBIRCglyZXN0YXJ0ZWQYCSABKAQiOwoJS2V5SG9sZGVyEgwKBHVzZXIYASABKAwSDwoHZGV2aWNlcxgCIAMoBhIPCgdoaXN0b3J5GAMgASgEIjoKDEtleVRyZWVWYWx1ZRIOCgZudW1iZXIYASABKAQSDAoEaW5mbxgCIAEoDBIMCgR0cmVlGAMgASgMImIKDktleUNvcGllc1ZhbHVlEgsKA3NlcRgBIAEoBBIOCgZvbGRlc3QYAiABKAQSDQoFY2hlY2sYAyABKAYSJAoGY29waWVzGAQgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIbCgpHZXREZXZpY2VzEg0KBXVzZXJzGAEgAygMIlQKB0RldmljZXMSJwoFdXNlcnMYASADKAsyGC5mb2xrbW9vdC52MS5Vc2VyRGV2aWNlcxIPCgd1bmtub3duGAIgAygMEg8KB29taXR0ZWQYAyADKAwiRQoLVXNlckRldmljZXMSDAoEdXNlchgBIAEoDBIoCgV2YWx1ZRgCIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZSIMCgpHZXRPd25LZXlzIkcKB093bktleXMSKgoHZGV2aWNlcxgBIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZRIQCghvd25fa2V5cxgCIAEoDCJcCgpTZXREZXZpY2VzEhAKCHJlcGxhY2VzGAEgASgEEioKB2RldmljZXMYAiABKAsyGS5mb2xrbW9vdC52MS5EZXZpY2VzVmFsdWUSEAoIb3duX2tleXMYAyABKAwifgoMRGV2aWNlc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIUCgxpZGVudGl0eV9rZXkYAiABKAwSDwoHaGlzdG9yeRgDIAEoBBIOCgZzaWduZWQYBCABKAwSJwoHZGV2aWNlcxgFIAMoCzIWLmZvbGttb290LnYxLktleURldmljZSJVCglLZXlEZXZpY2USDgoGZGV2aWNlGAEgASgGEhMKC2tleV9wYWNrYWdlGAIgASgMEg8KB3Nlc3Npb24YAyABKAYSEgoKd3JpdHRlbl9tcxgEIAEoBCIwCgxPd25LZXlzVmFsdWUSDgoGY2hhbmdlGAEgASgEEhAKCG93bl9rZXlzGAIgASgMIlAKEFJlcG9ydFVucmVhZGFibGUSLQoGcmVhc29uGAEgASgOMh0uZm9sa21vb3QudjEuVW5yZWFkYWJsZVJlYXNvbhINCgVjb3VudBgCIAEoDSKBAQoORW5jcnlwdGVkUGFydHMSCwoDa2V5GAEgASgEEhEKCWtleV9jaGVjaxgCIAEoBhINCgVmaWxlcxgDIAMoDBIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIpCglFbmRMZWF2ZXMSDAoEdXNlchgBIAEoDBIOCgZudW1iZXIYAiABKAQiVgoNQ2hhbmdlRGV2aWNlcxIkCgNzZXQYASABKAsyFy5mb2xrbW9vdC52MS5TZXREZXZpY2VzEg4KBmRldmljZRgCIAEoBhIPCgdzZXNzaW9uGAMgASgGKoEBCg5FbmNyeXB0aW9uTW9kZRIfChtFTkNSWVBUSU9OX01PREVfVU5TUEVDSUZJRUQQABIXChNFTkNSWVBUSU9OX01PREVfT0ZGEAESGQoVRU5DUllQVElPTl9NT0RFX09GRkVSEAISGgoWRU5DUllQVElPTl9NT0RFX0RJUkVDVBADKpMBChBVbnJlYWRhYmxlUmVhc29uEiEKHVVOUkVBREFCTEVfUkVBU09OX1VOU1BFQ0lGSUVEEAASHAoYVU5SRUFEQUJMRV9SRUFTT05fTk9fS0VZEAESHQoZVU5SRUFEQUJMRV9SRUFTT05fREFNQUdFRBACEh8KG1VOUkVBREFCTEVfUkVBU09OX1NJR05BVFVSRRADYgZwcm90bzM");
+    file_folkmoot_v1_keys = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9rZXlzLnByb3RvEgtmb2xrbW9vdC52MSIqCg1FbmNyeXB0ZWRCb2R5EgwKBHNhbHQYASABKAwSCwoDYm94GAIgASgMIiQKBExlYWYSDAoEdXNlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYi0wEKCVJla2V5Qm9keRIOCgZudW1iZXIYASABKAQSDgoGY29tbWl0GAIgASgMEg8KB3dlbGNvbWUYAyABKAwSIAoFYWRkZWQYBCADKAsyES5mb2xrbW9vdC52MS5MZWFmEiIKB3JlbW92ZWQYBSADKAsyES5mb2xrbW9vdC52MS5MZWFmEhcKD25ld19oaXN0b3J5X2tleRgGIAEoCBIPCgdyZXN0YXJ0GAcgASgIEg0KBWNoZWNrGAggASgGEhYKDnByZXZpb3VzX2NoZWNrGAkgASgGIjYKB0tleUNvcHkSDAoEdXNlchgBIAEoDBIPCgdoaXN0b3J5GAIgASgEEgwKBGNvcHkYAyABKAwilQEKBVJla2V5Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSJAoEYm9keRgDIAEoCzIWLmZvbGttb290LnYxLlJla2V5Qm9keRIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSItCgxHaXZlVXBMZWF2ZXMSDQoFZ3JvdXAYASABKAwSDgoGbnVtYmVyGAIgASgEIjAKDEdldEdyb3VwS2V5cxINCgVncm91cBgBIAEoDBIRCgl3aXRoX3RyZWUYAiABKAgibwoJR3JvdXBLZXlzEg0KBWdyb3VwGAEgASgMEioKBXZhbHVlGAIgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWUSJwoEdHJlZRgDIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZSI3CgxHZXRLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJRCglLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSJwoGY29waWVzGAIgAygLMhcuZm9sa21vb3QudjEuT3duS2V5Q29weRIMCgRuZXh0GAMgASgEIlcKCk93bktleUNvcHkSDgoGbnVtYmVyGAEgASgEEgsKA3NlcRgCIAEoBBINCgVjaGVjaxgDIAEoBhIPCgdoaXN0b3J5GAQgASgEEgwKBGNvcHkYBSABKAwiHAoLS2V5c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwi4wEKDkdyb3VwS2V5c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIOCgZudW1iZXIYAiABKAQSDgoGb2xkZXN0GAMgASgEEgsKA3NlcRgEIAEoBBINCgVjaGVjaxgFIAEoBhInCgdob2xkZXJzGAYgAygLMhYuZm9sa21vb3QudjEuS2V5SG9sZGVyEg8KB2xlYXZpbmcYByADKAwSDwoHd2FpdGluZxgIIAMoDBIRCglyZXN0YXJ0ZWQYCSABKAQSJwoFam9pbnMYECADKAsyGC5mb2xrbW9vdC52MS5XYWl0aW5nSm9pbiI3CgtXYWl0aW5nSm9pbhIMCgR1c2VyGAEgASgMEg4KBmNoYW5nZRgCIAEoBBIKCgJieRgDIAEoDCI7CglLZXlIb2xkZXISDAoEdXNlchgBIAEoDBIPCgdkZXZpY2VzGAIgAygGEg8KB2hpc3RvcnkYAyABKAQiOgoMS2V5VHJlZVZhbHVlEg4KBm51bWJlchgBIAEoBBIMCgRpbmZvGAIgASgMEgwKBHRyZWUYAyABKAwiYgoOS2V5Q29waWVzVmFsdWUSCwoDc2VxGAEgASgEEg4KBm9sZGVzdBgCIAEoBBINCgVjaGVjaxgDIAEoBhIkCgZjb3BpZXMYBCADKAsyFC5mb2xrbW9vdC52MS5LZXlDb3B5IhsKCkdldERldmljZXMSDQoFdXNlcnMYASADKAwiVAoHRGV2aWNlcxInCgV1c2VycxgBIAMoCzIYLmZvbGttb290LnYxLlVzZXJEZXZpY2VzEg8KB3Vua25vd24YAiADKAwSDwoHb21pdHRlZBgDIAMoDCJFCgtVc2VyRGV2aWNlcxIMCgR1c2VyGAEgASgMEigKBXZhbHVlGAIgASgLMhkuZm9sa21vb3QudjEuRGV2aWNlc1ZhbHVlIgwKCkdldE93bktleXMiRwoHT3duS2V5cxIqCgdkZXZpY2VzGAEgASgLMhkuZm9sa21vb3QudjEuRGV2aWNlc1ZhbHVlEhAKCG93bl9rZXlzGAIgASgMIlwKClNldERldmljZXMSEAoIcmVwbGFjZXMYASABKAQSKgoHZGV2aWNlcxgCIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZRIQCghvd25fa2V5cxgDIAEoDCJ+CgxEZXZpY2VzVmFsdWUSDgoGY2hhbmdlGAEgASgEEhQKDGlkZW50aXR5X2tleRgCIAEoDBIPCgdoaXN0b3J5GAMgASgEEg4KBnNpZ25lZBgEIAEoDBInCgdkZXZpY2VzGAUgAygLMhYuZm9sa21vb3QudjEuS2V5RGV2aWNlIlUKCUtleURldmljZRIOCgZkZXZpY2UYASABKAYSEwoLa2V5X3BhY2thZ2UYAiABKAwSDwoHc2Vzc2lvbhgDIAEoBhISCgp3cml0dGVuX21zGAQgASgEIjAKDE93bktleXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEAoIb3duX2tleXMYAiABKAwiUAoQUmVwb3J0VW5yZWFkYWJsZRItCgZyZWFzb24YASABKA4yHS5mb2xrbW9vdC52MS5VbnJlYWRhYmxlUmVhc29uEg0KBWNvdW50GAIgASgNIoEBCg5FbmNyeXB0ZWRQYXJ0cxILCgNrZXkYASABKAQSEQoJa2V5X2NoZWNrGAIgASgGEg0KBWZpbGVzGAMgAygMEgwKBGluZm8YBCABKAwSDAoEdHJlZRgFIAEoDBIkCgZjb3BpZXMYBiADKAsyFC5mb2xrbW9vdC52MS5LZXlDb3B5IikKCUVuZExlYXZlcxIMCgR1c2VyGAEgASgMEg4KBm51bWJlchgCIAEoBCJWCg1DaGFuZ2VEZXZpY2VzEiQKA3NldBgBIAEoCzIXLmZvbGttb290LnYxLlNldERldmljZXMSDgoGZGV2aWNlGAIgASgGEg8KB3Nlc3Npb24YAyABKAYqgQEKDkVuY3J5cHRpb25Nb2RlEh8KG0VOQ1JZUFRJT05fTU9ERV9VTlNQRUNJRklFRBAAEhcKE0VOQ1JZUFRJT05fTU9ERV9PRkYQARIZChVFTkNSWVBUSU9OX01PREVfT0ZGRVIQAhIaChZFTkNSWVBUSU9OX01PREVfRElSRUNUEAMqkwEKEFVucmVhZGFibGVSZWFzb24SIQodVU5SRUFEQUJMRV9SRUFTT05fVU5TUEVDSUZJRUQQABIcChhVTlJFQURBQkxFX1JFQVNPTl9OT19LRVkQARIdChlVTlJFQURBQkxFX1JFQVNPTl9EQU1BR0VEEAISHwobVU5SRUFEQUJMRV9SRUFTT05fU0lHTkFUVVJFEANiBnByb3RvMw");
     EncryptedBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 0);
     RekeyBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 2);
     RekeySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 4);
@@ -3851,10 +3851,10 @@ var init_keys_pb = __esm({
     GetKeyCopiesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 8);
     OwnKeyCopySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 10);
     GroupKeysValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 12);
-    GetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 16);
-    GetOwnKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 19);
-    SetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 21);
-    ReportUnreadableSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 25);
+    GetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 17);
+    GetOwnKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 20);
+    SetDevicesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 22);
+    ReportUnreadableSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 26);
   }
 });
 
@@ -8498,7 +8498,6 @@ var init_tree_update = __esm({
       #tree;
       #copy = NONE;
       #members = [];
-      #memberSeqs = /* @__PURE__ */ new Map();
       #lists = /* @__PURE__ */ new Map();
       #followed = /* @__PURE__ */ new Set();
       #skipLog = false;
@@ -8519,7 +8518,7 @@ var init_tree_update = __esm({
         await this.#dropLostChanges();
         let restarts = restart;
         for (let steps = 0; steps < STEPS_MAX && this.#conflicts < CONFLICTS_MAX; steps++) {
-          const chosen = await this.#chosen.remaining(this.#group, choices, this.#memberSeqs);
+          const chosen = await this.#chosen.remaining(this.#group, choices, this.#home);
           const wanted = [.../* @__PURE__ */ new Set([...letIn, ...chosen])];
           const removed = without.filter((user) => !wanted.includes(user));
           const members = this.#members.filter((user) => !removed.includes(userIdText(user)));
@@ -8604,7 +8603,6 @@ var init_tree_update = __esm({
           return ask(this.#context, { case: "getMembers", value }, "members");
         });
         const listed = pages.flatMap(({ members }) => members).filter(({ value }) => value?.authority?.status === 1 /* MEMBER */);
-        this.#memberSeqs = new Map(listed.map(({ user, value }) => [userIdText(user), Number(value?.authority?.seq)]));
         const users = [...listed.map(({ user }) => user), ...this.#home.waiting];
         this.#members = [...new Map(users.map((user) => [hex(user), user])).values()];
         const me = needSession(this.#context).welcome.user;
@@ -8942,9 +8940,8 @@ var init_trees = __esm({
         const update = new TreeUpdate(this.#context, this.#device, this.#chosen, group, notes, foundOldKey);
         const choices = await this.#chosen.of(group);
         if (this.#device.state === "ready") {
-          const waitedBefore = notes.waiting;
           notes = await this.#run(group, update, wish, choices);
-          if (notes.access === "ready") await this.#chosen.settle(choices, waitedBefore, notes);
+          if (notes.access === "ready") await this.#chosen.settle(choices, notes);
         }
         const status = await this.#statusOf(group, notes);
         this.#hooks.checked(status);
@@ -9446,7 +9443,7 @@ var init_api = __esm({
       }
       async letIn(group, users) {
         const people = users.map((user) => ({ user }));
-        await this.#chosen.note(encrypted(group), people);
+        await this.#chosen.note(group, await this.#chosen.withJoins(encrypted(group), people));
         const { readers } = await this.#trees.update(group, { letIn: users });
         const outsiders = users.filter((user) => !readers.includes(user));
         if (outsiders.length === 0) return;
@@ -9472,7 +9469,7 @@ var init_api = __esm({
 });
 
 // src/encryption/chosen.ts
-var NAME2, CHOICES_MAX, KEPT_MS, ADDED_AT_ONCE, RETRY_MAX_MS, FRESH_MS, isAmong, isFresh, Chosen;
+var NAME2, CHOICES_MAX, KEPT_MS, ADDED_AT_ONCE, RETRY_MAX_MS, FRESH_MS, isAmong, isFresh, joinOf, Chosen;
 var init_chosen = __esm({
   "src/encryption/chosen.ts"() {
     "use strict";
@@ -9482,6 +9479,7 @@ var init_chosen = __esm({
     init_client_pb();
     init_entry_pb();
     init_invites_pb();
+    init_keys_pb();
     init_ids();
     init_host();
     NAME2 = "group.chosen";
@@ -9492,6 +9490,7 @@ var init_chosen = __esm({
     FRESH_MS = 3e5;
     isAmong = (choices, { group, user, at }) => choices.some((one) => one.group === group && one.user === user && one.at === at);
     isFresh = ({ isDue: isDue2, at }) => isDue2 && Date.now() - at < FRESH_MS;
+    joinOf = (home, id) => home?.joins.find(({ user }) => userIdText(user) === id);
     Chosen = class {
       #context;
       constructor(context) {
@@ -9504,10 +9503,19 @@ var init_chosen = __esm({
       async of(group) {
         return (await this.all()).filter((one) => one.group === group);
       }
+      /** Gives those who wait now their `join`. Without an answer nobody gets one, which lets fewer people in. */
+      async withJoins(group, people) {
+        const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+        const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => void 0);
+        return people.map(({ user, nick }) => {
+          const join = joinOf(home?.value, user);
+          return { user, nick, join: join && Number(join.change) };
+        });
+      }
       /** Those with a `nick` are also added to the group. */
       async note(group, people) {
         for (const { user } of people) userIdBytes(user);
-        const added = new Map(people.map(({ user, nick }) => [user, { group, user, nick, at: Date.now(), isDue: true }]));
+        const added = new Map(people.map((one) => [one.user, { ...one, group, at: Date.now(), isDue: true }]));
         return this.#change((all) => [
           ...all.filter((one) => one.group !== group || !added.has(one.user)),
           ...added.values()
@@ -9520,23 +9528,28 @@ var init_chosen = __esm({
       outdate(group, isOvertaken) {
         return this.#change((all) => all.filter((one) => one.group !== group || isFresh(one) || !isOvertaken(one)));
       }
-      /** The users of those of these choices that still count. `memberSeqs` has the present members. */
-      async remaining(group, choices, memberSeqs) {
+      /** Ends those of these choices that were for another membership. Returns the members whom the others cover. */
+      async remaining(group, choices, home) {
         if (choices.length === 0) return [];
-        await this.outdate(group, ({ user, memberSeq }) => memberSeq !== void 0 && memberSeq !== memberSeqs.get(user));
-        await this.#change(
-          (all) => all.map((one) => isAmong(choices, one) ? { ...one, memberSeq: memberSeqs.get(one.user) } : one)
-        );
-        return (await this.of(group)).filter((one) => isAmong(choices, one)).map(({ user }) => user);
+        const me = needSession(this.#context).welcome.user;
+        const [waiting, leaving] = [home.waiting.map(userIdText), home.leaving.map(userIdText)];
+        const reading = home.holders.map(({ user }) => userIdText(user)).filter((user) => !leaving.includes(user));
+        const checked = (one) => {
+          if (!waiting.includes(one.user)) return one.join === void 0 || reading.includes(one.user) ? [one] : [];
+          const join = joinOf(home, one.user);
+          if (join === void 0) return one.join === void 0 && isFresh(one) ? [one] : [];
+          const isMeant = one.join === void 0 ? sameBytes(join.by, me) : one.join === Number(join.change);
+          return isMeant ? [{ ...one, join: Number(join.change) }] : [];
+        };
+        await this.#change((all) => all.flatMap((one) => isAmong(choices, one) ? checked(one) : [one]));
+        const users = (await this.of(group)).filter((one) => isAmong(choices, one)).map(({ user }) => user);
+        return users.filter((user) => waiting.includes(user) || reading.includes(user));
       }
-      /**
-       * Takes the result of an update that has tried these choices. A choice counts once: it ends when its user reads, so it
-       * never covers later keys. It also ends when its user has waited and is gone.
-       */
-      async settle(choices, waitedBefore, { readers, waiting }) {
+      /** After an update that has tried these choices. A choice ends when its user reads, so it never covers later keys. */
+      async settle(choices, { readers, waiting }) {
         const tried = choices.filter(({ nick }) => nick === void 0);
         if (tried.length === 0) return;
-        const ends = ({ user, isDue: isDue2 }) => !waiting.includes(user) && (readers.includes(user) || !isDue2 && waitedBefore.includes(user));
+        const ends = ({ user }) => readers.includes(user) && !waiting.includes(user);
         await this.#change(
           (all) => all.flatMap((one) => !isAmong(tried, one) ? [one] : ends(one) ? [] : [{ ...one, isDue: false }])
         );
@@ -9544,7 +9557,7 @@ var init_chosen = __esm({
       /** Adds these people to the group, and those whom an earlier call has left over. After an error, the rest stays. */
       add(group, people = []) {
         return this.#context.vault.alone(`add to ${group}`, async () => {
-          if (people.length > 0) await this.note(group, people);
+          if (people.length > 0) await this.note(group, await this.withJoins(group, people));
           const results = [];
           for (let some2 = await this.#nextToAdd(group); some2.length > 0; some2 = await this.#nextToAdd(group)) {
             const added = await Promise.all(some2.map((one) => this.#addOne(one)));
@@ -10257,7 +10270,7 @@ var init_outbound = __esm({
             const { user, secret, withdraw } = request.value;
             if (secret.length > 0 || user.length === 0) return session.forward(request);
             if (withdraw) return this.#chosen.forget(group, [userIdText(user)]).then(() => session.forward(request));
-            const reply = await this.#choose(session, group, userIdText(user), request);
+            const reply = await this.#choose(session, group, [{ user: userIdText(user) }], request);
             this.#trees.updateSoon(group);
             return reply;
           }
@@ -10314,16 +10327,18 @@ var init_outbound = __esm({
       async #add(session, group, user, request) {
         await this.#device.own();
         if (!await this.#device.meet(user)) throw withoutKeys(userIdText(user));
-        const reply = await this.#choose(session, group, userIdText(user), request);
+        const people = await this.#chosen.withJoins(group, [{ user: userIdText(user) }]);
+        const reply = await this.#choose(session, group, people, request);
         const letIn = (await this.#chosen.of(group)).map((one) => one.user).filter((one) => one === userIdText(user));
         await this.#trees.update(group, { letIn });
         return reply;
       }
       /** Notes the choice before its request: a node could hold the answer back until the user has removed that person. */
-      async #choose(session, group, user, request) {
-        await this.#chosen.note(group, [{ user }]);
+      async #choose(session, group, people, request) {
+        const users = people.map(({ user }) => user);
+        await this.#chosen.note(group, people);
         return session.forward(request).catch(async (error) => {
-          await this.#chosen.forget(group, [user]);
+          await this.#chosen.forget(group, users);
           throw error;
         });
       }

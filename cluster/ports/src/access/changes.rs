@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use folkmoot_replication::meta::{check_mark, is_disabling, role_record, supports};
 use folkmoot_wire::proto::{
-    Maker, MarkPerson, MarkSessions, MetaState, SetAccess, command, meta_command,
+    Maker, MarkPerson, MarkSessions, MetaState, PersonValue, SetAccess, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, version};

@@ -67,7 +67,7 @@ export interface ConversationKeys {
     readonly access: "ready" | "no_keys" | "waiting" | "unconfirmed" | "alone" | "stuck";
     /** Ids of the members who read nothing new until somebody calls `letIn`. */
     readonly waiting: readonly string[];
-    /** Ids of those whom this device lets in by itself, as soon as they are members and have keys. */
+    /** Ids of those whom this device lets in by itself once they have keys, unless they come uninvited. */
     readonly chosen: readonly string[];
     /** Ids of the members whose compared digits have changed. */
     readonly unconfirmed: readonly string[];

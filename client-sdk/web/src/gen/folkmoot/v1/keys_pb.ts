@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/keys.proto.
  */
 export const file_folkmoot_v1_keys: GenFile = /*@__PURE__*/
-  fileDesc("ChZmb2xrbW9vdC92MS9rZXlzLnByb3RvEgtmb2xrbW9vdC52MSIqCg1FbmNyeXB0ZWRCb2R5EgwKBHNhbHQYASABKAwSCwoDYm94GAIgASgMIiQKBExlYWYSDAoEdXNlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYi0wEKCVJla2V5Qm9keRIOCgZudW1iZXIYASABKAQSDgoGY29tbWl0GAIgASgMEg8KB3dlbGNvbWUYAyABKAwSIAoFYWRkZWQYBCADKAsyES5mb2xrbW9vdC52MS5MZWFmEiIKB3JlbW92ZWQYBSADKAsyES5mb2xrbW9vdC52MS5MZWFmEhcKD25ld19oaXN0b3J5X2tleRgGIAEoCBIPCgdyZXN0YXJ0GAcgASgIEg0KBWNoZWNrGAggASgGEhYKDnByZXZpb3VzX2NoZWNrGAkgASgGIjYKB0tleUNvcHkSDAoEdXNlchgBIAEoDBIPCgdoaXN0b3J5GAIgASgEEgwKBGNvcHkYAyABKAwilQEKBVJla2V5Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSJAoEYm9keRgDIAEoCzIWLmZvbGttb290LnYxLlJla2V5Qm9keRIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSItCgxHaXZlVXBMZWF2ZXMSDQoFZ3JvdXAYASABKAwSDgoGbnVtYmVyGAIgASgEIjAKDEdldEdyb3VwS2V5cxINCgVncm91cBgBIAEoDBIRCgl3aXRoX3RyZWUYAiABKAgibwoJR3JvdXBLZXlzEg0KBWdyb3VwGAEgASgMEioKBXZhbHVlGAIgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWUSJwoEdHJlZRgDIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZSI3CgxHZXRLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJRCglLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSJwoGY29waWVzGAIgAygLMhcuZm9sa21vb3QudjEuT3duS2V5Q29weRIMCgRuZXh0GAMgASgEIlcKCk93bktleUNvcHkSDgoGbnVtYmVyGAEgASgEEgsKA3NlcRgCIAEoBBINCgVjaGVjaxgDIAEoBhIPCgdoaXN0b3J5GAQgASgEEgwKBGNvcHkYBSABKAwiHAoLS2V5c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwiugEKDkdyb3VwS2V5c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIOCgZudW1iZXIYAiABKAQSDgoGb2xkZXN0GAMgASgEEgsKA3NlcRgEIAEoBBINCgVjaGVjaxgFIAEoBhInCgdob2xkZXJzGAYgAygLMhYuZm9sa21vb3QudjEuS2V5SG9sZGVyEg8KB2xlYXZpbmcYByADKAwSDwoHd2FpdGluZxgIIAMoDBIRCglyZXN0YXJ0ZWQYCSABKAQiOwoJS2V5SG9sZGVyEgwKBHVzZXIYASABKAwSDwoHZGV2aWNlcxgCIAMoBhIPCgdoaXN0b3J5GAMgASgEIjoKDEtleVRyZWVWYWx1ZRIOCgZudW1iZXIYASABKAQSDAoEaW5mbxgCIAEoDBIMCgR0cmVlGAMgASgMImIKDktleUNvcGllc1ZhbHVlEgsKA3NlcRgBIAEoBBIOCgZvbGRlc3QYAiABKAQSDQoFY2hlY2sYAyABKAYSJAoGY29waWVzGAQgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIbCgpHZXREZXZpY2VzEg0KBXVzZXJzGAEgAygMIlQKB0RldmljZXMSJwoFdXNlcnMYASADKAsyGC5mb2xrbW9vdC52MS5Vc2VyRGV2aWNlcxIPCgd1bmtub3duGAIgAygMEg8KB29taXR0ZWQYAyADKAwiRQoLVXNlckRldmljZXMSDAoEdXNlchgBIAEoDBIoCgV2YWx1ZRgCIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZSIMCgpHZXRPd25LZXlzIkcKB093bktleXMSKgoHZGV2aWNlcxgBIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZRIQCghvd25fa2V5cxgCIAEoDCJcCgpTZXREZXZpY2VzEhAKCHJlcGxhY2VzGAEgASgEEioKB2RldmljZXMYAiABKAsyGS5mb2xrbW9vdC52MS5EZXZpY2VzVmFsdWUSEAoIb3duX2tleXMYAyABKAwifgoMRGV2aWNlc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIUCgxpZGVudGl0eV9rZXkYAiABKAwSDwoHaGlzdG9yeRgDIAEoBBIOCgZzaWduZWQYBCABKAwSJwoHZGV2aWNlcxgFIAMoCzIWLmZvbGttb290LnYxLktleURldmljZSJVCglLZXlEZXZpY2USDgoGZGV2aWNlGAEgASgGEhMKC2tleV9wYWNrYWdlGAIgASgMEg8KB3Nlc3Npb24YAyABKAYSEgoKd3JpdHRlbl9tcxgEIAEoBCIwCgxPd25LZXlzVmFsdWUSDgoGY2hhbmdlGAEgASgEEhAKCG93bl9rZXlzGAIgASgMIlAKEFJlcG9ydFVucmVhZGFibGUSLQoGcmVhc29uGAEgASgOMh0uZm9sa21vb3QudjEuVW5yZWFkYWJsZVJlYXNvbhINCgVjb3VudBgCIAEoDSKBAQoORW5jcnlwdGVkUGFydHMSCwoDa2V5GAEgASgEEhEKCWtleV9jaGVjaxgCIAEoBhINCgVmaWxlcxgDIAMoDBIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSIpCglFbmRMZWF2ZXMSDAoEdXNlchgBIAEoDBIOCgZudW1iZXIYAiABKAQiVgoNQ2hhbmdlRGV2aWNlcxIkCgNzZXQYASABKAsyFy5mb2xrbW9vdC52MS5TZXREZXZpY2VzEg4KBmRldmljZRgCIAEoBhIPCgdzZXNzaW9uGAMgASgGKoEBCg5FbmNyeXB0aW9uTW9kZRIfChtFTkNSWVBUSU9OX01PREVfVU5TUEVDSUZJRUQQABIXChNFTkNSWVBUSU9OX01PREVfT0ZGEAESGQoVRU5DUllQVElPTl9NT0RFX09GRkVSEAISGgoWRU5DUllQVElPTl9NT0RFX0RJUkVDVBADKpMBChBVbnJlYWRhYmxlUmVhc29uEiEKHVVOUkVBREFCTEVfUkVBU09OX1VOU1BFQ0lGSUVEEAASHAoYVU5SRUFEQUJMRV9SRUFTT05fTk9fS0VZEAESHQoZVU5SRUFEQUJMRV9SRUFTT05fREFNQUdFRBACEh8KG1VOUkVBREFCTEVfUkVBU09OX1NJR05BVFVSRRADYgZwcm90bzM");
+  fileDesc("ChZmb2xrbW9vdC92MS9rZXlzLnByb3RvEgtmb2xrbW9vdC52MSIqCg1FbmNyeXB0ZWRCb2R5EgwKBHNhbHQYASABKAwSCwoDYm94GAIgASgMIiQKBExlYWYSDAoEdXNlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYi0wEKCVJla2V5Qm9keRIOCgZudW1iZXIYASABKAQSDgoGY29tbWl0GAIgASgMEg8KB3dlbGNvbWUYAyABKAwSIAoFYWRkZWQYBCADKAsyES5mb2xrbW9vdC52MS5MZWFmEiIKB3JlbW92ZWQYBSADKAsyES5mb2xrbW9vdC52MS5MZWFmEhcKD25ld19oaXN0b3J5X2tleRgGIAEoCBIPCgdyZXN0YXJ0GAcgASgIEg0KBWNoZWNrGAggASgGEhYKDnByZXZpb3VzX2NoZWNrGAkgASgGIjYKB0tleUNvcHkSDAoEdXNlchgBIAEoDBIPCgdoaXN0b3J5GAIgASgEEgwKBGNvcHkYAyABKAwilQEKBVJla2V5Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSJAoEYm9keRgDIAEoCzIWLmZvbGttb290LnYxLlJla2V5Qm9keRIMCgRpbmZvGAQgASgMEgwKBHRyZWUYBSABKAwSJAoGY29waWVzGAYgAygLMhQuZm9sa21vb3QudjEuS2V5Q29weSItCgxHaXZlVXBMZWF2ZXMSDQoFZ3JvdXAYASABKAwSDgoGbnVtYmVyGAIgASgEIjAKDEdldEdyb3VwS2V5cxINCgVncm91cBgBIAEoDBIRCgl3aXRoX3RyZWUYAiABKAgibwoJR3JvdXBLZXlzEg0KBWdyb3VwGAEgASgMEioKBXZhbHVlGAIgASgLMhsuZm9sa21vb3QudjEuR3JvdXBLZXlzVmFsdWUSJwoEdHJlZRgDIAEoCzIZLmZvbGttb290LnYxLktleVRyZWVWYWx1ZSI3CgxHZXRLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJRCglLZXlDb3BpZXMSDQoFZ3JvdXAYASABKAwSJwoGY29waWVzGAIgAygLMhcuZm9sa21vb3QudjEuT3duS2V5Q29weRIMCgRuZXh0GAMgASgEIlcKCk93bktleUNvcHkSDgoGbnVtYmVyGAEgASgEEgsKA3NlcRgCIAEoBBINCgVjaGVjaxgDIAEoBhIPCgdoaXN0b3J5GAQgASgEEgwKBGNvcHkYBSABKAwiHAoLS2V5c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwi4wEKDkdyb3VwS2V5c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIOCgZudW1iZXIYAiABKAQSDgoGb2xkZXN0GAMgASgEEgsKA3NlcRgEIAEoBBINCgVjaGVjaxgFIAEoBhInCgdob2xkZXJzGAYgAygLMhYuZm9sa21vb3QudjEuS2V5SG9sZGVyEg8KB2xlYXZpbmcYByADKAwSDwoHd2FpdGluZxgIIAMoDBIRCglyZXN0YXJ0ZWQYCSABKAQSJwoFam9pbnMYECADKAsyGC5mb2xrbW9vdC52MS5XYWl0aW5nSm9pbiI3CgtXYWl0aW5nSm9pbhIMCgR1c2VyGAEgASgMEg4KBmNoYW5nZRgCIAEoBBIKCgJieRgDIAEoDCI7CglLZXlIb2xkZXISDAoEdXNlchgBIAEoDBIPCgdkZXZpY2VzGAIgAygGEg8KB2hpc3RvcnkYAyABKAQiOgoMS2V5VHJlZVZhbHVlEg4KBm51bWJlchgBIAEoBBIMCgRpbmZvGAIgASgMEgwKBHRyZWUYAyABKAwiYgoOS2V5Q29waWVzVmFsdWUSCwoDc2VxGAEgASgEEg4KBm9sZGVzdBgCIAEoBBINCgVjaGVjaxgDIAEoBhIkCgZjb3BpZXMYBCADKAsyFC5mb2xrbW9vdC52MS5LZXlDb3B5IhsKCkdldERldmljZXMSDQoFdXNlcnMYASADKAwiVAoHRGV2aWNlcxInCgV1c2VycxgBIAMoCzIYLmZvbGttb290LnYxLlVzZXJEZXZpY2VzEg8KB3Vua25vd24YAiADKAwSDwoHb21pdHRlZBgDIAMoDCJFCgtVc2VyRGV2aWNlcxIMCgR1c2VyGAEgASgMEigKBXZhbHVlGAIgASgLMhkuZm9sa21vb3QudjEuRGV2aWNlc1ZhbHVlIgwKCkdldE93bktleXMiRwoHT3duS2V5cxIqCgdkZXZpY2VzGAEgASgLMhkuZm9sa21vb3QudjEuRGV2aWNlc1ZhbHVlEhAKCG93bl9rZXlzGAIgASgMIlwKClNldERldmljZXMSEAoIcmVwbGFjZXMYASABKAQSKgoHZGV2aWNlcxgCIAEoCzIZLmZvbGttb290LnYxLkRldmljZXNWYWx1ZRIQCghvd25fa2V5cxgDIAEoDCJ+CgxEZXZpY2VzVmFsdWUSDgoGY2hhbmdlGAEgASgEEhQKDGlkZW50aXR5X2tleRgCIAEoDBIPCgdoaXN0b3J5GAMgASgEEg4KBnNpZ25lZBgEIAEoDBInCgdkZXZpY2VzGAUgAygLMhYuZm9sa21vb3QudjEuS2V5RGV2aWNlIlUKCUtleURldmljZRIOCgZkZXZpY2UYASABKAYSEwoLa2V5X3BhY2thZ2UYAiABKAwSDwoHc2Vzc2lvbhgDIAEoBhISCgp3cml0dGVuX21zGAQgASgEIjAKDE93bktleXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEAoIb3duX2tleXMYAiABKAwiUAoQUmVwb3J0VW5yZWFkYWJsZRItCgZyZWFzb24YASABKA4yHS5mb2xrbW9vdC52MS5VbnJlYWRhYmxlUmVhc29uEg0KBWNvdW50GAIgASgNIoEBCg5FbmNyeXB0ZWRQYXJ0cxILCgNrZXkYASABKAQSEQoJa2V5X2NoZWNrGAIgASgGEg0KBWZpbGVzGAMgAygMEgwKBGluZm8YBCABKAwSDAoEdHJlZRgFIAEoDBIkCgZjb3BpZXMYBiADKAsyFC5mb2xrbW9vdC52MS5LZXlDb3B5IikKCUVuZExlYXZlcxIMCgR1c2VyGAEgASgMEg4KBm51bWJlchgCIAEoBCJWCg1DaGFuZ2VEZXZpY2VzEiQKA3NldBgBIAEoCzIXLmZvbGttb290LnYxLlNldERldmljZXMSDgoGZGV2aWNlGAIgASgGEg8KB3Nlc3Npb24YAyABKAYqgQEKDkVuY3J5cHRpb25Nb2RlEh8KG0VOQ1JZUFRJT05fTU9ERV9VTlNQRUNJRklFRBAAEhcKE0VOQ1JZUFRJT05fTU9ERV9PRkYQARIZChVFTkNSWVBUSU9OX01PREVfT0ZGRVIQAhIaChZFTkNSWVBUSU9OX01PREVfRElSRUNUEAMqkwEKEFVucmVhZGFibGVSZWFzb24SIQodVU5SRUFEQUJMRV9SRUFTT05fVU5TUEVDSUZJRUQQABIcChhVTlJFQURBQkxFX1JFQVNPTl9OT19LRVkQARIdChlVTlJFQURBQkxFX1JFQVNPTl9EQU1BR0VEEAISHwobVU5SRUFEQUJMRV9SRUFTT05fU0lHTkFUVVJFEANiBnByb3RvMw");
 
 /**
  * The body of a message, an action or an edit with CIPHER_MLS.
@@ -487,6 +487,13 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
    * @generated from field: uint64 restarted = 9;
    */
   restarted: bigint;
+
+  /**
+   * Of the waiting members who have had no leaf since they joined. From apply version 17 on.
+   *
+   * @generated from field: repeated folkmoot.v1.WaitingJoin joins = 16;
+   */
+  joins: WaitingJoin[];
 };
 
 /**
@@ -495,6 +502,39 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
  */
 export const GroupKeysValueSchema: GenMessage<GroupKeysValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 12);
+
+/**
+ * How a membership began, so that a device applies an approval to no other one.
+ *
+ * @generated from message folkmoot.v1.WaitingJoin
+ */
+export type WaitingJoin = Message<"folkmoot.v1.WaitingJoin"> & {
+  /**
+   * @generated from field: bytes user = 1;
+   */
+  user: Uint8Array;
+
+  /**
+   * GroupKeysValue.change after the join
+   *
+   * @generated from field: uint64 change = 2;
+   */
+  change: bigint;
+
+  /**
+   * the member who added the user, or whose invitation the join ended; empty: nobody
+   *
+   * @generated from field: bytes by = 3;
+   */
+  by: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.WaitingJoin.
+ * Use `create(WaitingJoinSchema)` to create a new message.
+ */
+export const WaitingJoinSchema: GenMessage<WaitingJoin> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_keys, 13);
 
 /**
  * A user with leaves.
@@ -525,7 +565,7 @@ export type KeyHolder = Message<"folkmoot.v1.KeyHolder"> & {
  * Use `create(KeyHolderSchema)` to create a new message.
  */
 export const KeyHolderSchema: GenMessage<KeyHolder> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 13);
+  messageDesc(file_folkmoot_v1_keys, 14);
 
 /**
  * What a device needs to enter the tree. The value with the higher `number` wins.
@@ -554,7 +594,7 @@ export type KeyTreeValue = Message<"folkmoot.v1.KeyTreeValue"> & {
  * Use `create(KeyTreeValueSchema)` to create a new message.
  */
 export const KeyTreeValueSchema: GenMessage<KeyTreeValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 14);
+  messageDesc(file_folkmoot_v1_keys, 15);
 
 /**
  * The copies of one key. The key of the row has its number.
@@ -590,7 +630,7 @@ export type KeyCopiesValue = Message<"folkmoot.v1.KeyCopiesValue"> & {
  * Use `create(KeyCopiesValueSchema)` to create a new message.
  */
 export const KeyCopiesValueSchema: GenMessage<KeyCopiesValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 15);
+  messageDesc(file_folkmoot_v1_keys, 16);
 
 /**
  * Asks for the devices of up to 200 users.
@@ -609,7 +649,7 @@ export type GetDevices = Message<"folkmoot.v1.GetDevices"> & {
  * Use `create(GetDevicesSchema)` to create a new message.
  */
 export const GetDevicesSchema: GenMessage<GetDevices> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 16);
+  messageDesc(file_folkmoot_v1_keys, 17);
 
 /**
  * @generated from message folkmoot.v1.Devices
@@ -640,7 +680,7 @@ export type Devices = Message<"folkmoot.v1.Devices"> & {
  * Use `create(DevicesSchema)` to create a new message.
  */
 export const DevicesSchema: GenMessage<Devices> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 17);
+  messageDesc(file_folkmoot_v1_keys, 18);
 
 /**
  * @generated from message folkmoot.v1.UserDevices
@@ -664,7 +704,7 @@ export type UserDevices = Message<"folkmoot.v1.UserDevices"> & {
  * Use `create(UserDevicesSchema)` to create a new message.
  */
 export const UserDevicesSchema: GenMessage<UserDevices> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 18);
+  messageDesc(file_folkmoot_v1_keys, 19);
 
 /**
  * Asks for the devices and the own keys of this user. Answered with OwnKeys.
@@ -679,7 +719,7 @@ export type GetOwnKeys = Message<"folkmoot.v1.GetOwnKeys"> & {
  * Use `create(GetOwnKeysSchema)` to create a new message.
  */
 export const GetOwnKeysSchema: GenMessage<GetOwnKeys> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 19);
+  messageDesc(file_folkmoot_v1_keys, 20);
 
 /**
  * @generated from message folkmoot.v1.OwnKeys
@@ -703,7 +743,7 @@ export type OwnKeys = Message<"folkmoot.v1.OwnKeys"> & {
  * Use `create(OwnKeysSchema)` to create a new message.
  */
 export const OwnKeysSchema: GenMessage<OwnKeys> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 20);
+  messageDesc(file_folkmoot_v1_keys, 21);
 
 /**
  * Replaces both, and ties this device to the session of its account. Answered with OwnKeys.
@@ -737,7 +777,7 @@ export type SetDevices = Message<"folkmoot.v1.SetDevices"> & {
  * Use `create(SetDevicesSchema)` to create a new message.
  */
 export const SetDevicesSchema: GenMessage<SetDevices> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 21);
+  messageDesc(file_folkmoot_v1_keys, 22);
 
 /**
  * In the user's self group, like the next row. The value with the higher `change` wins.
@@ -782,7 +822,7 @@ export type DevicesValue = Message<"folkmoot.v1.DevicesValue"> & {
  * Use `create(DevicesValueSchema)` to create a new message.
  */
 export const DevicesValueSchema: GenMessage<DevicesValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 22);
+  messageDesc(file_folkmoot_v1_keys, 23);
 
 /**
  * @generated from message folkmoot.v1.KeyDevice
@@ -823,7 +863,7 @@ export type KeyDevice = Message<"folkmoot.v1.KeyDevice"> & {
  * Use `create(KeyDeviceSchema)` to create a new message.
  */
 export const KeyDeviceSchema: GenMessage<KeyDevice> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 23);
+  messageDesc(file_folkmoot_v1_keys, 24);
 
 /**
  * @generated from message folkmoot.v1.OwnKeysValue
@@ -849,7 +889,7 @@ export type OwnKeysValue = Message<"folkmoot.v1.OwnKeysValue"> & {
  * Use `create(OwnKeysValueSchema)` to create a new message.
  */
 export const OwnKeysValueSchema: GenMessage<OwnKeysValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 24);
+  messageDesc(file_folkmoot_v1_keys, 25);
 
 /**
  * Counts messages that this device should read and cannot, for a metric. Answered with Ok.
@@ -875,7 +915,7 @@ export type ReportUnreadable = Message<"folkmoot.v1.ReportUnreadable"> & {
  * Use `create(ReportUnreadableSchema)` to create a new message.
  */
 export const ReportUnreadableSchema: GenMessage<ReportUnreadable> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 25);
+  messageDesc(file_folkmoot_v1_keys, 26);
 
 /**
  * What an Append has only in an encrypted conversation.
@@ -923,7 +963,7 @@ export type EncryptedParts = Message<"folkmoot.v1.EncryptedParts"> & {
  * Use `create(EncryptedPartsSchema)` to create a new message.
  */
 export const EncryptedPartsSchema: GenMessage<EncryptedParts> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 26);
+  messageDesc(file_folkmoot_v1_keys, 27);
 
 /**
  * The command for GiveUpLeaves.
@@ -947,7 +987,7 @@ export type EndLeaves = Message<"folkmoot.v1.EndLeaves"> & {
  * Use `create(EndLeavesSchema)` to create a new message.
  */
 export const EndLeavesSchema: GenMessage<EndLeaves> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 27);
+  messageDesc(file_folkmoot_v1_keys, 28);
 
 /**
  * The command for SetDevices.
@@ -980,7 +1020,7 @@ export type ChangeDevices = Message<"folkmoot.v1.ChangeDevices"> & {
  * Use `create(ChangeDevicesSchema)` to create a new message.
  */
 export const ChangeDevicesSchema: GenMessage<ChangeDevices> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_keys, 28);
+  messageDesc(file_folkmoot_v1_keys, 29);
 
 /**
  * Which new conversations are encrypted. Existing ones work with every value.

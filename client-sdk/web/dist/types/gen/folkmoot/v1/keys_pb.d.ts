@@ -401,12 +401,46 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
      * @generated from field: uint64 restarted = 9;
      */
     restarted: bigint;
+    /**
+     * Of the waiting members who have had no leaf since they joined. From apply version 17 on.
+     *
+     * @generated from field: repeated folkmoot.v1.WaitingJoin joins = 16;
+     */
+    joins: WaitingJoin[];
 };
 /**
  * Describes the message folkmoot.v1.GroupKeysValue.
  * Use `create(GroupKeysValueSchema)` to create a new message.
  */
 export declare const GroupKeysValueSchema: GenMessage<GroupKeysValue>;
+/**
+ * How a membership began, so that a device applies an approval to no other one.
+ *
+ * @generated from message folkmoot.v1.WaitingJoin
+ */
+export type WaitingJoin = Message<"folkmoot.v1.WaitingJoin"> & {
+    /**
+     * @generated from field: bytes user = 1;
+     */
+    user: Uint8Array;
+    /**
+     * GroupKeysValue.change after the join
+     *
+     * @generated from field: uint64 change = 2;
+     */
+    change: bigint;
+    /**
+     * the member who added the user, or whose invitation the join ended; empty: nobody
+     *
+     * @generated from field: bytes by = 3;
+     */
+    by: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.WaitingJoin.
+ * Use `create(WaitingJoinSchema)` to create a new message.
+ */
+export declare const WaitingJoinSchema: GenMessage<WaitingJoin>;
 /**
  * A user with leaves.
  *
