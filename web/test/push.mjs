@@ -71,7 +71,7 @@ test("bob closes the app, and a notification leads him back to the conversation"
   await step("bob turns notifications on", async () => {
     await bob.press("Settings", ".sidebar");
     await bob.reads("also while the app is closed", "dialog");
-    await bob.click("dialog .check input");
+    await bob.click("dialog [name=notifications]");
     await bob.reads("Saved", ".notes");
     await bob.shot("push-settings");
   });

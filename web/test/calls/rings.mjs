@@ -86,7 +86,7 @@ test("all devices ring, until one answers", { timeout: 600_000 }, async (t) => {
     await closed.browser.value("navigator.serviceWorker.ready.then(() => {})");
     await closed.press("Settings", ".sidebar");
     await closed.reads("also while the app is closed", "dialog");
-    await closed.click("dialog .check input");
+    await closed.click("dialog [name=notifications]");
     await closed.reads("Saved", ".notes");
     // Any page of the origin can read its notifications.
     await closed.browser.go(`${APP}readyz`);

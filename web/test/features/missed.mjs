@@ -185,9 +185,9 @@ test("the counts and the view follow what ann reads", { timeout: 120_000 }, asyn
     await ann.sees(hasMention, "the mention");
     await open(group);
     await ann.reads("For Ann", ".message");
-    await sleep(READ_MS);
-    await open("");
     await ann.sees(`!(${hasMention})`, "no mention");
+    await open("");
+    await ann.reads("Office", ".entry");
     assert.equal(await ann.browser.value(ALL_READ), false);
   });
 

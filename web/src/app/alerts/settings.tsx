@@ -29,6 +29,7 @@ export function AlertSettings() {
     <>
       {canNotify && (
         <Switch
+          name="notifications"
           label={t.notifications}
           help={notifications && isPushRefused ? t.notificationsOnlyOpen : t.notificationsHelp}
           isOn={notifications}

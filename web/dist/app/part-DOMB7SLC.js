@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BUY4FEJE.js";import"./part-IXVAC4SY.js";import"./part-ZKSXYGDK.js";import"./part-4G4Z77HE.js";import"./part-4K2MDLQT.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-KRIGL3KZ.js";import"./part-JMDQYHWM.js";import"./part-JLJXH3VH.js";import"./part-73AVX23S.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-KBMRAPVV.js";import"./part-C3324VOA.js";import"./part-PIUC5RFH.js";import"./part-UKMA4THX.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{o as Devices};

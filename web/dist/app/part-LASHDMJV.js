@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-HHXGDRKN.js";import"./part-JMDQYHWM.js";import"./part-JLJXH3VH.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-2C4C5SQQ.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

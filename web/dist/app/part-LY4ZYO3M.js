@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-HS3PPVOB.js";import"./part-TXXUXQWK.js";import"./part-3ZNE3KWK.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{o as NAMED_MOST,r as membersFor,m as search};

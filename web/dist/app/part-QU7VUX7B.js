@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-RFH2DBCS.js";import"./part-OBNNV22Y.js";import"./part-BHWSKKXK.js";import"./part-RO7MACB5.js";import"./part-6IXT34JT.js";import"./part-6G4RXLWD.js";import"./part-S42OWLE6.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{p as CallAction,m as CallBanner,r as CallButtons,o as useMayCall};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-GISUZLRM.js";import"./part-LDXNKXTU.js";import"./part-A7GY23QK.js";import"./part-PUNW54ZZ.js";import"./part-BHGPILXC.js";import"./part-6IXT34JT.js";import"./part-6G4RXLWD.js";import"./part-S42OWLE6.js";import"./part-INIDPLL5.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{o as notebookOf};

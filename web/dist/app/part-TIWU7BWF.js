@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ALLVHNKJ.js";import"./part-N4HSKTYD.js";import"./part-3MSYEVN2.js";import"./part-PIUC5RFH.js";import"./part-UKMA4THX.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-ERYOG2DQ.js";import"./part-ZIDLFAE6.js";import"./part-SSXEGSWB.js";import"./part-DOVUZMR5.js";export{r as setNotifications,o as showNotification,m as useNotifications};
