@@ -17,7 +17,7 @@ use futures_util::stream::{self, StreamExt};
 use tokio::time::timeout;
 
 use super::{Credential, awaits_admission, is_lost, judge, person_of, with_mark};
-use crate::{ClusterPort, kinds};
+use crate::ClusterPort;
 
 /// Number of people whose homes are asked at the same time.
 const AT_ONCE: usize = 32;
@@ -85,7 +85,13 @@ pub async fn change(
             };
         }
         let is_undecided = is_lost(placement.state(), user) && {
-            let person = kinds::person(cluster_port, user).await?;
+            let person = match cluster_port
+                .row_at_home(user.self_group(), RowKey::Person)
+                .await
+            {
+                Err(fault) if fault.code == Code::NotFound => PersonValue::default(),
+                row => person_of(row?),
+            };
             awaits_admission(placement.state(), user, &person)
         };
         if is_undecided || is_marked == Some(true) || is_disabling(placement.state(), &mark.user) {

@@ -1,34 +1,18 @@
 /** The ways from a conversation into a call: the buttons in its head, its banner, and the link in the line of a call. */
 import { useState } from "react";
-import { isSelfGroup } from "../../../../client-sdk/web/src/moderator_notice.ts";
 import { useConversation } from "../chat.ts";
-import { useContact } from "../friends/contacts.ts";
-import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
-import { useMayWrite } from "../group/may_write.ts";
 import { useMessage } from "../group/messages.ts";
-import { useMute } from "../group/muted.ts";
 import { isLarge } from "../group/size.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { useSenderNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
-import { type Group, Role } from "../sdk.ts";
+import type { Group } from "../sdk.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
-import { useHasCalls, usePhone } from "./phone.ts";
+import { useHasCalls, useMayCall } from "./may_call.ts";
+import { usePhone } from "./phone.ts";
 import { useCallIn, useRunningCall, useWhoIsIn } from "./running.ts";
 import { words } from "./texts.ts";
-
-/** Who may post may call, unless the owner has decided otherwise. */
-export function useMayCall(group: Group): boolean {
-  const conversation = useConversation(group.id);
-  const { blocked } = useContact(conversation?.peer ?? "");
-  const [hasCalls, mayWrite, mute, settings] = [useHasCalls(), useMayWrite(group), useMute(group), useSettings(group)];
-  const isAlone = isSelfGroup(group.id) || isOnlyForOwner(settings);
-  const isAllowed = conversation !== undefined && mayWrite && mute === undefined && !blocked;
-  const isCaller =
-    useRole(group) >= Role.ADMIN ? settings?.callers !== "nobody" : (settings?.callers ?? "everybody") === "everybody";
-  return hasCalls && isAllowed && isCaller && !isAlone;
-}
 
 export function CallButtons({ group }: { group: Group }) {
   const phone = usePhone();

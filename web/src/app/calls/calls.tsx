@@ -4,7 +4,8 @@ import { VoiceBar } from "../media/voice.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import { useHasCalls, usePhone } from "./phone.ts";
+import { useHasCalls } from "./may_call.ts";
+import { usePhone } from "./phone.ts";
 
 const Incoming = lazyPart(() => import("./incoming.tsx"), "Incoming");
 const Preview = lazyPart(() => import("./preview.tsx"), "Preview");

@@ -115,14 +115,3 @@ export function usePhone(): Phone {
   useEvents(phone, "change");
   return phone;
 }
-
-/** Whether the node has calls. It stays so while the connection is lost, so that the buttons stay in their places. */
-const hadCalls = new WeakMap<Chat, boolean>();
-
-export function useHasCalls(): boolean {
-  const chat = useChat();
-  useEvents(chat.client, "welcome");
-  const { welcome } = chat.client;
-  if (welcome !== undefined) hadCalls.set(chat, welcome.calls);
-  return hadCalls.get(chat) === true && "RTCPeerConnection" in globalThis;
-}

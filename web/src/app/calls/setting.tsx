@@ -3,7 +3,7 @@ import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { reason, t } from "../preferences.ts";
 import { CallIcon } from "./icon.tsx";
-import { useHasCalls } from "./phone.ts";
+import { useHasCalls } from "./may_call.ts";
 import { words } from "./texts.ts";
 
 export function CallSetting() {

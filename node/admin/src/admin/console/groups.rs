@@ -6,6 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
+use folkmoot_ports::access::{Credential, judge};
 use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, kinds, member_of, team};
 use folkmoot_wire::proto::{
     Append, BotsValue, Freeze, GroupValue, HomePhase, JoinBody, Kind, MemberValue, PersonValue,
@@ -162,7 +163,7 @@ async fn member_json(lookup: &Lookup<'_>, row: Row) -> Option<Value> {
 }
 
 fn has_access(person: &PersonValue, now_ms: u64) -> bool {
-    !person.disabled && !(1..=now_ms).contains(&person.until_ms)
+    judge(Credential::Standing, person, now_ms).is_ok()
 }
 
 pub(super) fn role_name(member: &MemberValue) -> &'static str {
