@@ -54,12 +54,12 @@ pub async fn watch(people: &[Person], book: &Book) {
 }
 
 /// A person who does not see a connected member, or sees one who was only added.
-/// `shows`: whether a member is visible, according to the home; `None`: is not a
+/// `shows`: whether a member is visible to a viewer, according to the homes; `None`: is not a
 /// member.
 pub fn unseen(
     people: &[Person],
     book: &Book,
-    shows: impl Fn(Option<UserId>, &GroupId) -> Option<bool>,
+    shows: impl Fn(Option<UserId>, Option<UserId>, &GroupId) -> Option<bool>,
 ) -> Option<String> {
     let pages = book.pages();
     let connected = people.iter().filter(|person| person.client().is_some());
@@ -67,13 +67,13 @@ pub fn unseen(
     for person in &connected {
         let me = pages.users.get(&person.id).copied();
         let groups = person.groups.iter();
-        for group in groups.filter(|group| shows(me, group).is_some()) {
+        for group in groups.filter(|group| shows(me, me, group).is_some()) {
             let shown = pages.present.now.get(&(person.id, *group));
             for other in &connected {
                 let Some(user) = pages.users.get(&other.id).copied() else {
                     continue;
                 };
-                let shows = shows(Some(user), group).filter(|_| other.groups.contains(group));
+                let shows = shows(Some(user), me, group).filter(|_| other.groups.contains(group));
                 let seen = shown.is_some_and(|shown| shown.contains(&user));
                 if shows.is_some_and(|shows| shows != seen) {
                     let (me, other) = (person.id, other.id);

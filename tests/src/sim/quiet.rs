@@ -138,9 +138,9 @@ fn unsettled(
         .or_else(|| unread(world, people, book, homes))
         .or_else(|| behind(world, people, book, homes))
         .or_else(|| {
-            present::unseen(people, book, |user, group| {
+            present::unseen(people, book, |user, viewer, group| {
                 let member = member(world, user, group, homes)?;
-                Some(!member.only_added)
+                Some(!member.only_added && !has_blocked(world, user.zip(viewer), homes))
             })
         })
 }
@@ -432,15 +432,35 @@ fn member(
     group: &GroupId,
     homes: &BTreeMap<GroupId, Home>,
 ) -> Option<MemberAuthority> {
-    let placement = placement(world).unwrap_or_default();
-    let (user, home) = user.zip(homes.get(group))?;
-    let disk = home_disk(world, placement.shard(home.shard)?)?;
-    let row = log::read_row(&home.place.keyspace(disk), group, &RowKey::Member(user));
-    let Some(row::Value::Member(member)) = row.ok().flatten()?.value else {
+    let row::Value::Member(member) = home_row(world, group, &RowKey::Member(user?), homes)? else {
         return None;
     };
     let authority = member.authority?;
     (authority.status() == MemberStatus::Member).then_some(authority)
+}
+
+/// Whether the first of two users has blocked the second.
+fn has_blocked(
+    world: &World,
+    users: Option<(UserId, UserId)>,
+    homes: &BTreeMap<GroupId, Home>,
+) -> bool {
+    users.is_some_and(|(user, other)| {
+        let row = home_row(world, &user.self_group(), &RowKey::Contact(other), homes);
+        matches!(row, Some(row::Value::Contact(contact)) if contact.blocked)
+    })
+}
+
+fn home_row(
+    world: &World,
+    group: &GroupId,
+    key: &RowKey,
+    homes: &BTreeMap<GroupId, Home>,
+) -> Option<row::Value> {
+    let (placement, home) = (placement(world).unwrap_or_default(), homes.get(group)?);
+    let disk = home_disk(world, placement.shard(home.shard)?)?;
+    let row = log::read_row(&home.place.keyspace(disk), group, key);
+    row.ok().flatten()?.value
 }
 
 /// The state that the cluster agreed on.
