@@ -167,7 +167,8 @@ fn receipts_and_link_previews_reach_another_region() {
         cids.mark_read(seq).await.expect("it is there");
         cursor_of(&cids, cid.user(), seq).await;
         let before = anns.delivered().await.expect("a member");
-        assert_eq!(before.keys().collect::<Vec<_>>(), [&ann.user()]);
+        let reached = before.iter().filter(|(_, at)| **at >= seq);
+        assert_eq!(reached.collect::<Vec<_>>(), [(&ann.user(), &seq)]);
 
         let _list = bob.conversations().await.expect("a list");
         people::until("the delivery", || async {

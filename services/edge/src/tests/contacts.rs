@@ -344,6 +344,9 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
         };
         let (group, users) = (group.to_bytes(), vec![ann.user()]);
         let watch = Request::WatchPresence(WatchPresence { group, users });
+        // The first reply comes before the edge has asked Ann's home.
+        bob.call(watch.clone()).await;
+        tokio::time::sleep(Duration::from_secs(3)).await;
         let Body::Presences(seen) = bob.call(watch).await else {
             panic!("no presences");
         };

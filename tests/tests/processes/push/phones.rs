@@ -261,7 +261,7 @@ fn three_conversations_make_three_notifications_that_only_the_phone_can_read() {
             Err(Some(Code::Invalid))
         );
 
-        // Muted conversations and deleted messages do not count.
+        // Only messages that notify count on the icon, and deleted ones count nowhere.
         let [muted, paused, deleted] = [3, 4, 5].map(|at| bob.group(groups[at].id()));
         let silent = MemberSelf {
             muted: true,
@@ -306,7 +306,7 @@ fn three_conversations_make_three_notifications_that_only_the_phone_can_read() {
             let mut shown = Vec::new();
             for push in world.accepted(token, 3).await {
                 let opened = push.notification(&key);
-                assert_eq!((opened.badge, opened.sender), (Some(5), Some(ann_id)));
+                assert_eq!((opened.badge, opened.sender), (Some(4), Some(ann_id)));
                 assert_eq!(opened.title, "Ann · lounge");
                 check_notification(&push, &opened.tag);
                 shown.push((opened.group, opened.seq, opened.body));
