@@ -1,4 +1,4 @@
-//! Hides the mentions of a blocked user from the one who blocks. The stored counts have them, and
+//! Hides the mentions and replies of a blocked user from the one who blocks. The stored counts have them, and
 //! they also count if a home does not answer in time.
 
 use std::collections::BTreeSet;
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::limits::{MENTIONS_KEPT, PAGE_ROWS};
-use folkmoot_wire::proto::{GetMessages, GroupInbox, row};
+use folkmoot_wire::proto::{GetMessages, GroupInbox, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
@@ -18,6 +18,8 @@ use crate::{ClusterPort, HeadCounters, ReadState};
 const WAIT: Duration = Duration::from_millis(700);
 /// Most groups of one answer whose mentions are read.
 const GROUPS_READ: usize = 50;
+/// Most threads of one group whose unread replies are read: those with the latest ones.
+const THREADS_READ: usize = 10;
 
 /// Takes the unread mentions and answers of those whom `user` has blocked out of these states.
 pub async fn hide_mentions<H: HeadCounters>(
@@ -25,7 +27,7 @@ pub async fn hide_mentions<H: HeadCounters>(
     user: UserId,
     mut states: Vec<(GroupId, &mut ReadState<H>)>,
 ) {
-    states.retain(|(group, state)| !group.is_direct() && has_mentions(state));
+    states.retain(|(group, state)| !group.is_direct() && has_alerts(state));
     states.truncate(GROUPS_READ);
     if states.is_empty() {
         return;
@@ -69,8 +71,10 @@ fn counted<H: HeadCounters>(state: &ReadState<H>) -> usize {
     state.mentions.min(state.unread()) as usize
 }
 
-fn has_mentions<H: HeadCounters>(state: &ReadState<H>) -> bool {
-    let has_others = |inbox: &GroupInbox| !unread_mentions(inbox, 0).is_empty();
+fn has_alerts<H: HeadCounters>(state: &ReadState<H>) -> bool {
+    let has_others = |inbox: &GroupInbox| {
+        !inbox.unread_edits.is_empty() || inbox.threads.iter().any(|one| one.unread > 0)
+    };
     counted(state) > 0 || state.inbox.as_deref().is_some_and(has_others)
 }
 
@@ -91,8 +95,8 @@ async fn hide_in<H: HeadCounters>(
     group: GroupId,
     state: &mut ReadState<H>,
 ) {
-    let (unread, mut asked) = (counted(state), None);
-    if state.inbox.is_none() {
+    let (unread, has_threads, mut asked) = (counted(state), state.inbox.is_some(), None);
+    if !has_threads {
         let read = cluster_port.inboxes(user, &[group]).await.pop().flatten();
         asked = read.and_then(|read| read.inbox);
     }
@@ -116,9 +120,52 @@ async fn hide_in<H: HeadCounters>(
     state.mentions = (unread - latest.filter(|seq| hidden.contains(*seq)).count()) as u64;
     inbox.mentions.retain(|seq| !hidden.contains(seq));
     inbox.unread_edits.retain(|seq| !hidden.contains(seq));
-    for thread in &mut inbox.threads {
+    let threads = inbox.threads.iter_mut().filter(|one| one.unread > 0);
+    let mut threads: Vec<&mut ThreadState> = threads.collect();
+    threads.sort_unstable_by_key(|one| std::cmp::Reverse(one.last));
+    let mut reads = Vec::new();
+    for thread in threads {
         if hidden.contains(&thread.named) {
-            (thread.named, thread.unread) = (0, thread.unread.saturating_sub(1));
+            thread.named = 0;
         }
+        // The list asks for threads; `GetUnread` has no use for them.
+        if has_threads && reads.len() < THREADS_READ {
+            reads.push(hide_replies(cluster_port, user, blocked, group, thread));
+        }
+    }
+    join_all(reads).await;
+}
+
+/// Counts a thread as if the blocked users had not replied.
+async fn hide_replies(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    blocked: &BTreeSet<UserId>,
+    group: GroupId,
+    thread: &mut ThreadState,
+) {
+    let wanted = GetMessages {
+        group: group.to_bytes(),
+        thread: thread.root,
+        before: thread.last + 1,
+        limit: thread.unread,
+        ..GetMessages::default()
+    };
+    let Ok(found) = cluster_port.stored_messages(group, wanted).await else {
+        return;
+    };
+    let (hidden, shown): (Vec<_>, Vec<_>) = (found.entries.iter())
+        .filter_map(|entry| entry.decode_header().ok())
+        .filter(|header| header.seq > thread.read)
+        .partition(|header| {
+            UserId::from_slice(&header.sender).is_ok_and(|by| blocked.contains(&by))
+        });
+    thread.unread = thread.unread.saturating_sub(hidden.len() as u32);
+    thread.last = shown.last().map_or(thread.last, |header| header.seq);
+    if thread.named == 0 && !hidden.is_empty() {
+        let me = user.to_bytes();
+        let mut newest_first = shown.iter().rev();
+        let named = newest_first.find(|one| one.answers == me || one.mentions.contains(&me));
+        thread.named = named.map_or(0, |header| header.seq);
     }
 }
