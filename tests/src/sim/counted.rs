@@ -107,7 +107,9 @@ fn wanted(
                 true => quiet::whole_log(world, disk, &home.place),
                 false => quiet::entries(disk, &home.place),
             };
-            let counts = counts(disk, home, &entries, user, hidden)?;
+            let is_blocked =
+                |header: &EntryHeader| quiet::is_from_blocked(world, (user, &group), header, homes);
+            let counts = counts(disk, home, &entries, user, hidden, is_blocked)?;
             Some((group, counts)).filter(|(_, counts)| counts.0 > 0)
         })
         .collect()
@@ -119,6 +121,7 @@ fn counts(
     entries: &[(u64, SealedEntry)],
     user: UserId,
     hidden: &[HiddenRange],
+    is_blocked: impl Fn(&EntryHeader) -> bool,
 ) -> Option<Counts> {
     let Place { group, .. } = home.place;
     let row = log::read_row(&home.place.keyspace(disk), &group, &RowKey::Cursor(user));
@@ -135,7 +138,7 @@ fn counts(
         |header: &&EntryHeader| header.countable && header.named().any(|id| *id == user.to_bytes());
     let named = headers.iter().rev().filter(named);
     let stand = |header: &&EntryHeader| header.seq > cursor.seq && !recalled.contains(&header.seq);
-    let mentions = named.take(limits::MENTIONS_KEPT).filter(stand).count();
+    let mentions = named.take(limits::MENTIONS_KEPT).filter(stand);
     let uncounted = headers
         .iter()
         .filter(|header| header.seq > cursor.seq && recalled.contains(&header.seq))
@@ -150,5 +153,8 @@ fn counts(
         .head
         .at_all
         .saturating_sub(cursor.at_all + recalled_to_all);
-    Some((unread, at_all.min(unread), unread.min(mentions as u64)))
+    let mentions = mentions
+        .take(unread as usize)
+        .filter(|header| !is_blocked(header));
+    Some((unread, at_all.min(unread), mentions.count() as u64))
 }

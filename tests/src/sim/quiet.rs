@@ -11,8 +11,8 @@ use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Place, Read, Table, keys, log, value};
 use folkmoot_wire::ShardId;
 use folkmoot_wire::proto::{
-    Head, HiddenRange, HomePhase, MemberAuthority, MemberStatus, Row, SealedEntry, StoredApplied,
-    row,
+    EntryHeader, Head, HiddenRange, HomePhase, MemberAuthority, MemberStatus, Row, SealedEntry,
+    StoredApplied, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use tokio::time::{Instant, sleep};
@@ -449,6 +449,17 @@ fn has_blocked(
         let row = home_row(world, &user.self_group(), &RowKey::Contact(other), homes);
         matches!(row, Some(row::Value::Contact(contact)) if contact.blocked)
     })
+}
+
+/// Whether a user has blocked the sender of an entry. A direct group hides nothing.
+pub(super) fn is_from_blocked(
+    world: &World,
+    (user, group): (UserId, &GroupId),
+    header: &EntryHeader,
+    homes: &BTreeMap<GroupId, Home>,
+) -> bool {
+    let sender = UserId::from_slice(&header.sender).ok();
+    !group.is_direct() && has_blocked(world, Some(user).zip(sender), homes)
 }
 
 fn home_row(

@@ -54,10 +54,15 @@ async fn read_all(
         let home = homes.get(&group)?;
         let log = headers(world, home)?;
         let archived = log.partition_point(|header| home.head.is_archived(header.seq));
+        let mut shown = log[archived..].to_vec();
+        shown.retain(|header| {
+            header.kind() == Kind::Recall
+                || !quiet::is_from_blocked(world, (client.user(), &group), header, homes)
+        });
         for thread in inbox.threads.iter().filter(|thread| !thread.off) {
             let wanted = unread_replies(&log, thread);
-            // Archived replies need not count.
-            let least = unread_replies(&log[archived..], thread);
+            // Archived replies, and those of blocked users, need not count.
+            let least = unread_replies(&shown, thread);
             if !(least..=wanted).contains(&(thread.unread as usize)) {
                 return Some(format!("{thread:?} of {group} has {wanted} unread replies"));
             }
