@@ -24,7 +24,7 @@ import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
 import { helloOf, resumePoints } from "./hello.ts";
-import { groupIdBytes, groupIdText, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes } from "./ids.ts";
+import { groupIdBytes, groupIdText, isDirect, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
@@ -229,7 +229,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations(): Conversations {
     if (this.#conversations === undefined) {
-      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, (id) => this.#groups.get(id)?.openLog());
+      const { contacts } = this.people;
+      const logOf = (id: string) => this.#groups.get(id)?.openLog((sender) => !isDirect(id) && contacts.get(sender).blocked);
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf);
+      contacts.on("change", (list) => this.#conversations?.blocked(list.filter(({ blocked }) => blocked).map(({ user }) => user)));
       for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
     }
     return this.#conversations;

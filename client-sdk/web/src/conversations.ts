@@ -101,6 +101,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #running = false;
   #loaded = false;
   #withheld = 0;
+  #blocked: readonly string[] = [];
   #answered: Promise<void> | undefined;
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
@@ -146,6 +147,16 @@ export class Conversations extends Emitter<ConversationsEvents> {
   refresh(): void {
     this.#allStale = true;
     this.#kick();
+  }
+
+  /** @internal The user blocks these users now. That changes which mentions and replies count. */
+  blocked(users: readonly string[]): void {
+    const before = this.#blocked;
+    this.#blocked = users;
+    // After an unblock, any group can have more.
+    if (before.some((user) => !users.includes(user))) this.refresh();
+    if (users.length === before.length) return;
+    for (const { group, mentions, threads } of this.#list) if (mentions > 0 || threads) this.touch(group);
   }
 
   /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */

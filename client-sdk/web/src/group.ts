@@ -616,14 +616,14 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /** @internal What the list of conversations needs to compute the row of this group. Undefined: it has to ask. */
-  openLog(): OpenLog | undefined {
+  openLog(isBlocked: OpenLog["isBlocked"]): OpenLog | undefined {
     const own = this.members.get(this.me ?? "");
     if (!this.#computesRow || own === undefined || this.#session === undefined || this.#outside || !this.#position.isKnown) return undefined;
     const { followed, loaded } = this.threads;
     return {
       ...this.#live.current, me: own.user, isAdmin: own.role >= Role.ADMIN, entries: this.entries, threads: loaded ? followed.values() : undefined,
       after: this.#sync.complete ? 0 : this.#timeline.first - 1, tip: this.#timeline.tip, readTo: this.readTo ?? 0, keepFor: this.#sync.keepFor ?? 0,
-      refreshThreads: () => this.threads.refresh(),
+      refreshThreads: () => this.threads.refresh(), isBlocked,
     };
   }
 

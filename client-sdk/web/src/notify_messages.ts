@@ -35,7 +35,9 @@ export async function readNewestUnread(
 ): Promise<Message | undefined> {
   const { mentions = [], unreadMentions = 0, threads = [] } = (await readGroupInbox(client, id)) ?? {};
   const unread = isInThread
-    ? threads.flatMap(({ off, read, named, last }) => [isMention ? named : last].filter((seq) => !off && seq > read))
+    ? threads.flatMap(({ unread, read, named, last }) =>
+        [isMention ? named : last].filter((seq) => unread > 0 && seq > read),
+      )
     : mentions.slice(mentions.length - unreadMentions);
   return unread.length === 0 ? undefined : readCurrent(client, id, Math.max(...unread.map(Number)));
 }

@@ -30,6 +30,8 @@ export interface OpenLog {
   readonly profile?: GroupProfile;
   readonly threads: Iterable<FollowedThread> | undefined;
   refreshThreads(): void;
+  /** As on the server, the mentions and answers of such a sender do not count. */
+  isBlocked(sender: string): boolean;
 }
 
 /** Mentions in the messages that are unread and not recalled, by seq. */
@@ -39,18 +41,18 @@ const addsMention = ({ header, mentions }: Entry, me: string): boolean => header
 const removesMention = ({ header }: Entry, me: string): boolean => header.removedMentions.map(userIdText).includes(me);
 
 /** The counts of the loaded messages when the log ended at `end`. */
-function countLoaded({ me, entries }: OpenLog, readTo: number, end: number, kept: Kept) {
+function countLoaded({ me, entries, isBlocked }: OpenLog, readTo: number, end: number, kept: Kept) {
   const unread: Unread = new Map();
   for (const entry of entries) {
     const { seq, header } = entry;
     if (seq <= readTo || seq > end) continue;
-    const ofMe = entry.mentions.includes(me) || entry.answers === me;
+    const ofMe = (entry.mentions.includes(me) || entry.answers === me) && !isBlocked(entry.sender);
     if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
     const target = unread.get(Number(header.target));
     if (target === undefined) continue;
     // As on the server, messages from before apply version 16 keep counting.
     if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
-    target.ofMe = addsMention(entry, me) || (target.ofMe && !removesMention(entry, me));
+    target.ofMe = (addsMention(entry, me) && !isBlocked(entry.sender)) || (target.ofMe && !removesMention(entry, me));
     target.ofAll &&= !header.removesMentionOfAll;
   }
   const all = [...unread];

@@ -92,6 +92,42 @@ test("an alert finds its reply, a mention that an edit adds, and what has become
   assert.deepEqual([await edited(0), await readCurrent(bob, bobs.id, plain)], [[], undefined], "deleted for bob");
 });
 
+test("the mentions of a blocked user do not count in an open group", async () => {
+  const { ann, bob, anns, bobs } = await pair("blocked mentions");
+  const row = () => bob.conversations.list.find(({ group }) => group === bobs.id);
+  const has = (unread: number, mentions: number) =>
+    eventually(() => row()?.unread === unread && row()?.mentions === mentions, `${mentions} of ${unread}`);
+  const mention = () => anns.send("bob!", { mentions: [idOf(bob)] }).done;
+  await mention();
+  await has(1, 1);
+  await bob.people.block(idOf(ann), true);
+  await has(1, 0);
+  await mention();
+  await has(2, 0);
+  await bob.people.block(idOf(ann), false);
+  await has(2, 2);
+});
+
+test("the replies of a blocked user do not count in a thread, but those of others do", async () => {
+  const { ann, bob, anns, bobs } = await pair("blocked replies");
+  const cats = await (await node.connect("cat of blocked replies")).joinGroup(anns.id, "cat");
+  await bob.people.block(idOf(ann), true);
+  const thread = await bobs.send("question").done;
+  const pester = async () => {
+    await anns.send("bob!", { thread, mentions: [idOf(bob)] }).done;
+    await anns.send("and again", { thread }).done;
+  };
+  await pester();
+  await eventually(() => bobs.threads.followed.get(thread)?.lastReply === thread + 2, "both replies");
+  assert.equal(unreadRoots(bobs), "");
+  const answer = await cats.send("an answer", { thread, mentions: [idOf(bob)] }).done;
+  await pester();
+  await eventually(() => counts(bob, bobs) === "0,1,1", "the thread");
+  const items = (await bob.inbox()).items.map(({ seq, kind, unread }) => [seq, kind, unread]);
+  assert.deepEqual(items, [[answer, "mention", 1]]);
+  assert.deepEqual(await readNewReplies(bob, bobs.id, answer), []);
+});
+
 test("counts and the inbox follow recalls, and the mentions that edits add and remove", async () => {
   const { bob, anns, bobs } = await pair("changes");
   const phone = await node.connect("bob of changes");
