@@ -72,10 +72,11 @@ test("a whole name comes first, then writers, admins and contacts, also those wh
   const chat = { client: { people: { contacts: { list, get: () => ({}) } }, conversations: { list: [] } }, names: { known() {}, shown() {} } };
   const found = () => membersFor(chat, group, "ph", entries);
   assert.deepEqual(found().map(({ user }) => user), ["late", "old", "admin", "inside"]);
-  await new Promise((resolve) => search(chat, group, "ph", entries, 4, () => found().length === all.length && resolve()));
+  await new Promise((resolve) => search(chat, group, "ph", entries, 4, () => {}, resolve));
   assert.deepEqual(found().map(({ user }) => user), ["ph", "late", "old", "admin", "friend", "a", "b", "c", "inside"]);
   assert.deepEqual(asked, [["outside", "friend"], 0, 1]);
-  assert.deepEqual(found().filter(({ hint }) => hint).map(({ user }) => user), ["late", "old"]);
+  const hinted = found().filter(({ hint }) => hint);
+  assert.deepEqual(hinted.map(({ user, hint }) => [user, hint.split(" ").at(-1)]), [["late", "#late"], ["old", "#old"]]);
 });
 
 test("far back in the history, its writers come first if they are still members", async () => {

@@ -31,11 +31,37 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await sent("日本語");
   });
 
+  await step("Tab and Enter wait for the suggestions, and the user types on", async () => {
+    /** In one task, so that no suggestion can arrive in between. Returns whether the page has used the key. */
+    const hurry = (before, key, after) =>
+      browser.value(`(async () => {
+        document.execCommand("insertText", false, "${before}");
+        await null;
+        const event = new KeyboardEvent("keydown", { key: "${key}", bubbles: true, cancelable: true });
+        document.activeElement.dispatchEvent(event);
+        await null;
+        document.execCommand("insertText", false, "${after}");
+        return event.defaultPrevented;
+      })()`);
+    assert.ok(await hurry("@ev", "Tab", " can you"));
+    await ann.holds("@Eva Meyer can you");
+    await browser.insert(" help");
+    assert.deepEqual((await sent("@Eva Meyer can you help")).mentions, [ids.eva]);
+    await hurry("thanks @mey", "Enter", "!");
+    await ann.holds("thanks @Eva Meyer !");
+    await ann.write("");
+    await hurry("ask @nobody", "Enter", "next");
+    await ann.reads("ask @nobody", ".message:not(.is-pending)");
+    await ann.holds("next");
+    await ann.write("");
+  });
+
   await step("an answer keeps its reference, its caret and the chosen one of two Daniels", async () => {
     await ann.menu(".message", "Who has the key?");
     await ann.press("Reply", ".menu");
     await ann.write("你好＠Dan");
     await ann.sees("document.querySelectorAll('.suggestion').length === 2", "both Daniels");
+    await ann.sees("new Set([...document.querySelectorAll('.suggestion')].map((one) => one.innerText)).size === 2", "a difference");
     await browser.press("Enter");
     await ann.holds("你好@Daniel ");
     await open("Kitchen");

@@ -58,7 +58,7 @@ export function Whom({ group, rung: { users, others, choose, inside = [] } }: { 
   const w = words();
   const me = useMe();
   const [wanted, setWanted] = useState("");
-  const people = useFoundMembers(group, wanted.trim(), RUNG_MAX)
+  const people = (useFoundMembers(group, wanted.trim(), RUNG_MAX).members ?? [])
     .filter(({ user }) => user !== me)
     .map(({ user, name }) => ({ user, name, isFriend: false, group: undefined }));
   const absent = people.filter(({ user }) => !inside.includes(user));

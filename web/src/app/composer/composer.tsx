@@ -23,6 +23,7 @@ import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
+import { useCompletion } from "./completion.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT, quoteOf } from "./drafts.ts";
 import { useField } from "./field.ts";
@@ -32,7 +33,7 @@ import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { ifSoon } from "./soon.ts";
-import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
+import { Suggestions } from "./suggestions.tsx";
 import { findUnchosen, mentionsIn } from "./typed_names.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
@@ -102,10 +103,6 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const [timer, setTimer] = useState(0);
   const mayTellGroup = useMayWrite(group) && thread !== undefined && !isEdit;
   const [alsoInGroup, setAlsoInGroup] = useState(false);
-  const [chosen, setChosen] = useState(0);
-  /** The text for which the user has closed the suggestions. */
-  const [dismissed, setDismissed] = useState<string>();
-  if (dismissed !== undefined && dismissed !== text) setDismissed(undefined);
   const [emoji, setEmoji] = useState<Anchor>();
   /** Where the next emoji goes: the field has no focus while their picker is open. */
   const emojiPlace = useRef<readonly [number, number]>([0, 0]);
@@ -164,12 +161,6 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     typedAt.current = 0;
   };
 
-  const suggested = useSuggestions(group, text, caret, me, mayMentionAll && edited === undefined).filter(() => dismissed === undefined);
-  const pick = ({ member, insert, start }: Suggestion): void => {
-    field.change({ from: start, to: caret, insert, selected: [start + insert.length, start + insert.length] });
-    setChosen(0);
-    if (member !== undefined) field.addPicked([{ user: member.user, nick: member.nick, at: start }]);
-  };
   const selection = (): [number, number] => [area.current?.selectionStart ?? text.length, area.current?.selectionEnd ?? text.length];
   const setMark = (mark: Mark): void => {
     loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), (error: unknown) => tell(t.somethingFailed(reason(error))));
@@ -294,28 +285,17 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     sendAlone({}, true);
   };
 
+  const { suggested, chosen, setChosen, pick, takesKey } = useCompletion(group, field, me, mayMentionAll && edited === undefined, submit);
   const keys = (event: KeyboardEvent): void => {
     if (isComposing(event)) return;
-    // Enter sends a name that is written out, unless several members have it, or the user has moved to another one.
-    const writtenOut = suggested.filter((one) => one.insert.trim().toLowerCase() === text.slice(one.start, caret).toLowerCase());
-    const isComplete = event.key === "Enter" && writtenOut.length === 1 && (chosen === 0 || suggested[chosen] === writtenOut[0]);
-    if (suggested.length > 0 && !isComplete) {
-      const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-      const suggestion = suggested[Math.min(chosen, suggested.length - 1)];
-      if (step !== undefined) setChosen((chosen + step + suggested.length) % suggested.length);
-      else if ((event.key === "Enter" || event.key === "Tab") && suggestion !== undefined) pick(suggestion);
-      else if (event.key === "Escape") setDismissed(text);
-      if (step !== undefined || ["Enter", "Tab", "Escape"].includes(event.key)) {
-        consume(event);
-        return;
-      }
-    }
+    const isNewLine = !event.ctrlKey && !event.metaKey && (event.shiftKey || hasTouch || isInCodeBlock(text, selection()[0]));
+    const sends = event.key === "Enter" && !isNewLine;
+    if (takesKey(event, sends)) return;
     const mark = markOf(event);
     if (mark !== undefined) {
       event.preventDefault();
       setMark(mark);
-    } else if (event.key === "Enter") {
-      if (!event.ctrlKey && !event.metaKey && (event.shiftKey || hasTouch || isInCodeBlock(text, selection()[0]))) return;
+    } else if (sends) {
       event.preventDefault();
       submit();
     } else if (event.key === "Escape" && (about ?? scheduled) !== undefined) {
@@ -357,7 +337,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
         </div>
       )}
       {wantsPreview && <Suspense><LinkDraft text={text} preview={knownPreview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
-      {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
+      {suggested.length > 0 && <Suggestions list={suggested} chosen={chosen} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
@@ -375,7 +355,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
         <textarea
           ref={area} rows={1} value={text} placeholder={placeholder} aria-label={placeholder} dir="auto" enterKeyHint={hasTouch ? "enter" : "send"}
           aria-autocomplete="list" aria-controls={suggested.length > 0 ? "suggestions" : undefined}
-          aria-activedescendant={suggested.length > 0 ? `suggestion-${Math.min(chosen, suggested.length - 1)}` : undefined}
+          aria-activedescendant={suggested.length > 0 ? `suggestion-${chosen}` : undefined}
           onChange={(event) => {
             field.write(event.target.value, event.target.selectionEnd);
             setChosen(0);

@@ -91,7 +91,7 @@ function usePages(group: Group, prefix: string) {
   useEffect(() => () => clearTimeout(again.timer), [again]);
   const current = state?.prefix === prefix ? state : undefined;
   const fromServer = current?.members;
-  const fitting = useFoundMembers(group, prefix.trim() || undefined, 0);
+  const fitting = useFoundMembers(group, prefix.trim() || undefined, 0).members ?? [];
   const all = useMemo(() => (prefix.trim() !== "" ? undefined : adminsFirst(
     [...(current?.admins ?? []), ...adminsAmong(group.members.values())],
     current?.members ?? [...knownMembers(group).values()].sort((a, b) => a.nick.localeCompare(b.nick)),

@@ -14,6 +14,7 @@ export const NAMED_MOST = 100;
 const ASKED_MEMBERS_MOST = 500;
 /** For one page, a server looks for later words in 10,000 nicks. */
 const PAGES_MOST = 3;
+const ID_SHOWN = 4;
 
 export interface FoundMember extends Member, Candidate {
   /** Tells apart the members who have the same name. */
@@ -63,12 +64,20 @@ export function membersFor(chat: Chat, group: Group, wanted: string, entries: re
     ];
     return parts.filter(Boolean).join(" · ");
   };
-  return found.map((one) => ({ ...one, hint: (counts.get(one.name) !== 1 && hintOf(one)) || undefined }));
+  const hinted = found.map((one) => ({ ...one, hint: (counts.get(one.name) !== 1 && hintOf(one)) || undefined }));
+  const alike = new Map<string, number>();
+  const keyOf = ({ name, hint }: FoundMember): string => `${name}\n${hint}`;
+  for (const one of hinted) alike.set(keyOf(one), (alike.get(keyOf(one)) ?? 0) + 1);
+  // Where nothing else differs, the end of the id does.
+  return hinted.map((one) =>
+    alike.get(keyOf(one)) === 1 ? one : { ...one, hint: `${one.hint ?? ""} #${one.user.slice(-ID_SHOWN)}`.trim() },
+  );
 }
 
 /**
  * After a pause in the typing, asks the server for the writers of `entries` and the contacts who fit, and for up to `limit`
- * other members. Calls `onFound` whenever `membersFor` may know more. Returns a function that ends the search.
+ * other members. Calls `onFound` whenever `membersFor` may know more, and `onEnd` when all answers are there. Returns a
+ * function that ends the search.
  */
 export function search(
   chat: Chat,
@@ -77,6 +86,7 @@ export function search(
   entries: readonly Entry[],
   limit: number,
   onFound: () => void,
+  onEnd?: () => void,
 ): () => void {
   let isCurrent = true;
   const byId = async (): Promise<void> => {
@@ -101,15 +111,18 @@ export function search(
     }
   };
   const ask = (): void => {
-    if (!needsSearch(group)) return;
+    if (!needsSearch(group)) {
+      onEnd?.();
+      return;
+    }
     // The first members of the alphabet are of no use to anybody.
     const searches = wanted === "" ? [byId()] : [byId(), byNick()];
     // Servers find neither the middle of a word, nor a name that differs from the nick.
     if (wanted !== "" && isLarge(group)) searches.push(readMembersOnce(group));
     // Without an answer, the known members are shown.
-    for (const one of searches) one.then(onFound, () => {});
+    void Promise.allSettled(searches.map((one) => one.then(onFound))).then(() => isCurrent && onEnd?.());
   };
-  const timer = setTimeout(ask, SEARCH_WAIT_MS);
+  const timer = setTimeout(ask, needsSearch(group) ? SEARCH_WAIT_MS : 0);
   return () => {
     isCurrent = false;
     clearTimeout(timer);

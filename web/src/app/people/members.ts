@@ -1,5 +1,5 @@
 /** The members from whom the user chooses: for a mention, a call, or in the list of members. */
-import { useEffect, useMemo, useReducer } from "react";
+import { useEffect, useMemo, useReducer, useState } from "react";
 import { useChat } from "../chat.ts";
 import { shownEntries } from "../group/members.ts";
 import { useLoaded } from "../hooks.ts";
@@ -7,21 +7,33 @@ import { useNames } from "../names.ts";
 import type { Group } from "../sdk.ts";
 import type { FoundMember } from "./member_search.ts";
 
-/** The result until the code of the search has loaded. */
-export const NOT_SEARCHED: readonly FoundMember[] = [];
+interface Found {
+  /** Undefined until the code of the search has loaded. */
+  readonly members: readonly FoundMember[] | undefined;
+  /** More may come. */
+  readonly isPending: boolean;
+}
 
 /** Those whose names contain `wanted`, the best ones first; nobody without it. The server adds up to `limit` by their nicks. */
-export function useFoundMembers(group: Group, wanted: string | undefined, limit: number): readonly FoundMember[] {
+export function useFoundMembers(group: Group, wanted: string | undefined, limit: number): Found {
   const chat = useChat();
   useNames();
   const [, render] = useReducer((count: number) => count + 1, 0);
   const isWanted = wanted !== undefined;
-  const finder = useLoaded(async () => (isWanted ? import("./member_search.ts") : undefined), isWanted).value;
+  const load = async () => (isWanted ? import("./member_search.ts") : undefined);
+  const { value: finder, error } = useLoaded(load, isWanted);
+  const [ended, setEnded] = useState<string>();
   // A new message must not put somebody else under the key that the user is about to press.
   const entries = useMemo(() => (wanted === undefined ? [] : shownEntries(group)), [group, wanted]);
   useEffect(
-    () => (wanted === undefined ? undefined : finder?.search(chat, group, wanted, entries, limit, render)),
+    () =>
+      wanted === undefined
+        ? undefined
+        : finder?.search(chat, group, wanted, entries, limit, render, () => setEnded(wanted)),
     [finder, chat, group, wanted, entries, limit],
   );
-  return wanted === undefined || finder === undefined ? NOT_SEARCHED : finder.membersFor(chat, group, wanted, entries);
+  return {
+    members: isWanted ? finder?.membersFor(chat, group, wanted, entries) : undefined,
+    isPending: isWanted && error === undefined && ended !== wanted,
+  };
 }
