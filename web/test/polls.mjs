@@ -48,6 +48,11 @@ test("two users vote", { timeout: 300_000 }, async (t) => {
     assert.equal(await ann.browser.value("document.querySelectorAll('.poll-option[aria-pressed=true]').length"), 1);
     await ann.press("2 people voted", ".poll");
     await ann.reads("bob", "dialog .people");
+    const tabs = await ann.browser.value(`[...document.querySelectorAll("dialog [role=tab]")].map((one) => one.textContent)`);
+    assert.deepEqual(tabs, ["Noodles 0", "Pizza from the place around the corner 0", "Salad 2"]);
+    await ann.audit("the voters");
+    await ann.choose("dialog [role=tab]", "Noodles");
+    await ann.lacks("dialog .person");
     await ann.press("Close", "dialog");
     await vote(bob, 3);
     await ann.sees(`${votes} === "0,0,1"`, "that bob has withdrawn his vote");

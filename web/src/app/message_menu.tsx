@@ -79,7 +79,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   switch (shows) {
     case "reactions": return <EmojiPopover group={group} anchor={anchor} onPick={react} onClose={onClose} />;
     case "readers": return <Dialog title={t.whoRead} onClose={onClose}><Suspense><Readers group={group} seq={seq} /></Suspense></Dialog>;
-    case "reactors": return <Dialog title={t.reactions} onClose={onClose}><Suspense><Reactors group={group} seq={seq} /></Suspense></Dialog>;
+    case "reactors": return <Dialog title={t.reactions} onClose={onClose}><Suspense><Reactors group={group} message={message} /></Suspense></Dialog>;
     case "remind": return <Suspense><Remind group={group} message={message} onClose={onClose} /></Suspense>;
     case "voters": return <Dialog title={t.whoVoted} onClose={onClose}><Suspense><Voters group={group} message={message} /></Suspense></Dialog>;
     case "closePoll": return <Confirm title={t.closePollSure} action={t.closePoll} onClose={onClose} onConfirm={closePoll} />;

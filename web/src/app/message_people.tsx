@@ -1,5 +1,5 @@
 /** Who has read a message, voted in its poll, or reacted to it. */
-import { useEffect, useState, type ReactNode } from "react";
+import { useEffect, useId, useState, type CSSProperties, type ReactNode } from "react";
 import { isLarge } from "./group/size.ts";
 import { useLoaded } from "./hooks.ts";
 import { useMe, useNames, useNamesIn } from "./names.ts";
@@ -44,59 +44,62 @@ export function Readers({ group, seq }: { group: Group; seq: number }) {
   );
 }
 
-/** Those who have reacted to a message or voted in it, page by page. `more` stands below them. */
-function useReactors(group: Group, seq: number): { reactors: readonly Reactor[]; more: ReactNode } {
-  const [shown, setShown] = useState<{ reactors: readonly Reactor[]; next: Uint8Array | undefined }>({ reactors: [], next: new Uint8Array() });
-  const [status, setStatus] = useState<string | undefined>(t.loading);
-  const load = async (page: Uint8Array): Promise<void> => {
-    try {
-      const { reactors, next } = await group.reactors(seq, { page });
-      setShown({ reactors: [...shown.reactors, ...reactors], next });
+interface Tab {
+  readonly label: ReactNode;
+  readonly count: number;
+  readonly has: (one: Reactor) => boolean;
+}
+
+/** The server's pages mix all tabs. Pages load by themselves until the tab has this many people, or this many have loaded. */
+const [PEOPLE_LEAST, PAGES_MOST] = [20, 20];
+
+/** Those who have reacted to a message or voted in it, in tabs. `right` stands beside a name. */
+function Responders({ group, seq, tabs, right }: { group: Group; seq: number; tabs: readonly Tab[]; right?: (one: Reactor) => ReactNode }) {
+  const nameOf = useNamesIn(group);
+  const id = useId();
+  const [chosen, setChosen] = useState(Math.max(0, tabs.findIndex(({ count }) => count > 0)));
+  const [pages, setPages] = useState<readonly Awaited<ReturnType<Group["reactors"]>>[]>([]);
+  const [status, setStatus] = useState<string>();
+  const next = pages.length === 0 ? new Uint8Array() : pages.at(-1)?.next;
+  const { count = 0, has = () => false } = tabs[chosen] ?? {};
+  const people = pages.flatMap(({ reactors }) => reactors.filter(has));
+  const hasMore = next !== undefined && people.length < count;
+  const load = (): void => {
+    setStatus(t.loading);
+    group.reactors(seq, { page: next ?? new Uint8Array() }).then((page) => {
+      setPages([...pages, page]);
       setStatus(undefined);
-    } catch (error) {
-      setStatus(reason(error));
-    }
+    }, (error: unknown) => setStatus(reason(error)));
   };
-  useEffect(() => void load(new Uint8Array()), []);
-  const { reactors, next } = shown;
-  const more = (
+  const isWanted = hasMore && status === undefined && people.length < PEOPLE_LEAST && pages.length < PAGES_MOST;
+  useEffect(() => void (isWanted && load()), [isWanted, pages]);
+  return (
     <>
-      {status !== undefined && <p className="quiet">{status}</p>}
-      {next !== undefined && status !== t.loading && <button className="link-button" onClick={() => void load(next)}>{t.more}</button>}
+      <div className="choices responder-tabs" role="tablist">
+        {tabs.map((tab, at) => (
+          <button key={at} id={id + at} role="tab" aria-selected={at === chosen} onClick={() => setChosen(at)}>
+            <span dir="auto">{tab.label}</span> {tab.count.toLocaleString()}
+          </button>
+        ))}
+      </div>
+      <div
+        key={chosen} className="responders" role="tabpanel" tabIndex={0} aria-labelledby={id + chosen}
+        style={{ "--rows": Math.max(...tabs.map((tab) => tab.count)) } as CSSProperties}
+      >
+        <ul className="people">{people.map((one) => <Person key={one.user} id={one.user} name={nameOf(one.user)} right={right?.(one)} />)}</ul>
+        {status !== undefined && <p className="quiet">{status}</p>}
+        {hasMore && status !== t.loading && <button className="link-button" onClick={load}>{t.more}</button>}
+      </div>
     </>
   );
-  return { reactors, more };
 }
 
-/** Who chose which option. */
 export function Voters({ group, message: { seq, poll } }: { group: Group; message: Message }) {
-  const nameOf = useNamesIn(group);
-  const { reactors, more } = useReactors(group, seq);
-  return (
-    <>
-      {poll?.options.map(({ text }, at) => {
-        const voters = reactors.filter(({ choices }) => choices.includes(at));
-        return voters.length > 0 && (
-          <section key={at}>
-            <h3 dir="auto">{text}</h3>
-            <ul className="people">{voters.map(({ user }) => <Person key={user} id={user} name={nameOf(user)} />)}</ul>
-          </section>
-        );
-      })}
-      {more}
-    </>
-  );
+  const tabs = poll?.options.map(({ text, votes }, at): Tab => ({ label: text, count: votes, has: ({ choices }) => choices.includes(at) }));
+  return <Responders group={group} seq={seq} tabs={tabs ?? []} />;
 }
 
-export function Reactors({ group, seq }: { group: Group; seq: number }) {
-  const nameOf = useNamesIn(group);
-  const { reactors, more } = useReactors(group, seq);
-  return (
-    <>
-      <ul className="people">
-        {reactors.filter(({ emoji }) => emoji.length > 0).map(({ user, emoji }) => <Person key={user} id={user} name={nameOf(user)} right={withOwnEmoji(group, emoji.join(" "))} />)}
-      </ul>
-      {more}
-    </>
-  );
+export function Reactors({ group, message: { seq, reactions } }: { group: Group; message: Message }) {
+  const tabs = reactions.map(({ emoji, count }): Tab => ({ label: withOwnEmoji(group, emoji), count, has: (one) => one.emoji.includes(emoji) }));
+  return <Responders group={group} seq={seq} tabs={tabs} right={({ emoji }) => withOwnEmoji(group, emoji.join(" "))} />;
 }
