@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { useChat } from "./chat.ts";
 import { retract, tell } from "./parts/toasts.tsx";
 import { t } from "./preferences.ts";
+import { routeNow } from "./route.ts";
 
 export function useRemovals(): void {
   const { client, leaving, departures, changes, names } = useChat();
@@ -20,7 +21,8 @@ export function useRemovals(): void {
       const departed = before.filter(({ group, peer }) => !listed.has(group) && peer === undefined);
       for (const { group, name } of departed) departures.update(group, { name });
       for (const group of listed) if (departures.get(group) !== undefined) departures.update(group, { name: undefined });
-      const removed = departed.filter(({ group }) => !leaving.delete(group));
+      // The group on the screen says it in the place of its composer.
+      const removed = departed.filter(({ group }) => !leaving.delete(group) && group !== routeNow().group);
       before = list;
       if (removed.length === 0) return;
       count = (retract(note) ? count : 0) + removed.length;

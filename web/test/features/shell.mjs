@@ -115,8 +115,7 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
   await step("after a ban and a reload, the group has its name and no composer", async () => {
     await ann.choose(".entry", "Office");
     await bobsOffice.moderation.ban(ids.ann, new Date(Date.now() + 86_400_000), "Ate the cake");
-    await ann.reads("no longer a member", ".composer-gone");
-    await ann.press("Close", ".notes");
+    await ann.reads("Reason: Ate the cake", ".composer-gone");
     await ann.reload();
     await ann.reads("Office", ".conversation-head");
     await ann.reads("Reason: Ate the cake", ".composer-gone");

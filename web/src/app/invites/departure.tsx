@@ -5,15 +5,17 @@ import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
-import { dayAndTime, t } from "../preferences.ts";
+import { omit } from "../parts/toasts.tsx";
+import { dayAndTime, reason, t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
+import { Code, FolkmootError } from "../sdk.ts";
 import { type Ban, readBan } from "../sdk_extras.ts";
 import { words } from "./texts.ts";
 
-export function banInWords({ reason, until }: Ban): string {
+export function banInWords({ reason: why, until }: Ban): string {
   const w = words();
   const ban = until === undefined ? w.banned : w.bannedUntil(dayAndTime(until));
-  return reason === "" ? ban : `${ban} ${w.banReason(isolated(reason))}`;
+  return why === "" ? ban : `${ban} ${w.banReason(isolated(why))}`;
 }
 
 /** The longest pause between two reads of a ban with an end, and that after the end on this device's clock. */
@@ -43,13 +45,14 @@ export function Departure({ group }: { group: string }) {
   const { go } = useHost();
   const { may } = useRights();
   const ban = useBan(group, true);
+  // Each request in the group now fails for the reason that stands here.
+  useEffect(() => ban && omit(t.somethingFailed(reason(FolkmootError.of(Code.Banned)))), [ban]);
   // Only a group that the user can enter has a preview.
   const { value: found } = useLoaded(() => client.preview(group), `${group} ${ban === undefined}`);
   const join = () => attempt(() => client.joinBy(group).then(() => go({ group })));
   return (
     <div className="composer-gone" role="status">
-      <p>{t.lost}</p>
-      {ban !== undefined && <p>{banInWords(ban)}</p>}
+      <p>{ban === undefined ? t.lost : banInWords(ban)}</p>
       {found?.member === false && !found.approval && may("join") && (
         <button type="button" className="button" onClick={join}>
           {t.joinGroup}

@@ -37,8 +37,12 @@ const NOTE_MS = 5_000;
 /** A long note stays until one has read it. */
 const CHARACTER_MS = 60;
 
+/** What the page itself says at the moment. */
+const omitted = new Set<string>();
+
 /** Tells the user something for a few seconds; with a button, until they choose. */
 export function tell(text: string, action?: Note["action"], otherwise?: string): void {
+  if (omitted.has(text)) return;
   const key = nextKey++;
   show([...notes.filter((note) => note.text !== text), { key, text, action, otherwise }]);
   if (action === undefined && otherwise === undefined)
@@ -50,6 +54,13 @@ export function retract(text: string): boolean {
   const note = notes.find((one) => one.text === text);
   if (note !== undefined) close(note.key);
   return note !== undefined;
+}
+
+/** Shows no note with this text, until the returned function is called. */
+export function omit(text: string): () => void {
+  retract(text);
+  omitted.add(text);
+  return () => void omitted.delete(text);
 }
 
 export async function copy(text: string): Promise<void> {
