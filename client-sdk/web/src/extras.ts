@@ -15,4 +15,5 @@ export { Notebook, type NotebookEvents } from "./notes/notebook.ts";
 export { moved, spliceBetween, type Splice } from "./notes/splice.ts";
 export type { NoteSummary, NoteWriter } from "./notes/summary.ts";
 export { Scheduled, type ScheduledMessage } from "./scheduled.ts";
+export { SenderRecall } from "./sender_recall.ts";
 export { Stickers, copySticker, stickerPost, type Sticker } from "./stickers.ts";

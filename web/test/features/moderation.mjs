@@ -53,8 +53,16 @@ test("ann and bob keep order", { timeout: 600_000 }, async (t) => {
     await member.holds("Two");
 
     await onCard("Ban from the group");
+    await admin.choose("dialog .check", "Also delete their messages");
+    await admin.audit("the question about a ban");
     await rule(86_400_000, "Spam", "Ban");
-    await member.reads("no longer a member");
+    await admin.reads("Deleted 2 messages", ".questions");
+    await admin.press("Close", ".questions");
+    const { entries } = await api("GET", `groups/${group}/messages`);
+    assert.deepEqual(entries.map(({ text }) => text).filter((text) => /@all|One/.test(text)), ["@all please read the rules"]);
+    await member.reads("Reason: Spam", ".composer-gone");
+    await member.sees(`![...document.querySelectorAll(".entry")].some((one) => one.textContent.includes("Rules of ${admin.name}"))`, "the list without the group");
+    assert.doesNotMatch(await member.browser.value("document.body.innerText"), /no longer a member/);
     const add = () => api("POST", `groups/${group}/members`, { users: [`sub:${member.sub}`] });
     await assert.rejects(add, /banned/);
     await show("/settings");
@@ -144,7 +152,7 @@ test("bob is refused, reported and banned, and deletes his account", { timeout: 
     await ann.press("Read", ".questions");
     await ann.reads("acted on your report", "dialog");
     await ann.press("Close", "dialog");
-    await bob.reads("no longer a member");
+    await bob.reads("banned from this group", ".composer-gone");
     await bob.reload();
     await bob.press("Read", ".questions");
     await bob.reads("No <b>ads</b> here", "dialog");

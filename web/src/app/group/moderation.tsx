@@ -1,5 +1,6 @@
 /** Admins mute or ban somebody and set slow mode, each with a length and a reason, and end bans. */
-import { useEffect, useState, type FormEvent } from "react";
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useChat } from "../chat.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -7,6 +8,7 @@ import { Icon } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import type { BanPage, Group } from "../sdk.ts";
+import { deleteMessages } from "./delete_messages.ts";
 import { moderationWords } from "./moderation_texts.ts";
 import { ENDLESS_MS } from "./muted.ts";
 import { lengthInWords } from "./slow.ts";
@@ -22,11 +24,11 @@ const REASON_MOST = 300;
 /** Pages of members in which one step looks for banned people. */
 const PAGES_AT_ONCE = 20;
 
-function Ruling({ title, help, question, lengths, first, zero, action, isHarsh = false, work, onClose }: {
+function Ruling({ title, help, question, lengths, first, zero, action, isHarsh = false, work, onClose, children }: {
   title: string; help: string; question: string; lengths: readonly number[]; first: number;
   /** The words for the length 0. */
   zero: string;
-  action: string; isHarsh?: boolean; work: (ms: number, why: string) => Promise<unknown>; onClose: () => void;
+  action: string; isHarsh?: boolean; work: (ms: number, why: string) => Promise<unknown>; onClose: () => void; children?: ReactNode;
 }) {
   const words = moderationWords();
   const [length, setLength] = useState(first);
@@ -53,6 +55,7 @@ function Ruling({ title, help, question, lengths, first, zero, action, isHarsh =
           <input className="field" dir="auto" value={why} maxLength={REASON_MOST} onChange={(event) => setWhy(event.target.value)} />
           <small>{words.reasonHelp}</small>
         </label>
+        {children}
         {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
         <button className={isHarsh ? "button is-danger" : "button"} disabled={isBusy}>{action}</button>
       </form>
@@ -62,18 +65,27 @@ function Ruling({ title, help, question, lengths, first, zero, action, isHarsh =
 
 export function MuteOrBan({ group, user, name, kind, onClose }: { group: Group; user: string; name: string; kind: "mute" | "ban"; onClose: () => void }) {
   const words = moderationWords();
+  const chat = useChat();
+  const [deletes, setDeletes] = useState(false);
   const common = { question: words.howLong, lengths: LENGTHS, zero: words.endless, onClose };
   const after = (ms: number): Date => new Date(Date.now() + ms);
+  // The ban comes first, so that no message arrives behind the deletion.
+  const ban = async (ms: number, why: string): Promise<void> => {
+    await group.moderation.ban(user, ms === 0 ? undefined : after(ms), why);
+    if (deletes) deleteMessages(chat, group.id, user, name, DAY);
+  };
   return kind === "mute" ? (
     <Ruling
       {...common} title={words.muteName(name)} help={words.muteHelp} action={words.muteAction} first={HOUR}
       work={(ms, why) => group.moderation.mute(user, after(ms || 10 * ENDLESS_MS), why)}
     />
   ) : (
-    <Ruling
-      {...common} title={words.banName(name)} help={words.banHelp} action={words.banAction} first={DAY} isHarsh
-      work={(ms, why) => group.moderation.ban(user, ms === 0 ? undefined : after(ms), why)}
-    />
+    <Ruling {...common} title={words.banName(name)} help={words.banHelp} action={words.banAction} first={DAY} isHarsh work={ban}>
+      <label className="check">
+        <input type="checkbox" checked={deletes} onChange={(event) => setDeletes(event.target.checked)} />
+        <span>{words.alsoDelete}<small>{words.alsoDeleteHelp}</small></span>
+      </label>
+    </Ruling>
   );
 }
 

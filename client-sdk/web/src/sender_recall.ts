@@ -1,0 +1,88 @@
+/** Recalls what one user has recently written in a group, such as the spam of somebody who was banned. For admins. */
+import { create } from "@bufbuild/protobuf";
+import { fullJitter } from "./backoff.ts";
+import type { Folkmoot } from "./client.ts";
+import { readEntry } from "./entry.ts";
+import { asError, Code } from "./errors.ts";
+import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { groupIdBytes } from "./ids.ts";
+import { LARGE_PAGE } from "./limits.ts";
+
+/** Most pages that one run reads, and most recalls that it sends. */
+const [PAGES_MOST, RECALLS_MOST] = [100, 1_000];
+/** A run fails after this many attempts of one request, or if the server asks for a longer pause. */
+const [ATTEMPTS_MOST, PAUSE_MOST_MS] = [5, 10_000];
+
+/** It reads the log back from its end: the search lags behind, and knows neither encrypted messages nor the archive. */
+export class SenderRecall {
+  /** Messages that all runs have recalled. */
+  recalled = 0;
+  /** Messages whose recall the server has refused, such as red packets that still contain money. */
+  refused = 0;
+  readonly #client: Folkmoot;
+  readonly #group: string;
+  readonly #sender: string;
+  readonly #since: number;
+  /** The next page ends before this seq. 0: the newest page; 1: there is none. */
+  #before = 0;
+  /** The messages of the last page that are still to be recalled. */
+  #found: number[] = [];
+  /** The targets of the recalls that were read, until the pages reach them. */
+  readonly #gone = new Set<number>();
+
+  /** `since` is in milliseconds since 1970. Messages that this user cannot read stay. */
+  constructor(client: Folkmoot, group: string, sender: string, since: number) {
+    this.#client = client;
+    this.#group = group;
+    this.#sender = sender;
+    this.#since = since;
+  }
+
+  /**
+   * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
+   * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
+   */
+  async run(signal?: AbortSignal): Promise<boolean> {
+    let [pages, recalls, failures] = [0, 0, 0];
+    while (this.#found.length > 0 || this.#before !== 1) {
+      const seq = this.#found.at(-1);
+      if (signal?.aborted || (seq === undefined ? pages++ >= PAGES_MOST : recalls++ >= RECALLS_MOST)) return false;
+      try {
+        await (seq === undefined ? this.#read() : this.#recall(seq));
+        failures = 0;
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!error.temporary || ++failures >= ATTEMPTS_MOST || error.retryAfterMs > PAUSE_MOST_MS) throw error;
+        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, fullJitter(failures))));
+      }
+    }
+    return true;
+  }
+
+  async #read(): Promise<void> {
+    const group = groupIdBytes(this.#group);
+    const value = create(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
+    const page = await this.#client.request({ case: "history", value }, "log");
+    const entries = page.entries.map((sealed) => readEntry(sealed));
+    for (const { kind, header } of entries) if (kind === "recall") this.#gone.add(Number(header.target));
+    // Times can be out of order after an outage or an import, so only a whole page of older entries ends the reading.
+    const recent = entries.filter(({ time }) => time >= this.#since);
+    this.#before = recent.length === 0 ? 1 : (entries[0]?.seq ?? 1);
+    this.#found = recent
+      .filter(({ seq }) => !this.#gone.delete(seq))
+      .filter(({ kind, sender }) => sender === this.#sender && (kind === "message" || kind === "action"))
+      .map(({ seq }) => seq);
+  }
+
+  async #recall(seq: number): Promise<void> {
+    try {
+      await this.#client.group(this.#group).moderation.recall(seq);
+      this.recalled++;
+    } catch (error) {
+      const { code } = asError(error);
+      if (code !== Code.Forbidden && code !== Code.TargetNotFound) throw error;
+      this.refused++;
+    }
+    this.#found.pop();
+  }
+}
