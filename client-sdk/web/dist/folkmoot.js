@@ -6708,17 +6708,17 @@ var open_row_exports = {};
 __export(open_row_exports, {
   advanced: () => advanced
 });
-function countLoaded({ me, entries }, readTo, end2, kept) {
+function countLoaded({ me, entries, isBlocked }, readTo, end2, kept) {
   const unread = /* @__PURE__ */ new Map();
   for (const entry of entries) {
     const { seq, header } = entry;
     if (seq <= readTo || seq > end2) continue;
-    const ofMe = entry.mentions.includes(me) || entry.answers === me;
+    const ofMe = (entry.mentions.includes(me) || entry.answers === me) && !isBlocked(entry.sender);
     if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
     const target = unread.get(Number(header.target));
     if (target === void 0) continue;
     if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
-    target.ofMe = addsMention(entry, me) || target.ofMe && !removesMention(entry, me);
+    target.ofMe = addsMention(entry, me) && !isBlocked(entry.sender) || target.ofMe && !removesMention(entry, me);
     target.ofAll &&= !header.removesMentionOfAll;
   }
   const all = [...unread];
@@ -13347,6 +13347,7 @@ var Conversations = class extends Emitter {
   #running = false;
   #loaded = false;
   #withheld = 0;
+  #blocked = [];
   #answered;
   #expiry;
   /** `Folkmoot` makes it. */
@@ -13385,6 +13386,14 @@ var Conversations = class extends Emitter {
   refresh() {
     this.#allStale = true;
     this.#kick();
+  }
+  /** @internal The user blocks these users now. That changes which mentions and replies count. */
+  blocked(users) {
+    const before = this.#blocked;
+    this.#blocked = users;
+    if (before.some((user) => !users.includes(user))) this.refresh();
+    if (users.length === before.length) return;
+    for (const { group, mentions, threads } of this.#list) if (mentions > 0 || threads) this.touch(group);
   }
   /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */
   async flush() {
@@ -16933,7 +16942,7 @@ var Group = class extends Emitter {
     return this.#sync.resume(withOpening);
   }
   /** @internal What the list of conversations needs to compute the row of this group. Undefined: it has to ask. */
-  openLog() {
+  openLog(isBlocked) {
     const own = this.members.get(this.me ?? "");
     if (!this.#computesRow || own === void 0 || this.#session === void 0 || this.#outside || !this.#position.isKnown) return void 0;
     const { followed, loaded } = this.threads;
@@ -16947,7 +16956,8 @@ var Group = class extends Emitter {
       tip: this.#timeline.tip,
       readTo: this.readTo ?? 0,
       keepFor: this.#sync.keepFor ?? 0,
-      refreshThreads: () => this.threads.refresh()
+      refreshThreads: () => this.threads.refresh(),
+      isBlocked
     };
   }
   /** @internal Uses a new session. */
@@ -18196,7 +18206,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations() {
     if (this.#conversations === void 0) {
-      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, (id) => this.#groups.get(id)?.openLog());
+      const { contacts } = this.people;
+      const logOf = (id) => this.#groups.get(id)?.openLog((sender) => !isDirect(id) && contacts.get(sender).blocked);
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf);
+      contacts.on("change", (list) => this.#conversations?.blocked(list.filter(({ blocked }) => blocked).map(({ user }) => user)));
       for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
     }
     return this.#conversations;
@@ -22479,6 +22492,81 @@ var Scheduled = class {
   }
 };
 
+// src/sender_recall.ts
+init_esm();
+init_backoff();
+init_entry();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
+var [PAGES_MOST, RECALLS_MOST] = [100, 1e3];
+var [ATTEMPTS_MOST, PAUSE_MOST_MS] = [5, 1e4];
+var SenderRecall = class {
+  /** Messages that all runs have recalled. */
+  recalled = 0;
+  /** Messages whose recall the server has refused, such as red packets that still contain money. */
+  refused = 0;
+  #client;
+  #group;
+  #sender;
+  #since;
+  /** The next page ends before this seq. 0: the newest page; 1: there is none. */
+  #before = 0;
+  /** The messages of the last page that are still to be recalled. */
+  #found = [];
+  /** The targets of the recalls that were read, until the pages reach them. */
+  #gone = /* @__PURE__ */ new Set();
+  /** `since` is in milliseconds since 1970. Messages that this user cannot read stay. */
+  constructor(client, group, sender, since) {
+    this.#client = client;
+    this.#group = group;
+    this.#sender = sender;
+    this.#since = since;
+  }
+  /**
+   * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
+   * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
+   */
+  async run(signal) {
+    let [pages, recalls, failures] = [0, 0, 0];
+    while (this.#found.length > 0 || this.#before !== 1) {
+      const seq = this.#found.at(-1);
+      if (signal?.aborted || (seq === void 0 ? pages++ >= PAGES_MOST : recalls++ >= RECALLS_MOST)) return false;
+      try {
+        await (seq === void 0 ? this.#read() : this.#recall(seq));
+        failures = 0;
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!error.temporary || ++failures >= ATTEMPTS_MOST || error.retryAfterMs > PAUSE_MOST_MS) throw error;
+        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, fullJitter(failures))));
+      }
+    }
+    return true;
+  }
+  async #read() {
+    const group = groupIdBytes(this.#group);
+    const value = create(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
+    const page = await this.#client.request({ case: "history", value }, "log");
+    const entries = page.entries.map((sealed) => readEntry(sealed));
+    for (const { kind, header } of entries) if (kind === "recall") this.#gone.add(Number(header.target));
+    const recent = entries.filter(({ time }) => time >= this.#since);
+    this.#before = recent.length === 0 ? 1 : entries[0]?.seq ?? 1;
+    this.#found = recent.filter(({ seq }) => !this.#gone.delete(seq)).filter(({ kind, sender }) => sender === this.#sender && (kind === "message" || kind === "action")).map(({ seq }) => seq);
+  }
+  async #recall(seq) {
+    try {
+      await this.#client.group(this.#group).moderation.recall(seq);
+      this.recalled++;
+    } catch (error) {
+      const { code } = asError(error);
+      if (code !== Code.Forbidden && code !== Code.TargetNotFound) throw error;
+      this.refused++;
+    }
+    this.#found.pop();
+  }
+};
+
 // src/stickers.ts
 init_esm();
 init_attachments();
@@ -22533,6 +22621,7 @@ export {
   Role,
   Rules,
   Scheduled,
+  SenderRecall,
   SqliteStore,
   Stickers,
   Upload,

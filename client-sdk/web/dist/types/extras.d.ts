@@ -15,4 +15,5 @@ export { Notebook, type NotebookEvents } from "./notes/notebook.js";
 export { moved, spliceBetween, type Splice } from "./notes/splice.js";
 export type { NoteSummary, NoteWriter } from "./notes/summary.js";
 export { Scheduled, type ScheduledMessage } from "./scheduled.js";
+export { SenderRecall } from "./sender_recall.js";
 export { Stickers, copySticker, stickerPost, type Sticker } from "./stickers.js";

@@ -21,6 +21,8 @@ export interface OpenLog {
     readonly profile?: GroupProfile;
     readonly threads: Iterable<FollowedThread> | undefined;
     refreshThreads(): void;
+    /** As on the server, the mentions and answers of such a sender do not count. */
+    isBlocked(sender: string): boolean;
 }
 /** Brings a row up to the end of the timeline. Undefined: only a server can tell. */
 export declare function advanced(known: Known, log: OpenLog, kept: Kept, now: number): Known | undefined;

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-M65M6F2Z.js";import"./part-74ELKW3O.js";import"./part-TRJNC4LY.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ESASMOBI.js";import"./part-GNSMJMKU.js";import"./part-3MSYEVN2.js";import"./part-KHYSCZZW.js";import"./part-3L4USZCF.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{r as ApproveLink,o as PasteLink};

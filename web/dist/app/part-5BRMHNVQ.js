@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-R3CJ6U3G.js";import"./part-AQBLHLYQ.js";import"./part-IGR6YKWB.js";import"./part-EP5VD47N.js";import"./part-LENVIJ6E.js";import"./part-LGC7Y6CE.js";import"./part-Z7X3HMBH.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{p as CallAction,m as CallBanner,r as CallButtons,o as useMayCall};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-GCX222FK.js";import"./part-4OLMN2K5.js";import"./part-7GUYEDUT.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{o as NAMED_MOST,r as membersFor,m as search};

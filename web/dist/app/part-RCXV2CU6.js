@@ -1,1 +1,0 @@
-import{a as o}from"./part-JKEJSDJO.js";import"./part-YPDV3JDD.js";import"./part-KHYSCZZW.js";import"./part-3L4USZCF.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-36RG7MAB.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

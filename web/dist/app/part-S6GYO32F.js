@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-Z3FEQKIC.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-DDWV7Z5D.js";import"./part-S7E7IWOS.js";import"./part-AH6Q3XEJ.js";import"./part-5XBW7GQW.js";import"./part-3V3IJGH6.js";import"./part-LENVIJ6E.js";import"./part-LGC7Y6CE.js";import"./part-Z7X3HMBH.js";import"./part-INIDPLL5.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-TIKTRGRD.js";import"./part-74ELKW3O.js";import"./part-TRJNC4LY.js";import"./part-OBMS7I4H.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-5KOOU4TA.js";import"./part-RHUWINAE.js";import"./part-QCGJUUVA.js";import"./part-GTDRUK43.js";import"./part-KMKEG6JB.js";import"./part-V3TBHPUS.js";import"./part-TD7ACY6H.js";import"./part-IP54ORIX.js";export{r as EncryptionPanel,o as EncryptionSummary};
