@@ -69,6 +69,8 @@ export class Chat {
   readonly receipts: LocalValues<{ seq?: number; readers?: number; reached?: number }>;
   /** Where the user was reading, and when they left, by the id of the group. */
   readonly places: LocalValues<{ seq?: number | undefined; time?: number | undefined }>;
+  /** The latest pinned message, for visits without a connection, by the id of the group. */
+  readonly pins: LocalValues<{ seq?: number | undefined }>;
   /** The groups whose messages the user reads as they arrive, by their ids. */
   readonly readLive = new LocalValues<{ isLive?: true | undefined }>(undefined);
   /** The values of `useTyped`. */
@@ -97,6 +99,7 @@ export class Chat {
     this.receipts = new LocalValues(keptAs && `receipts in ${keptAs}`);
     new LocalValues(keptAs && `threads in ${keptAs}`).forget(); // older versions kept read marks there
     this.places = new LocalValues(keptAs && `places in ${keptAs}`);
+    this.pins = new LocalValues(keptAs && `pins in ${keptAs}`);
     this.online = new Online(client);
     this.departures = new LocalValues(keptAs && `departures in ${keptAs}`);
     this.admission = new LocalValues(keptAs && `admission in ${keptAs}`);
@@ -219,6 +222,7 @@ export class Chat {
     else this.drafts.forget();
     this.receipts.forget();
     this.places.forget();
+    this.pins.forget();
     this.departures.forget();
     this.admission.forget();
     await Promise.all([uploads, this.previews.forget()]);

@@ -14,7 +14,7 @@ import { lazyPart } from "../parts/lazy.ts";
 import { copy } from "../parts/popover.tsx";
 import { day, t } from "../preferences.ts";
 import { useFeatures, useRights } from "../rights.ts";
-import { isEncrypted, Role, type Group } from "../sdk.ts";
+import { isEncrypted, Role, type Group, type Message } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
 import { useMessage } from "./messages.ts";
@@ -79,6 +79,28 @@ function useInvitation(group: Group, isAdmin: boolean, panel: string | undefined
   return { ...invitation, title: w.inviteTeam, text: `${w.inviteTeamHelp} ${w.worksUntil(day(found.until))}`, buttons };
 }
 
+/**
+ * The latest pinned message. The store has no settings, so a visit without a connection shows the pin of the last one,
+ * with its `message` if that is loaded.
+ */
+function usePin(group: Group): { seq: number; message: Message | undefined } | undefined {
+  const { client, pins } = useChat();
+  const settings = useSettings(group);
+  const isKnown = settings !== undefined || group.lost !== undefined;
+  const latest = useMessage(group, settings?.pins.at(-1));
+  const current = latest?.recalled === false ? latest.seq : undefined;
+  useEffect(() => {
+    if (isKnown) pins.update(group.id, { seq: current });
+  }, [pins, group, isKnown, current]);
+  useEvents(client, "state");
+  const [wasOffline, setOffline] = useState(false);
+  if (client.state === "waiting" && !wasOffline) setOffline(true);
+  const kept = wasOffline && !isKnown ? pins.get(group.id)?.seq : undefined;
+  useEvents(kept === undefined ? undefined : group.view, "change");
+  const [seq, message] = kept === undefined ? [current, latest] : [kept, group.view.get(kept)];
+  return seq === undefined || message?.recalled === true ? undefined : { seq, message };
+}
+
 /** `panel`: what is open beside the group. */
 export function Above({ group, panel }: { group: Group; panel: string | undefined }) {
   const { go } = useHost();
@@ -90,7 +112,7 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const { announcement = "", pins = [], applicants = 0 } = settings ?? {};
   const text = announcement.trim();
   const excerptOf = useExcerpts(group.id);
-  const pinned = useMessage(group, pins.at(-1));
+  const pinned = usePin(group);
   const managesMembers = useFeatures(group)("members") && isAdmin;
   const invitation = useInvitation(group, useRights().may("invite") && managesMembers, panel);
   const show = (panel: string) => () => go({ group: group.id, panel });
@@ -104,8 +126,8 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
       key: `announcement ${text}`, icon: "announcement", title: t.group.announcement, text: plain(text), open: show("note-announcement"),
       buttons: <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />,
     },
-    pinned !== undefined && !pinned.recalled && {
-      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${excerptOf(pinned)}`, open: () => actions.jump(pinned.seq),
+    pinned !== undefined && {
+      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: pinned.message && `${senderName(pinned.message)}: ${excerptOf(pinned.message)}`, open: () => actions.jump(pinned.seq),
       buttons: pins.length > 1 && <IconButton icon="bullets" label={`${t.group.pinned}: ${pins.length}`} onClick={show("pins")} />,
     },
     invitation,
