@@ -56,12 +56,17 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
 
   await step("after a reload, a thread opens at its first unread reply", async () => {
     server.cut = true;
-    for (let count = 1; count <= 25; count++) await post(`Later ${count}.`, { thread: logo });
+    for (let count = 1; count <= 70; count++) await post(`Later ${count}.`, { thread: logo });
     server.cut = false;
     await ann.reload();
     await ann.sees(shows(".thread .timeline-row:has(.unread-divider)", "Later 1."), "the first unread reply");
     await post("The last word", { thread: logo });
     await ann.click(".panel .jump-down");
+    await ann.choose(".panel .above-text", "Go to the first of");
+    await ann.lacks(".panel .above");
+    await ann.click(".panel .jump-down");
+    await ann.press("Mark as read", ".panel .above");
+    await ann.lacks(".panel .above, .inbox-head .badge");
   });
 
   await step("the menu in a thread answers there, and an unfollowed thread stays silent", async () => {
@@ -132,6 +137,67 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.reload();
     await ann.choose(".entry", "Design");
     await ann.sees(shows(".timeline-row:has(.unread-divider)", "Thanks"), "the marked message");
+  });
+
+  const pin = await post("The house rules");
+  const reply = await post("A footnote", { thread: pin });
+  await group.set({ pin });
+  const fill = async (count) => {
+    const write = async () => {
+      while (count-- > 0) await post("Filler");
+    };
+    await Promise.all(Array.from({ length: 20 }, write));
+  };
+  const isAt = (text) =>
+    `((row, box) => row?.top >= box?.top && row.bottom <= box.bottom)([...document.querySelectorAll(".timeline .message")].find((one) => one.innerText.includes("${text}"))?.getBoundingClientRect(), document.querySelector(".timeline")?.getBoundingClientRect())`;
+  const start = async (path) => {
+    await browser.go("about:blank");
+    await browser.go(`${server.url}#/${id}${path}`);
+  };
+
+  await step("a link leads to a stored message, also if the group has moved far on since", async () => {
+    await start(`/message/${pin}`);
+    await ann.reads("The house rules", ".message.is-marked");
+    await browser.go("about:blank");
+    await fill(2_200); // the pin is then far enough back for a window
+    await post("Caught up", {}, "ann");
+    await post("One is new");
+    await start(`/message/${pin}`);
+    await ann.sees(`document.querySelector(".jump-down .badge")?.innerText === "1"`, "the newest page");
+    await ann.sees(isAt("The house rules"), "the message of the link");
+  });
+
+  await step("at a cold start, links lead to what the store lacks, and a turned phone stays there", async () => {
+    await ann.click(".jump-down");
+    await ann.reads("Caught up", ".timeline");
+    await start(`/message/${reply}`);
+    await ann.reads("A footnote", ".thread .message.is-marked");
+    await start(`/message/${pin}`);
+    await ann.reads("The house rules", ".message.is-marked");
+    await ann.lacks(".message.is-marked");
+    for (const [width, height] of [
+      [844, 390],
+      [390, 780],
+    ]) {
+      await browser.view(width, height);
+      await browser.value("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
+      await ann.sees(isAt("The house rules"), `the message at a width of ${width}`);
+    }
+    await browser.value(`void (window.tab = open("#/${id}/message/${pin}"))`);
+    await ann.sees(`((document) => ${isAt("The house rules")})(tab.document)`, "the message in a second tab");
+    await browser.value("void tab.close()");
+  });
+
+  await step("without a connection, the pin stays, and leads to its message when there is one", async () => {
+    await ann.reads("The house rules", ".above");
+    server.cut = true;
+    await ann.reload();
+    await ann.choose(".above-text", "Pinned message");
+    await ann.reads("as soon as there is a connection", ".note");
+    server.cut = false;
+    await browser.value(`void dispatchEvent(new Event("online"))`);
+    await ann.sees(isAt("The house rules"), "the pinned message");
+    await ann.lacks(".note");
   });
   assert.deepEqual(ann.faults, []);
 });

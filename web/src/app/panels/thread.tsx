@@ -19,7 +19,7 @@ import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group, type Message } from "../sdk.ts";
 import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
 import { useBubbles } from "../timeline/bubbles.ts";
-import { Outlines, RowList, useList } from "../timeline/list.tsx";
+import { LANDING_MS, Outlines, RowList, ToUnread, useList } from "../timeline/list.tsx";
 import { MessageRow } from "../timeline/message.tsx";
 import { useMissed } from "../timeline/missed.ts";
 import { firstUnread, Rows, type Row } from "../timeline/rows.ts";
@@ -115,15 +115,28 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     if (isPlaced && isNearTop && oldest !== undefined) setScrolledTo(oldest - 1);
   }, [isPlaced, isNearTop, oldest]);
 
+  // As in the timeline, the replies that the arrow skips stay unread until the user has seen or dismissed them.
+  const [leap, setLeap] = useState<"moving" | "landed">();
+  const nextUnread = leap === "landed" && unread !== undefined ? firstUnread(rows, Math.max(unread.read, root), Infinity, me) : undefined;
+  const skipped = nextUnread === undefined ? -1 : rows.slice(0, list.rowsAbove).findIndex(({ key }) => key === nextUnread);
+  if (leap === "landed" && skipped < 0) setLeap(undefined);
+
   // At the end, the mark is the newest entry, shown or not: a reply that the user has deleted must not stay unread.
   const { bottom } = list;
   const onScreen = list.isAtEnd ? Math.max(group.tip?.seq ?? 0, replies.at(-1)?.seq ?? 0) : bottom?.kind === "message" ? bottom.message.seq : 0;
   // Without a connection, the client may not know whether the user follows the thread.
   const mayBeUnread = client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   // Replies that this device does not have must stay unread.
-  const seen = (isPlaced || mayBeUnread) && !missed.isMoving && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
+  const seen = (isPlaced || mayBeUnread) && !missed.isMoving && leap === undefined && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useReading(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
-  useSeen(list.box, seen, isUnread && !hasUnopened(replies, unread?.read ?? root), (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
+  const mayMark = isUnread && !hasUnopened(replies, unread?.read ?? root);
+  useSeen(list.box, seen, mayMark, (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
+  const down = (): void => {
+    if (mayMark) markThreadRead(group, root, seen);
+    setLeap("moving");
+    list.toEnd();
+    setTimeout(() => setLeap("landed"), LANDING_MS);
+  };
 
   const latest = useRef(replies);
   latest.current = replies;
@@ -142,10 +155,11 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   return (
     <ActionsProvider value={actions}>
       {settings?.threadsApart === true && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
+      {skipped >= 0 && <ToUnread count={unread?.count ?? 0} onGo={() => list.show(Math.max(0, skipped - 1))} onRead={() => setLeap(undefined)} />}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
           group={group} list={list} className="thread is-list" label={t.replyList} isComplete={false} firstUnread={missed.line ?? newKey} unread={unread?.count ?? 0}
-          quoted={quoted} onWrite={() => composer.current?.focus()}
+          onDown={down} quoted={quoted} onWrite={() => composer.current?.focus()}
           message={(message, isContinued) => (
             <MessageRow group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)} inThread />
           )}

@@ -13,14 +13,18 @@ import {
 import { KeyLine } from "../encryption/lazy_lines.tsx";
 import { consume, hasFocus } from "../keys.ts";
 import { useMe } from "../names.ts";
+import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { day, isSameDay, t } from "../preferences.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { END_PX, useEnd } from "./end.ts";
 import { EventsRow, NoticeRow } from "./events.tsx";
 import { OutgoingRow, TentativeRow, WaitingRow } from "./pending.tsx";
+import { useResize } from "./resize.ts";
 import { continues, type Row, sizeOf } from "./rows.ts";
 
+/** Rows have their real heights and places this long after a jump. */
+export const LANDING_MS = 300;
 const MARKED_MS = 2_000;
 /** Rows move in if at most so many arrive at once, and only for this time: not again when the user scrolls back to them. */
 const ARRIVING_MOST = 5;
@@ -62,6 +66,7 @@ export function useList(rows: readonly Row[], isPast = false): List {
     directDomUpdates: true,
   });
   const { follows, toEnd } = useEnd(box, rows, isPast);
+  const keepInView = useResize(box, virtualizer, follows);
   const [marked, setMarked] = useState<number>();
   const moves = useMemo(() => {
     const scroll = (at: number, align: "start" | "center"): void => {
@@ -70,11 +75,12 @@ export function useList(rows: readonly Row[], isPast = false): List {
     };
     const mark = (at: number, seq: number): void => {
       scroll(at, "center");
+      keepInView(at);
       setMarked(seq);
       setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
     };
     return { show: (at: number) => scroll(at, "start"), mark };
-  }, [follows, virtualizer]);
+  }, [follows, virtualizer, keepInView]);
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
   const isAtEnd = !isPast && (follows.current || virtualizer.isAtEnd(END_PX));
@@ -220,6 +226,26 @@ export function RowList(props: RowListProps) {
         </button>
       )}
     </>
+  );
+}
+
+interface ToUnreadProps {
+  count: number;
+  isLoading?: boolean;
+  onGo: () => void;
+  onRead: () => void;
+}
+
+/** The bar above a list whose first unread message is above the screen. */
+export function ToUnread({ count, isLoading = false, onGo, onRead }: ToUnreadProps) {
+  return (
+    <div className="above">
+      <button type="button" className="above-text" disabled={isLoading} onClick={onGo}>
+        <Icon name="up" size={18} />
+        <strong>{isLoading ? t.loading : t.toFirstUnread(count)}</strong>
+      </button>
+      <IconButton icon="check" label={t.markRead} onClick={onRead} />
+    </div>
   );
 }
 

@@ -27,7 +27,7 @@ export function usePlace(
   useEffect(() => {
     if (wanted === undefined || !hasRows) return;
     void (async () => {
-      for (let pages = 0; pages < PAGES_MOST && (group.entries[0]?.seq ?? 0) > wanted; pages++) {
+      for (let pages = 0; pages < PAGES_MOST && !isPlaced.current && (group.entries[0]?.seq ?? 0) > wanted; pages++) {
         if (!(await group.loadOlder(PAGE).catch(() => false))) break;
       }
       setLoaded(true);

@@ -10,9 +10,7 @@ import { isLarge, SILENT_JOINS_ABOVE } from "../group/size.ts";
 import { useEvents, useReading } from "../hooks.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
-import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/toasts.tsx";
-import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { reason, t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
@@ -22,7 +20,7 @@ import type { HistoryWindow } from "../sdk_extras.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
 import type { Aim } from "./jump.ts";
-import { Outlines, RowList, useList } from "./list.tsx";
+import { LANDING_MS, Outlines, RowList, ToUnread, useList } from "./list.tsx";
 import { MessageRow } from "./message.tsx";
 import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
@@ -49,8 +47,6 @@ const UNREAD_PAGES = 4;
 const FEW = 8;
 /** Large pages that are loaded when the user asks for the first unread message. */
 const JUMP_PAGES = 50;
-/** Rows have their real heights and places this long after a jump. */
-const LANDING_MS = 300;
 /** A group with at most this many lines about joins and the like, and no message, is new. */
 const NEW_GROUP_ROWS = 6;
 
@@ -237,7 +233,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     const here = list.top === list.bottom ? list.top : all[list.rowsAbove + 1];
     if (aim === "message" && !isOpening && here !== undefined && seqOf(here) < Infinity) setBack(back ?? seqOf(here));
     const { jumpTo } = await import("./jump.ts");
-    const root = await jumpTo({ client, group, shown, setPast, isWanted }, seq, aim);
+    if (isWanted()) isPlaced.current = true; // the group may have begun again meanwhile
+    const root = await jumpTo({ client, group, shown, setPast, isWanted, again: () => void jump(seq, aim) }, seq, aim);
     if (root === undefined) return;
     setBack(back);
     if (isOpening) {
@@ -285,12 +282,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   return (
     <>
       {isBehind && (
-        <div className="above">
-          <button className="above-text" disabled={search !== undefined} onClick={toUnread}>
-            <Icon name="up" size={18} /><strong>{search === undefined ? t.toFirstUnread(group.unread) : t.loading}</strong>
-          </button>
-          <IconButton icon="check" label={t.markRead} onClick={() => { setSkipped(true); setLeap(undefined); }} />
-        </div>
+        <ToUnread count={group.unread} isLoading={search !== undefined} onGo={toUnread} onRead={() => { setSkipped(true); setLeap(undefined); }} />
       )}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
