@@ -65,7 +65,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
       if (count > 0) {
         assert.equal(await ann.browser.value(ALL_READ), false);
         await ann.click(`${part} .jump-down`);
-        if (!thread && count >= 60) await ann.press("Mark as read", ".above");
+        if (count >= 60) await ann.press("Mark as read", `${part} .above`);
       }
       for (let at = 0; at < 20; at++) await post(`Live ${name} ${at}`, { thread });
       await ann.reads(`Live ${name} 19`, `${part} .message`);
@@ -83,9 +83,9 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
   }
   await miss("behind a panel", cover, 60);
   await cover(true);
-  await miss("offline in a thread", cut, 40, { thread: root });
+  await miss("offline in a thread", cut, 60, { thread: root });
   if (isFullSize) {
-    await miss("hidden in a thread", hide, 40, { thread: root });
+    await miss("hidden in a thread", hide, 60, { thread: root });
     await miss("offline for long in a thread", cut, 1_100, { thread: root });
   }
   await cover(false);
