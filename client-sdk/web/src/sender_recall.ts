@@ -7,6 +7,7 @@ import { asError, Code } from "./errors.ts";
 import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { LARGE_PAGE } from "./limits.ts";
+import type { Signal } from "./platform/platform.ts";
 
 /** Most pages that one run reads, and most recalls that it sends. */
 const [PAGES_MOST, RECALLS_MOST] = [100, 1_000];
@@ -42,7 +43,7 @@ export class SenderRecall {
    * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
    * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
    */
-  async run(signal?: AbortSignal): Promise<boolean> {
+  async run(signal?: Signal): Promise<boolean> {
     let [pages, recalls, failures] = [0, 0, 0];
     while (this.#found.length > 0 || this.#before !== 1) {
       const seq = this.#found.at(-1);

@@ -139,6 +139,7 @@ test("when a fixed token expires, everything that waits fails with the reason", 
   const client = node.client({ token: await node.shortToken("bob", 6) });
   await client.ready;
   const group = await client.joinGroup(lounge.id, "bob");
+  const unread = await lounge.send("unread").done;
   await eventually(() => client.state !== "online", "the end of the session");
   const waiting = group.send("too late");
   const isExpired = (error: unknown) =>
@@ -150,7 +151,7 @@ test("when a fixed token expires, everything that waits fails with the reason", 
   assert.equal(waiting.state, "failed", "there will be no session to send it again");
   await assert.rejects(group.send("later").done, isExpired);
   assert.ok(isExpired(client.group(lounge.id).send("later").error));
-  await assert.rejects(group.markRead(1), isExpired);
+  await assert.rejects(group.markRead(unread), isExpired);
   await assert.rejects(client.createGroup({ name: "none", nick: "bob" }), isExpired);
 });
 

@@ -131,7 +131,8 @@ test("the row that the client computes is that of the server", async () => {
   const check = async (what: string, expected: Partial<Conversation>): Promise<number> => {
     let wanted: object | undefined;
     const isSame = async () => {
-      wanted = await serversRow(device);
+      // The client does not compute the number of members.
+      wanted = { ...(await serversRow(device)), memberCount: row()?.memberCount };
       return isDeepStrictEqual(row(), wanted) && isDeepStrictEqual(wanted, { ...wanted, ...expected });
     };
     await eventually(isSame, what).catch(() =>
