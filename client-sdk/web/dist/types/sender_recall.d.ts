@@ -1,4 +1,5 @@
 import type { Folkmoot } from "./client.js";
+import type { Signal } from "./platform/platform.js";
 /** It reads the log back from its end: the search lags behind, and knows neither encrypted messages nor the archive. */
 export declare class SenderRecall {
     #private;
@@ -12,5 +13,5 @@ export declare class SenderRecall {
      * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
      * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
      */
-    run(signal?: AbortSignal): Promise<boolean>;
+    run(signal?: Signal): Promise<boolean>;
 }

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-JCQT6BUJ.js";import"./part-SITP5PF6.js";import"./part-GVJK4RB4.js";import"./part-ZUN5RKG7.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-EWTJ5JTY.js";import"./part-F5VODQ4L.js";import"./part-3MSYEVN2.js";import"./part-6LE6SOL2.js";import"./part-RFWEXTO2.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{r as ApproveLink,o as PasteLink};

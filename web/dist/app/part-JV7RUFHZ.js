@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-NMKKPGY4.js";import"./part-AQGCFN6K.js";import"./part-LKX2T3CG.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-X73XQUDX.js";import"./part-RVAYCHXH.js";import"./part-EU3N6GSY.js";import"./part-VVVKEKOQ.js";import"./part-QWNPVIJL.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-FR3KPIJX.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-PQ7E4IKI.js";import"./part-2L6OPAT6.js";import"./part-6LE6SOL2.js";import"./part-RFWEXTO2.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{o as Devices};

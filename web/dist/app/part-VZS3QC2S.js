@@ -1,1 +1,0 @@
-import{a as o}from"./part-ZTCK2IH2.js";import"./part-FKYIML7F.js";import"./part-YQEJXYML.js";import"./part-B2LLLIWP.js";import"./part-7EUAQKFM.js";import"./part-XLHULNKT.js";import"./part-3VQ6GUNK.js";import"./part-7YPOQSIQ.js";import"./part-INIDPLL5.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{o as notebookOf};

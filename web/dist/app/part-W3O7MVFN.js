@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-5RZJSBAP.js";import"./part-SITP5PF6.js";import"./part-GVJK4RB4.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{o as Report,r as ReportMessage};

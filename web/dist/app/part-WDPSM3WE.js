@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-GL4I2PT5.js";import"./part-VF55WJLV.js";import"./part-WDNPERLX.js";import"./part-K2CA4SSD.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};
