@@ -115,12 +115,13 @@ for (const Kind of size([Browser], [Browser, Firefox])) {
     await browser.until(`window.texts?.() === "hello,a secret"`, "the messages from the store");
     await browser.until(`${shown} === "offline: a secret"`, "the conversation from the store");
     assert.equal(await browser.value(`store.search("HELL").then((found) => found.map((m) => m.text).join())`), "hello");
-    await browser.value(`["one", "two", "three"].forEach((text) => room.send(text)); room.setDraft("perhaps")`);
-    // A page that is closed at once may lose what it has just written.
+    // Closing the store finishes its writes.
     await browser.value(`(async () => {
-      while ((await store.drafts()).size === 0) await new Promise((next) => setTimeout(next, 20));
+      for (const text of ["one", "two", "three"]) room.send(text);
+      room.setDraft("perhaps");
+      client.close();
+      await store.close();
     })()`);
-    await new Promise((resolve) => setTimeout(resolve, 500));
     await reload(browser);
     await browser.until(`window.room?.outgoing.length === 3 && room.draft === "perhaps"`, "the unsent messages and the draft");
     assert.equal(await browser.value("store.problem ?? ''"), "");

@@ -203,7 +203,7 @@ export class Session {
     this.chat.keys.forget();
     write(this.#keysNote, undefined);
     write(STARTED + this.store.name, undefined);
-    this.store.close();
+    this.store.abandon();
     return deleteDatabase(this.store.name);
   }
 

@@ -34,12 +34,12 @@ export class BrowserStore extends Store {
    * Resolves with whether there are any.
    */
   async closeKeepingUnsent(): Promise<boolean> {
-    await this.written;
+    await this.close();
     return this.#closeAndClear(true);
   }
 
   async #closeAndClear(keepsUnsent: boolean): Promise<boolean> {
-    this.close();
+    this.abandon();
     const request = indexedDB.open(this.name);
     request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
     const db = await result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));

@@ -49,9 +49,7 @@ export class SqliteStore extends Store {
 
   /** Finishes the writes and closes the file. Close the client first. When it resolves, you can delete or open the file. */
   override async close(): Promise<void> {
-    await this.written;
-    await this.written; // the latest text of a draft waits for the write before it
-    super.close();
+    await super.close();
     await this.#driver.closed;
   }
 }

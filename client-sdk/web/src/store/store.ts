@@ -462,8 +462,15 @@ export abstract class Store {
     }, []);
   }
 
-  /** Closes the database, so that the application can delete it. */
-  close(): void {
+  /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
+  async close(): Promise<void> {
+    await this.written;
+    await this.written; // the latest text of a draft waits for the write before it
+    this.abandon();
+  }
+
+  /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
+  abandon(): void {
     this.#database.end("the application closed the store");
   }
 

@@ -43,6 +43,6 @@ export async function openPushed(
     return message?.signer === "current" ? message.entry.text : undefined;
   } finally {
     client.close();
-    store.close();
+    void store.close();
   }
 }
