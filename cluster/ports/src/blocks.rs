@@ -147,7 +147,6 @@ async fn hide_replies(
     let wanted = GetMessages {
         group: group.to_bytes(),
         thread: thread.root,
-        before: thread.last + 1,
         limit: thread.unread,
         ..GetMessages::default()
     };
@@ -156,11 +155,13 @@ async fn hide_replies(
     };
     let (hidden, shown): (Vec<_>, Vec<_>) = (found.entries.iter())
         .filter_map(|entry| entry.decode_header().ok())
-        .filter(|header| header.seq > thread.read)
+        .filter(|header| header.seq > thread.read && header.seq <= thread.last)
         .partition(|header| {
             UserId::from_slice(&header.sender).is_ok_and(|by| blocked.contains(&by))
         });
-    thread.unread = thread.unread.saturating_sub(hidden.len() as u32);
+    // The count ends at 100, so a mention by somebody else can be further back.
+    let least = u32::from(thread.named > thread.read);
+    thread.unread = thread.unread.saturating_sub(hidden.len() as u32).max(least);
     thread.last = shown.last().map_or(thread.last, |header| header.seq);
     if thread.named == 0 && !hidden.is_empty() {
         let me = user.to_bytes();

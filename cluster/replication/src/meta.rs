@@ -114,8 +114,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SetTeam(team)) => team::set_team(state, team),
         Some(meta_command::Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
         Some(meta_command::Op::RaiseApplyVersion(version)) => {
-            providers::upgrade(state, version);
-            state.apply_version = state.apply_version.max(version);
+            providers::raise_apply_version(state, version);
             Ok(0)
         }
     };

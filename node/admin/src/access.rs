@@ -119,7 +119,9 @@ impl Caller {
     pub fn require_route(&self, right: Right, action: Option<&str>) -> Result<(), Fault> {
         self.require(right)?;
         let begins = |start: &&str| action.is_some_and(|action| action.starts_with(*start));
-        match !self.is_trusted() && LASTING_ACTIONS.iter().any(begins) {
+        // An outage is the time to remove a region, but no routine job does that.
+        let destroys = self.outlasts_maker && action == Some("region.remove");
+        match destroys || (!self.is_trusted() && LASTING_ACTIONS.iter().any(begins)) {
             true => Err(self.only_routine()),
             false => Ok(()),
         }

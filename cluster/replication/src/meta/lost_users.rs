@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
 use folkmoot_wire::{Fault, RegionId, Slot, UserId, version};
 
 use super::checks::invalid;
+use super::providers;
 
 /// Replaces the earlier losses of these slots. The list is bounded, because only splits make ranges.
 pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
@@ -29,7 +30,7 @@ pub(super) fn add(state: &mut MetaState, now: u64, lost: &ShardRecord) {
 /// Records that a restore begins this shard empty. The node that restores is the only voter, so it
 /// can raise the apply version: an older release must not run this state, and let the users in.
 pub fn lose_in_restore(state: &mut MetaState, now: u64, lost: &ShardRecord) {
-    state.apply_version = state.apply_version.max(version::APPLY_RECOVERY);
+    providers::raise_apply_version(state, version::APPLY_RECOVERY);
     add(state, now, lost);
 }
 

@@ -61,14 +61,15 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
     Ok(0)
 }
 
-/// Prepares the providers for the apply version `next`. Before 17, rechecks were off unless an owner
+/// Raises the apply version to `next`, and prepares the providers for it. Before 17, rechecks were off unless an owner
 /// turned them on, and a chosen "off" was stored in the same way.
-pub(super) fn upgrade(state: &mut MetaState, next: u32) {
+pub(super) fn raise_apply_version(state: &mut MetaState, next: u32) {
     if next >= version::APPLY_RECOVERY && !supports(state, version::APPLY_RECOVERY) {
         for provider in &mut state.providers {
             provider.recheck_by_default = provider.recheck_seconds == 0;
         }
     }
+    state.apply_version = state.apply_version.max(next);
 }
 
 /// Takes the roles from the people of a provider, and remembers their realm: they keep their

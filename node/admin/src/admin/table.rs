@@ -271,7 +271,7 @@ mod tests {
         assert_eq!(
             actions.join(" "),
             "backup.check backup.checked bot.test check.test group.create group.move hold.add \
-             laptop.logout node.drain node.remove region.goal region.remove search.rebuild shard.split"
+             laptop.logout node.drain node.remove region.goal search.rebuild shard.split"
         );
         assert!(!hooks::shown_url(&key, "https://hooks.test/in/abc").contains("abc"));
     }
