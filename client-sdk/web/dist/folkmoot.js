@@ -20187,8 +20187,14 @@ var Store = class {
       }
     }, []);
   }
-  /** Closes the database, so that the application can delete it. */
-  close() {
+  /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
+  async close() {
+    await this.written;
+    await this.written;
+    this.abandon();
+  }
+  /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
+  abandon() {
     this.#database.end("the application closed the store");
   }
   /** The rows with this text. Those of one group are opened together. */
@@ -20340,11 +20346,11 @@ var BrowserStore = class extends Store {
    * Resolves with whether there are any.
    */
   async closeKeepingUnsent() {
-    await this.written;
+    await this.close();
     return this.#closeAndClear(true);
   }
   async #closeAndClear(keepsUnsent) {
-    this.close();
+    this.abandon();
     const request = indexedDB.open(this.name);
     request.onupgradeneeded = () => request.transaction?.abort();
     const db = await result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
@@ -20514,9 +20520,7 @@ var SqliteStore = class extends Store {
   }
   /** Finishes the writes and closes the file. Close the client first. When it resolves, you can delete or open the file. */
   async close() {
-    await this.written;
-    await this.written;
-    super.close();
+    await super.close();
     await this.#driver.closed;
   }
 };

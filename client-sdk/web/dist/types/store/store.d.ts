@@ -39,6 +39,8 @@ export declare abstract class Store {
     }): Promise<(Message & {
         readonly group: string;
     })[]>;
-    /** Closes the database, so that the application can delete it. */
-    close(): void;
+    /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
+    close(): Promise<void>;
+    /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
+    abandon(): void;
 }

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-NHRL5FIL.js";import"./part-O26QIV4N.js";import"./part-3MSYEVN2.js";import"./part-26LSLAHK.js";import"./part-STVLS35B.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{r as ApproveLink,o as PasteLink};

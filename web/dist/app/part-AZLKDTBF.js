@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-KQK6ZWEZ.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-L5KBEZJL.js";import"./part-5EMPK77P.js";import"./part-GECSQLZF.js";import"./part-VERXWPOP.js";import"./part-P3ZUR3S5.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{r as EncryptionPanel,o as EncryptionSummary};

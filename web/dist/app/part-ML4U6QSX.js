@@ -1,1 +1,0 @@
-import{a as o}from"./part-6JH2PGAJ.js";import"./part-YCVOH2EN.js";import"./part-EM37H5LC.js";import"./part-GFLWVTRJ.js";import"./part-YLEVVMMK.js";import"./part-PIZLZ23N.js";import"./part-HTR4DKHN.js";import"./part-CYVY7NDP.js";import"./part-INIDPLL5.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-T2YC6YAD.js";import"./part-R4AQS4RL.js";import"./part-UWQ3UM3L.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-NWQNRENM.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-AHU7JQV6.js";import"./part-33KL4YID.js";import"./part-OZLFKKJC.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-VTSURR3X.js";import"./part-Z4DT2SO5.js";import"./part-26LSLAHK.js";import"./part-STVLS35B.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-J2OAYUS6.js";import"./part-R4AQS4RL.js";import"./part-UWQ3UM3L.js";import"./part-OO5FUC3P.js";import"./part-ABNDZKVB.js";import"./part-SAY6ROPR.js";import"./part-YWDCWSSR.js";export{o as NewNotices,m as Notices,r as NoticesSetting};
