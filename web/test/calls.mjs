@@ -67,6 +67,17 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
     await bob.audit("a call on a phone");
   });
 
+  await step("the call still fills a phone that is turned", async () => {
+    for (const [width, height] of [
+      [844, 390],
+      [390, 844],
+    ]) {
+      await bob.browser.view(width, height, true);
+      await bob.browser.value("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
+      await bob.sees(`document.querySelector(".call.is-full")?.offsetWidth === ${width}`, `a call of ${width} pixels`);
+    }
+  });
+
   await step("the chat goes on, and the call survives a broken connection", async () => {
     await bob.press("Mute", ".call");
     await ann.sees(`document.querySelector(".call-tile:not(.is-own) [aria-label=Muted]")`, "that Bob is muted");

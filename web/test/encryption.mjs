@@ -278,6 +278,18 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await closeDialogs(desk);
   });
 
+  await step("the search finds people on the device, and a normal chat leads to the encrypted one", async () => {
+    await desk.write("Cem", ".search-box input");
+    await desk.reads("Cem", ".sidebar .known-person");
+    await desk.reads("Also search on the server", ".sidebar");
+    await desk.write("", ".search-box input");
+    const { sender: ann } = chat.view.messages.find(({ text }) => text.startsWith("one"));
+    await open(desk, (await bob.client.openDirect(ann)).id);
+    await desk.choose(".above-text", "This chat is not encrypted");
+    await desk.reads("Bob", ".conversation-head .line:has(.lock)");
+    assert.equal(await shownGroup(desk), chat.id);
+  });
+
   await step("the worker opens a push", async () => {
     await desk.browser.keepsApp();
     const seqs = [BigInt(await chat.send(`pushed ${SECRET}`).done)];
