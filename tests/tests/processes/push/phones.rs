@@ -332,8 +332,8 @@ fn three_conversations_make_three_notifications_that_only_the_phone_can_read() {
         };
         tags.push("messages".into());
         assert!(!cleared.tags.is_empty() && cleared.tags.iter().all(|tag| tags.contains(tag)));
-        assert!((1..5).contains(&cleared.badge), "{cleared:?}");
-        assert_eq!(cleared.tags.len() == 4, cleared.badge == 1, "{cleared:?}");
+        assert!((0..4).contains(&cleared.badge), "{cleared:?}");
+        assert_eq!(cleared.tags.len() == 4, cleared.badge == 0, "{cleared:?}");
         assert_eq!(clearing.body["android"]["priority"], "NORMAL");
         let apple = world.accepted("a1", 4).await.remove(3).body;
         assert_eq!(apple["aps"], json!({ "badge": cleared.badge }));
@@ -354,7 +354,7 @@ fn check_notification(push: &Received, tag: &str) {
     let body = &push.body;
     let aps = json!({
         "alert": { "body": "New message" }, "sound": "default",
-        "mutable-content": 1, "thread-id": tag, "badge": 5,
+        "mutable-content": 1, "thread-id": tag, "badge": 4,
     });
     match (push.service, push.token.as_str()) {
         ("apns", "a1") | ("sandbox", "b1") => {
