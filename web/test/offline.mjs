@@ -202,6 +202,19 @@ for (const Kind of size([Browser], [Browser, Firefox])) {
     await browser.value(`client.close(), store.close(), visit({ name: "sealed", key }, ${bob})`);
     await browser.until(`client.state === "refused"`, "the refusal");
     assert.equal(await browser.value("client.error.name"), "wrong_store");
+
+    // A page in the background has no connection to its database. It signs out, and does not wait for `close`.
+    await browser.value(`client.close(), visit({ name: "deleted" })`);
+    await works();
+    const names = await browser.value(`(async () => {
+      client.close();
+      store.pause();
+      await store.written;
+      void store.keepDraft(room.id, "a secret");
+      await Promise.all([store.close(), new Promise((done) => (indexedDB.deleteDatabase("deleted").onsuccess = done))]);
+      return (await indexedDB.databases()).map(({ name }) => name);
+    })()`);
+    assert.ok(!names.includes("deleted"), "the last writes do not bring a deleted database back");
   });
 }
 

@@ -92,8 +92,8 @@ function indexedDbDriver(name: string, tab: () => string): Driver {
   let release: (() => void) | undefined;
   return {
     title: "the browser's store",
-    async open(events) {
-      const db = await openDatabase(name, events);
+    async open(events, isClosing) {
+      const db = await openDatabase(name, events, isClosing);
       release ??= liveAs(lockOf(tab()));
       return tablesOf(db, lockOf);
     },
@@ -102,12 +102,13 @@ function indexedDbDriver(name: string, tab: () => string): Driver {
   };
 }
 
-async function openDatabase(name: string, events: ConnectionEvents): Promise<IDBDatabase> {
+async function openDatabase(name: string, events: ConnectionEvents, isClosing: boolean): Promise<IDBDatabase> {
   if (!("indexedDB" in globalThis)) {
     throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
   }
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
+    if (isClosing) return request.transaction?.abort(); // the last writes must not bring a deleted database back
     const db = request.result;
     db.createObjectStore("state");
     db.createObjectStore("outbox", { keyPath: "id" });

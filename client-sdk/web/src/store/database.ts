@@ -22,6 +22,7 @@ export class Database {
   readonly #check: (db: Tables) => Promise<void>;
   #connection: Promise<Tables> | undefined;
   #instance: string | undefined;
+  #isClosing = false;
   #isEnded = false;
   #problem: string | undefined;
   /** Writes happen one after the other. */
@@ -81,6 +82,11 @@ export class Database {
   /** Closes the connection after the writes until now. The next operation opens another one. */
   pause(): void {
     void this.#enqueue(async () => this.#disconnect(this.#connection));
+  }
+
+  /** Notes that only the last writes follow. */
+  beginClosing(): void {
+    this.#isClosing = true;
   }
 
   /** Closes the database for good. */
@@ -169,7 +175,7 @@ export class Database {
         this.recover();
       },
       ended: (problem) => this.end(problem),
-    });
+    }, this.#isClosing);
     const connection = this.#connection;
     if (this.#isEnded) this.#driver.release?.(); // `open` may have taken something since
     try {

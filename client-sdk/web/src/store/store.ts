@@ -464,6 +464,7 @@ export abstract class Store {
 
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close(): Promise<void> {
+    this.#database.beginClosing();
     await this.written;
     await this.written; // the latest text of a draft waits for the write before it
     this.abandon();

@@ -76,8 +76,8 @@ export interface ConnectionEvents {
 export interface Driver {
   /** Names the store in `problem`. */
   readonly title: string;
-  /** May throw `Unusable`. */
-  open(events: ConnectionEvents): Promise<Tables>;
+  /** May throw `Unusable`. With `isClosing`, the application may be deleting the database. */
+  open(events: ConnectionEvents, isClosing: boolean): Promise<Tables>;
   /** `full`: deleting entries may help. `broken`: a new connection may help. `final`: nothing helps. */
   faultOf(error: unknown): "full" | "broken" | "final" | undefined;
   /** The store opens no further connection. */
