@@ -5,6 +5,7 @@ import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { startProvider } from "./mock_provider.mjs";
+import { newNote, showsNote, typeInNote } from "./note_editor.mjs";
 import { isFullSize } from "./size.mjs";
 import { fullSizeStep, step, User } from "./user.mjs";
 
@@ -230,7 +231,21 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
   await step("a password link ends the open page, and leads back in to what was not sent", async () => {
     await bob.choose(".entry", "Engine room");
     await bob.write("too late");
+    await bob.browser.keepsApp();
+    const chat = await bob.browser.value("location.hash");
+    await ada.browser.value(`void (location.hash = "${chat}")`);
+    await newNote(ada, "Valves\nthe code is 4711");
+    await ada.browser.value(`void (location.hash = "${chat}")`);
+    await bob.choose(".page-message", "Valves");
+    await showsNote(bob, "Valves\nthe code is 4711");
     server.cut = true;
+    await typeInNote(bob, "Valves", " need oil");
+    await bob.reads("Saved on this device", ".page-bar");
+    // After a reload, the note has the edit, so the draft does not get it.
+    await bob.browser.reload();
+    await showsNote(bob, "Valves need oil\nthe code is 4711");
+    await bob.browser.value(`void (location.hash = "${chat}")`);
+    await bob.sees(`document.querySelector(".composer textarea")?.value.includes("need oil") === false`, "a draft without the edit");
     await bob.say("too late");
     await bob.sees(`document.querySelector(".ticks.is-waiting")`, "the waiting message");
     await bob.write("half a thought");
@@ -243,13 +258,20 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
       window.rows = String(await Promise.all(["entries", "outbox"].map((table) => (${count})(db, table))));
       db.close();
     })`, "a store with only the unsent message");
+    const notes = await bob.browser.value(`new Promise((resolve) => (indexedDB.open("folkmoot of ${bobId}").onsuccess = ({ target: { result: db } }) => {
+      db.transaction("state").objectStore("state").getAll(IDBKeyRange.bound("note ", "note!")).onsuccess = ({ target }) =>
+        resolve(target.result.map((bytes) => new TextDecoder().decode(bytes)));
+      db.close();
+    }))`);
+    assert.deepEqual(notes, ["need oil"]);
     await open(bob, link);
     await bob.reads("You sign in as “bob”", PAGE);
     await inspect(bob, "password-link");
     await submit(bob, { password: PASSWORDS.linked });
     await bob.choose(".entry", "Engine room");
     await bob.reads("Welcome", ".timeline");
-    await bob.sees(`document.querySelector(".composer textarea").value.includes("half a thought")`, "the draft");
+    await bob.sees(`document.querySelector(".composer textarea").value.endsWith("half a thought\\nneed oil")`, "the draft, with the text of the note");
+    await bob.reads("It is now in the draft of that chat");
     await ada.reads("too late", ".sidebar");
     await bob.reads("too late", ".message:not(.is-pending)");
   });

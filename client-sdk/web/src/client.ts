@@ -87,6 +87,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #gate: Gate | undefined;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   readonly #storeOpened: Promise<void>;
+  /** @internal */
+  readonly addToDraft = (group: string, text: string): Promise<void> => this.#kept.addToDraft(group, text);
   #device: bigint;
   readonly #owner: StoreOwner;
   #tabs: Tabs | undefined;

@@ -9,7 +9,7 @@ import { GetOwnSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
-import { keptOf, OwnValues, type Kept } from "./own_values.ts";
+import { both, keptOf, OwnValues, type Kept } from "./own_values.ts";
 import type { PushBody, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
@@ -76,6 +76,13 @@ export class Own {
     this.#changed(group, false);
     void this.#keepDraft(group);
     this.#saveAfter(text === "" ? 0 : DRAFT_PAUSE_MS);
+  }
+
+  /** Adds a text to a draft. Resolves when the store has written it. */
+  async addToDraft(group: string, text: string): Promise<void> {
+    await this.restored;
+    this.write(group, both(text, this.draft(group)));
+    await this.#store?.keepDraft(group, this.#values.unsaved(group));
   }
 
   /** Gives the store of another user its drafts back, and writes no more to it. */

@@ -72,7 +72,7 @@ export const hiddenUnread = ({ hidden }: Kept, read: number): number =>
   hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read)), 0);
 
 /** One text with what the user has written on two devices. */
-function both(mine: string, theirs: string): string {
+export function both(mine: string, theirs: string): string {
   if (theirs.includes(mine)) return theirs;
   return mine.includes(theirs) ? mine : `${theirs}\n${mine}`;
 }

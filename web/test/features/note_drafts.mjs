@@ -35,6 +35,32 @@ test("a draft keeps its edits through a restart, a lost answer and a new generat
   assert.equal(atHome.text, draft.text);
 });
 
+test("the unsent text of a draft has nothing that others wrote", () => {
+  const draft = new NoteDraft(automerge);
+  const theirs = automerge.from({ text: "milk 😀\nsalt\n" });
+  draft.read(0, { generation: 1n, changedMs: 1n, changes: automerge.getAllChanges(theirs) });
+  draft.edit({ at: 0, deleted: 0, inserted: "oat " });
+  draft.nextWrite();
+  draft.edit({ at: 17, deleted: 0, inserted: "tee" });
+  const later = automerge.change(theirs, (doc) => automerge.splice(doc, ["text"], 8, 0, "rice\n"));
+  draft.read(1, { generation: 1n, changedMs: 2n, changes: [automerge.getLastLocalChange(later)] });
+  draft.edit({ at: 24, deleted: 1, inserted: "a\n\n茶" });
+  assert.equal(draft.text, "oat milk 😀\nrice\nsalt\ntea\n\n茶");
+  assert.equal(draft.unsentText, "oat \ntea\n\n茶", "sent, unsent and typed");
+  assert.equal(new NoteDraft(automerge, draft.save()).unsentText, draft.unsentText);
+  draft.accepted();
+  draft.read(0, valueOf(2n, "List\noat milk 😀\nrice\nsalt\n"));
+  assert.equal(draft.unsentText, "tea\n\n茶", "in a new generation");
+  draft.edit(spliceBetween(draft.text, "salt\nList\nnuts"));
+  assert.equal(draft.unsentText, "nuts", "moved lines");
+
+  const fresh = new NoteDraft(automerge);
+  fresh.edit({ at: 0, deleted: 0, inserted: "Plan\n" });
+  fresh.nextWrite();
+  fresh.edit({ at: 5, deleted: 0, inserted: "sail" });
+  assert.equal(fresh.unsentText, "Plan\nsail", "a note that the home lacks");
+});
+
 test("new lines that begin alike stay whole in a new generation", () => {
   const [first, renewed] = [valueOf(1n, "Names\nAnn\n"), valueOf(2n, "Names\nAnn\n")];
   const changes = ["Anna\n", "Andy\n", "Annie\n"].flatMap((inserted) => {

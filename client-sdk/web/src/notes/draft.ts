@@ -72,6 +72,17 @@ export class NoteDraft {
     return this.#text;
   }
 
+  /** What the unconfirmed edits insert, each piece in a line of its own. It has nothing of the note around them. */
+  get unsentText(): string {
+    const confirmed = this.#confirmed.text ?? "";
+    const edits = [...this.#editsSince(this.#automerge.getHeads(this.#confirmed)), ...this.#progress.typed];
+    const pieces = edits.reduce(spliced, "\0".repeat(confirmed.length)).split("\0");
+    // An edit that moves or replaces lines inserts those of other members again.
+    const known = new Set(confirmed.split("\n").filter((line) => line !== ""));
+    const lines = pieces.filter((piece) => piece.trim() !== "").flatMap((piece) => piece.replace(/^\n+|\n+$/g, "").split("\n"));
+    return lines.filter((line) => !known.has(line)).join("\n").trim();
+  }
+
   /** Whether the home has accepted the note. */
   get exists(): boolean {
     return this.#progress.generation > 0;

@@ -13,14 +13,19 @@ import { idText, summaryOf, type NoteSummary } from "./summary.ts";
 export type NotebookEvents = {
   /** The list of this group has changed. */
   list: string;
+  /** A sign-out has left only the text of unsent edits. It is now in the draft of this group. */
+  returned: string;
 };
 
 /** A deleted note has no summary. */
 type Listed = { readonly change: number; readonly summary: NoteSummary | undefined };
 
+const textKey = (unsentKey: string): string => unsentKey.replace("unsent", "unsent-text");
+
 /**
  * The store has `list GROUP`, `saved GROUP NOTE` for a note as the group has it, and `unsent GROUP NOTE TAB RANDOM` for one
- * with edits. Only one tab uses a key of the last kind, so tabs never overwrite each other's edits.
+ * with edits. Only one tab uses a key of the last kind, so tabs never overwrite each other's edits. The same key with
+ * `unsent-text` has only the text that the edits insert: nothing else outlasts `closeKeepingUnsent`.
  */
 export class Notebook extends Emitter<NotebookEvents> {
   readonly #client: Folkmoot;
@@ -88,19 +93,27 @@ export class Notebook extends Emitter<NotebookEvents> {
     this.emit("list", group);
   }
 
-  /** Sends the edits that closed tabs and earlier runs have left in the store. Call it when the client starts. */
+  /** Sends the edits that closed tabs and earlier runs have left in the store, or see `returned`. Call it when the client starts. */
   async resume(): Promise<void> {
     const { store } = this.#client;
     if (store === undefined) return;
     const adopt = async (): Promise<void> => {
       const living = await livingTabs();
-      for (const [key, kept] of await store.notes("unsent ")) {
-        const [, group = "", id = "", tab] = key.split(" ");
+      const unsent = await store.notes("unsent");
+      for (const [key, kept] of unsent) {
+        const [kind, group = "", id = "", tab] = key.split(" ");
         if (tab === store.tab || living.some((lock) => lock.endsWith(` tab ${tab}`))) continue;
+        if (kind !== "unsent") {
+          if (unsent.has(key.replace("unsent-text", "unsent"))) continue;
+          await this.#client.addToDraft(group, kept);
+          await store.keepNote(key, undefined);
+          this.emit("returned", group);
+          continue;
+        }
         const draft = new NoteDraft(await this.#loadAutomerge(), kept);
         const ownKey = this.#unsentKey(group, id);
-        await store.keepNote(ownKey, kept);
-        await store.keepNote(key, undefined);
+        await this.#keepUnsent(ownKey, draft);
+        await this.#keepUnsent(key, undefined);
         this.#add(group, id, draft, true, ownKey);
       }
     };
@@ -112,14 +125,24 @@ export class Notebook extends Emitter<NotebookEvents> {
     return `unsent ${group} ${id} ${this.#client.store?.tab} ${newId()}`;
   }
 
+  /** Without a draft, it deletes the edits. In this order, only a sign-out leaves a text without its note. */
+  async #keepUnsent(key: string, draft: NoteDraft | undefined): Promise<void> {
+    const { store } = this.#client;
+    await Promise.all([
+      draft && store?.keepNote(key, draft.save()),
+      store?.keepNote(textKey(key), draft?.unsentText || undefined),
+      draft === undefined && store?.keepNote(key, undefined),
+    ]);
+  }
+
   #add(group: string, id: string, draft: NoteDraft, isLoaded: boolean, unsentKey = this.#unsentKey(group, id)): Note {
     const { store } = this.#client;
     const host: NoteHost = {
       client: this.#client,
       keep: async (kept) => {
         this.emit("list", group);
-        if (kept?.isSaved === false) return store?.keepNote(unsentKey, kept.save());
-        await Promise.all([store?.keepNote(`saved ${group} ${id}`, kept?.exists ? kept.save() : undefined), store?.keepNote(unsentKey, undefined)]);
+        if (kept?.isSaved === false) return this.#keepUnsent(unsentKey, kept);
+        await Promise.all([store?.keepNote(`saved ${group} ${id}`, kept?.exists ? kept.save() : undefined), this.#keepUnsent(unsentKey, undefined)]);
       },
       ended: () => {
         this.#notes.delete(note);

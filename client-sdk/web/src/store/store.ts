@@ -37,8 +37,8 @@ const RESPONSES = "responses ";
 const NOTE = "note ";
 /** The same for changes that wait for a server, and that any tab may send. */
 const WAITING = { threadMark: "thread mark ", deferred: "deferred ", mark: "read mark " };
-/** Starts of the keys of what the user has written or decided, and no server has. */
-export const UNSENT_VALUES: readonly string[] = [DRAFT, WAITING.deferred, `${NOTE}unsent`];
+/** Starts of the keys of what the user has written or decided, and no server has. Never a whole note: others write in it too. */
+export const UNSENT_VALUES: readonly string[] = [DRAFT, WAITING.deferred, `${NOTE}unsent-text `];
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
 

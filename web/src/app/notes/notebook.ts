@@ -1,6 +1,9 @@
 /** The notebook of a client. */
+import { tell } from "../parts/toasts.tsx";
+import { t } from "../preferences.ts";
 import type { Folkmoot } from "../sdk.ts";
 import { Notebook, type Automerge } from "../sdk_extras.ts";
+import { words } from "./texts.ts";
 
 const notebooks = new WeakMap<Folkmoot, Notebook>();
 let automerge: Promise<Automerge> | undefined;
@@ -12,7 +15,10 @@ function loadAutomerge(): Promise<Automerge> {
 }
 
 export function notebookOf(client: Folkmoot): Notebook {
-  const notebook = notebooks.get(client) ?? new Notebook(client, loadAutomerge);
+  const known = notebooks.get(client);
+  if (known !== undefined) return known;
+  const notebook = new Notebook(client, loadAutomerge);
+  notebook.on("returned", () => tell(words().returned, undefined, t.close));
   notebooks.set(client, notebook);
   return notebook;
 }
