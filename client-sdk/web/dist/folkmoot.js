@@ -17227,6 +17227,12 @@ var Own = class {
     void this.#keepDraft(group);
     this.#saveAfter(text === "" ? 0 : DRAFT_PAUSE_MS);
   }
+  /** Adds a text to a draft. Resolves when the store has written it. */
+  async addToDraft(group, text) {
+    await this.restored;
+    this.write(group, both(text, this.draft(group)));
+    await this.#store?.keepDraft(group, this.#values.unsaved(group));
+  }
   /** Gives the store of another user its drafts back, and writes no more to it. */
   undoDrafts() {
     for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
@@ -18063,6 +18069,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #gate;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   #storeOpened;
+  /** @internal */
+  addToDraft = (group, text) => this.#kept.addToDraft(group, text);
   #device;
   #owner;
   #tabs;
@@ -19649,6 +19657,7 @@ var Database = class {
   #check;
   #connection;
   #instance;
+  #isClosing = false;
   #isEnded = false;
   #problem;
   /** Writes happen one after the other. */
@@ -19701,6 +19710,10 @@ var Database = class {
   /** Closes the connection after the writes until now. The next operation opens another one. */
   pause() {
     void this.#enqueue(async () => this.#disconnect(this.#connection));
+  }
+  /** Notes that only the last writes follow. */
+  beginClosing() {
+    this.#isClosing = true;
   }
   /** Closes the database for good. */
   end(problem) {
@@ -19780,7 +19793,7 @@ var Database = class {
         this.recover();
       },
       ended: (problem) => this.end(problem)
-    });
+    }, this.#isClosing);
     const connection = this.#connection;
     if (this.#isEnded) this.#driver.release?.();
     try {
@@ -19822,7 +19835,7 @@ var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var NOTE = "note ";
 var WAITING2 = { threadMark: "thread mark ", deferred: "deferred ", mark: "read mark " };
-var UNSENT_VALUES = [DRAFT, WAITING2.deferred, `${NOTE}unsent`];
+var UNSENT_VALUES = [DRAFT, WAITING2.deferred, `${NOTE}unsent-text `];
 var IV2 = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -20189,6 +20202,7 @@ var Store = class {
   }
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close() {
+    this.#database.beginClosing();
     await this.written;
     await this.written;
     this.abandon();
@@ -20342,8 +20356,8 @@ var BrowserStore = class extends Store {
     await this.#closeAndClear(false);
   }
   /**
-   * The same, but unsent messages, drafts, reactions and edits of notes stay too, for the next client of this user.
-   * Resolves with whether there are any.
+   * The same, but unsent messages, drafts and reactions stay too, for the next client of this user. Of a note, only the
+   * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent() {
     await this.close();
@@ -20397,8 +20411,8 @@ function indexedDbDriver(name, tab) {
   let release;
   return {
     title: "the browser's store",
-    async open(events) {
-      const db = await openDatabase(name, events);
+    async open(events, isClosing) {
+      const db = await openDatabase(name, events, isClosing);
       release ??= liveAs(lockOf(tab()));
       return tablesOf(db, lockOf);
     },
@@ -20406,12 +20420,13 @@ function indexedDbDriver(name, tab) {
     release: () => release?.()
   };
 }
-async function openDatabase(name, events) {
+async function openDatabase(name, events, isClosing) {
   if (!("indexedDB" in globalThis)) {
     throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
   }
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
+    if (isClosing) return request.transaction?.abort();
     const db2 = request.result;
     db2.createObjectStore("state");
     db2.createObjectStore("outbox", { keyPath: "id" });
@@ -21917,6 +21932,15 @@ var NoteDraft = class {
   get text() {
     return this.#text;
   }
+  /** What the unconfirmed edits insert, each piece in a line of its own. It has nothing of the note around them. */
+  get unsentText() {
+    const confirmed = this.#confirmed.text ?? "";
+    const edits = [...this.#editsSince(this.#automerge.getHeads(this.#confirmed)), ...this.#progress.typed];
+    const pieces = edits.reduce(spliced, "\0".repeat(confirmed.length)).split("\0");
+    const known = new Set(confirmed.split("\n").filter((line) => line !== ""));
+    const lines = pieces.filter((piece) => piece.trim() !== "").flatMap((piece) => piece.replace(/^\n+|\n+$/g, "").split("\n"));
+    return lines.filter((line) => !known.has(line)).join("\n").trim();
+  }
   /** Whether the home has accepted the note. */
   get exists() {
     return this.#progress.generation > 0;
@@ -22307,6 +22331,7 @@ var Note = class extends Emitter {
 };
 
 // src/notes/notebook.ts
+var textKey = (unsentKey) => unsentKey.replace("unsent", "unsent-text");
 var Notebook = class extends Emitter {
   #client;
   #loadAutomerge;
@@ -22365,19 +22390,27 @@ var Notebook = class extends Emitter {
     listed?.set(id, { change: (listed.get(id)?.change ?? 0) + 1, summary: void 0 });
     this.emit("list", group);
   }
-  /** Sends the edits that closed tabs and earlier runs have left in the store. Call it when the client starts. */
+  /** Sends the edits that closed tabs and earlier runs have left in the store, or see `returned`. Call it when the client starts. */
   async resume() {
     const { store } = this.#client;
     if (store === void 0) return;
     const adopt = async () => {
       const living = await livingTabs();
-      for (const [key, kept] of await store.notes("unsent ")) {
-        const [, group = "", id = "", tab] = key.split(" ");
+      const unsent = await store.notes("unsent");
+      for (const [key, kept] of unsent) {
+        const [kind, group = "", id = "", tab] = key.split(" ");
         if (tab === store.tab || living.some((lock) => lock.endsWith(` tab ${tab}`))) continue;
+        if (kind !== "unsent") {
+          if (unsent.has(key.replace("unsent-text", "unsent"))) continue;
+          await this.#client.addToDraft(group, kept);
+          await store.keepNote(key, void 0);
+          this.emit("returned", group);
+          continue;
+        }
         const draft = new NoteDraft(await this.#loadAutomerge(), kept);
         const ownKey = this.#unsentKey(group, id);
-        await store.keepNote(ownKey, kept);
-        await store.keepNote(key, void 0);
+        await this.#keepUnsent(ownKey, draft);
+        await this.#keepUnsent(key, void 0);
         this.#add(group, id, draft, true, ownKey);
       }
     };
@@ -22386,14 +22419,23 @@ var Notebook = class extends Emitter {
   #unsentKey(group, id) {
     return `unsent ${group} ${id} ${this.#client.store?.tab} ${newId()}`;
   }
+  /** Without a draft, it deletes the edits. In this order, only a sign-out leaves a text without its note. */
+  async #keepUnsent(key, draft) {
+    const { store } = this.#client;
+    await Promise.all([
+      draft && store?.keepNote(key, draft.save()),
+      store?.keepNote(textKey(key), draft?.unsentText || void 0),
+      draft === void 0 && store?.keepNote(key, void 0)
+    ]);
+  }
   #add(group, id, draft, isLoaded, unsentKey = this.#unsentKey(group, id)) {
     const { store } = this.#client;
     const host = {
       client: this.#client,
       keep: async (kept) => {
         this.emit("list", group);
-        if (kept?.isSaved === false) return store?.keepNote(unsentKey, kept.save());
-        await Promise.all([store?.keepNote(`saved ${group} ${id}`, kept?.exists ? kept.save() : void 0), store?.keepNote(unsentKey, void 0)]);
+        if (kept?.isSaved === false) return this.#keepUnsent(unsentKey, kept);
+        await Promise.all([store?.keepNote(`saved ${group} ${id}`, kept?.exists ? kept.save() : void 0), this.#keepUnsent(unsentKey, void 0)]);
       },
       ended: () => {
         this.#notes.delete(note);

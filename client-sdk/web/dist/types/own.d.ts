@@ -17,6 +17,8 @@ export declare class Own {
     draft(group: string): string;
     /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
     write(group: string, text: string): void;
+    /** Adds a text to a draft. Resolves when the store has written it. */
+    addToDraft(group: string, text: string): Promise<void>;
     /** Gives the store of another user its drafts back, and writes no more to it. */
     undoDrafts(): void;
     /** Takes what the server has. */

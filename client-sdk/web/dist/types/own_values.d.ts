@@ -45,6 +45,8 @@ export declare const isHidden: ({ hidden }: Pick<Kept, "hidden">, seq: number) =
 export declare const clearedTo: ({ hidden: [first] }: Kept) => number;
 /** How many deleted entries are unread for a user whose cursor has this count. */
 export declare const hiddenUnread: ({ hidden }: Kept, read: number) => number;
+/** One text with what the user has written on two devices. */
+export declare function both(mine: string, theirs: string): string;
 /**
  * The server accepts a draft only from a client that knows the current one. If two devices have written different texts,
  * the client puts both into one draft, so that none is lost.

@@ -18,6 +18,8 @@ export declare class NoteDraft {
     constructor(automerge: Automerge, kept?: string);
     save(): string;
     get text(): string;
+    /** What the unconfirmed edits insert, each piece in a line of its own. It has nothing of the note around them. */
+    get unsentText(): string;
     /** Whether the home has accepted the note. */
     get exists(): boolean;
     get isSaved(): boolean;

@@ -6,10 +6,13 @@ import { type NoteSummary } from "./summary.js";
 export type NotebookEvents = {
     /** The list of this group has changed. */
     list: string;
+    /** A sign-out has left only the text of unsent edits. It is now in the draft of this group. */
+    returned: string;
 };
 /**
  * The store has `list GROUP`, `saved GROUP NOTE` for a note as the group has it, and `unsent GROUP NOTE TAB RANDOM` for one
- * with edits. Only one tab uses a key of the last kind, so tabs never overwrite each other's edits.
+ * with edits. Only one tab uses a key of the last kind, so tabs never overwrite each other's edits. The same key with
+ * `unsent-text` has only the text that the edits insert: nothing else outlasts `closeKeepingUnsent`.
  */
 export declare class Notebook extends Emitter<NotebookEvents> {
     #private;
@@ -25,6 +28,6 @@ export declare class Notebook extends Emitter<NotebookEvents> {
     create(group: string): Promise<Note>;
     /** Deletes a note for all members. Only its creator and admins can do this. */
     delete(group: string, id: string): Promise<void>;
-    /** Sends the edits that closed tabs and earlier runs have left in the store. Call it when the client starts. */
+    /** Sends the edits that closed tabs and earlier runs have left in the store, or see `returned`. Call it when the client starts. */
     resume(): Promise<void>;
 }

@@ -15,8 +15,8 @@ export declare class BrowserStore extends Store {
      */
     closeKeepingKeys(): Promise<void>;
     /**
-     * The same, but unsent messages, drafts, reactions and edits of notes stay too, for the next client of this user.
-     * Resolves with whether there are any.
+     * The same, but unsent messages, drafts and reactions stay too, for the next client of this user. Of a note, only the
+     * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
      */
     closeKeepingUnsent(): Promise<boolean>;
 }

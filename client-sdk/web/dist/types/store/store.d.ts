@@ -10,7 +10,7 @@ export interface Owner {
     readonly cluster: string;
     readonly user: string;
 }
-/** Starts of the keys of what the user has written or decided, and no server has. */
+/** Starts of the keys of what the user has written or decided, and no server has. Never a whole note: others write in it too. */
 export declare const UNSENT_VALUES: readonly string[];
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
 export declare abstract class Store {

@@ -1,1 +1,0 @@
-import{e as o,f as r,g as m}from"./part-TU2LAJ5R.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{r as setNotifications,o as showNotification,m as useNotifications};

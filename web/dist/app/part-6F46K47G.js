@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SFO6JJ5X.js";import"./part-YEM3D3AR.js";import"./part-3MSYEVN2.js";import"./part-MHWTF6SZ.js";import"./part-QKJKQTB6.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-GBLRDN3I.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-JKTB2CCJ.js";import"./part-TPGKGX3A.js";import"./part-MHWTF6SZ.js";import"./part-QKJKQTB6.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-3OMGEKVO.js";import"./part-6B7IVA53.js";import"./part-4O5SSJV6.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{o as Report,r as ReportMessage};

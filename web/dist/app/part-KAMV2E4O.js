@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-LEALX5CP.js";import"./part-Q55F4L5V.js";import"./part-GOXLCGZ7.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-D6TUJ6O2.js";import"./part-6B7IVA53.js";import"./part-4O5SSJV6.js";import"./part-2MSGFT55.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

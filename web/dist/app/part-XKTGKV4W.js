@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-65U3XH7T.js";import"./part-TSEYEY52.js";import"./part-UJNUEPPS.js";import"./part-XANP56O6.js";import"./part-TAYTR455.js";import"./part-HULOYBW2.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{g as r}from"./part-EFUOJQOL.js";var n=new WeakMap,e;function m(){return e??=import("./part-W2VZCB74.js").then(({startAutomerge:o})=>o()),e.catch(()=>e=void 0),e}function u(o){let t=n.get(o)??new r(o,m);return n.set(o,t),t}export{u as a};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-Y2A6UBI6.js";import"./part-EFUOJQOL.js";import"./part-MI4BWLYG.js";import"./part-UPKH7PVQ.js";import"./part-MRKROZ5V.js";import"./part-CFCCPWTX.js";import"./part-GUD3YDAZ.js";import"./part-NPUAHR2N.js";import"./part-INIDPLL5.js";import"./part-PPPNY7UA.js";import"./part-U7LSGPCA.js";export{o as notebookOf};
