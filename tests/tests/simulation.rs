@@ -146,6 +146,12 @@ fn deliveries_end_with_the_lease_while_renewals_wait() {
 mod full_size {
     use super::*;
 
+    /// A voter that did not have a group yet answered that it had no keys, and a member's message failed.
+    #[test]
+    fn a_member_can_write_although_a_voter_lacks_the_keys() {
+        assert_eq!(run(&Plan::of(930_067)).unwrap().findings, []);
+    }
+
     /// A new replica had published a change of a user's list, and a new session then read the list at a
     /// voter that was behind.
     #[test]

@@ -31,11 +31,16 @@ fn changing() -> Fault {
     Fault::new(Code::Busy, "the keys are changing: try again").retry_after(BUSY_RETRY_MS)
 }
 
+/// The first member of a group brings this row, so only a voter that is behind lacks it. An empty
+/// value would tell a member that nobody has let them in.
 async fn keys_value(port: &dyn ClusterPort, group: GroupId) -> Result<GroupKeysValue, Fault> {
-    Ok(match at_home(port, group, RowKey::GroupKeys).await? {
-        Some(Value::GroupKeys(value)) => value,
-        _ => GroupKeysValue::default(),
-    })
+    match at_home(port, group, RowKey::GroupKeys).await? {
+        Some(Value::GroupKeys(value)) => Ok(value),
+        _ => {
+            let behind = Fault::new(Code::Unavailable, "the voter that answered is behind");
+            Err(behind.retry_after(BUSY_RETRY_MS))
+        }
+    }
 }
 
 /// Who has the keys of a group, and on request the tree of the same key.
