@@ -183,7 +183,9 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
       await browser.value("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
       await ann.sees(isAt("The house rules"), `the message at a width of ${width}`);
     }
-    await browser.value(`void (window.tab = open("#/${id}/message/${pin}"))`);
+    // Without a gesture, the browser blocks the tab.
+    const expression = `void (window.tab = open("#/${id}/message/${pin}"))`;
+    await browser.call("Runtime.evaluate", { expression, userGesture: true });
     await ann.sees(`((document) => ${isAt("The house rules")})(tab.document)`, "the message in a second tab");
     await browser.value("void tab.close()");
   });
