@@ -117,8 +117,9 @@ test("people are found among more than 2,000 members", { timeout: 300_000 }, asy
 
   await step("an admin is offered only those who are not in the group", async () => {
     await app.reload();
-    await app.write("", ".add-member .field");
-    await app.reads("Otto Outside", ".add-member");
+    // The panel may be drawn again while the page starts, which closes the list.
+    const isOffered = `((form) => (form?.querySelector(".field").focus(), form?.innerText.includes("Otto Outside")))`;
+    await app.sees(`${isOffered}(document.querySelector(".add-member"))`, "Otto");
     await app.sees(`document.querySelectorAll(".known-person").length === 1`, "nobody else");
   });
 
