@@ -101,7 +101,7 @@ test("people call each other", { timeout: 300_000 }, async (t) => {
 
   await fullSizeStep("Ann unplugs her microphone, and is heard again after she has plugged it in", async () => {
     await ann.browser.value(`window.lacksDevices = true;
-      tracks.findLast(({ kind }) => kind === "audio").dispatchEvent(new Event("ended"))`);
+      tracks.findLast(({ kind, readyState }) => kind === "audio" && readyState === "live").dispatchEvent(new Event("ended"))`);
     await ann.reads("nobody hears you", ".call");
     await ann.browser.value(`window.lacksDevices = false;
       navigator.mediaDevices.dispatchEvent(new Event("devicechange"))`);
