@@ -146,6 +146,17 @@ fn deliveries_end_with_the_lease_while_renewals_wait() {
 mod full_size {
     use super::*;
 
+    /// A session had read its list from a copy that lagged, but noted the version of a newer one. It
+    /// therefore survived the snapshot that brought the missing group.
+    #[test]
+    fn a_session_misses_no_group_that_its_first_list_has_lacked() {
+        let cut = Cut {
+            faults: Some(vec![0, 1, 3, 4, 5, 6, 7, 8, 10, 11, 12]),
+            steps: Some(12),
+        };
+        assert_eq!(run(&Plan::cut_down(940_008, &cut)).unwrap().findings, []);
+    }
+
     /// A voter that did not have a group yet answered that it had no keys, and a member's message failed.
     #[test]
     fn a_member_can_write_although_a_voter_lacks_the_keys() {

@@ -300,7 +300,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         let (fanout, head) = (&session.core.fanout, one.standing.head.as_ref());
         fanout.add_passive(&session.recipient, one.group, head, count);
     }
-    remove_unlisted(session, list, groups.iter().map(|one| one.group)).await?;
+    let list = remove_unlisted(session, list, groups.iter().map(|one| one.group)).await?;
     let own_version = &session.recipient.own_version;
     own_version.fetch_max(list, Ordering::Relaxed);
     let has_encrypted = outbound.shows_encrypted();
@@ -374,13 +374,16 @@ pub(super) async fn list_version(session: &Session) -> Result<u64, Fault> {
 /// Removes passive groups that are no longer listed, if the list has changed since `version`.
 /// A user may lose access to a group just before the group becomes passive; the change of the
 /// list then finds nothing to remove.
+///
+/// Returns `version`, or the lower one of a copy that lags and has begun to answer since. What the
+/// caller has read in between may lack the later changes.
 pub(super) async fn remove_unlisted(
     session: &Session,
     version: u64,
     groups: impl Iterator<Item = GroupId>,
-) -> Result<(), Fault> {
+) -> Result<u64, Fault> {
     if version == 0 {
-        return Ok(());
+        return Ok(0);
     }
     let now = list_version(session).await?;
     // A copy that lags may lack a group that the user has just joined.
@@ -388,7 +391,7 @@ pub(super) async fn remove_unlisted(
         tracing::debug!(user = %session.user, version, now, "the list of groups came from an older copy");
     }
     if now <= version {
-        return Ok(());
+        return Ok(now);
     }
     let (list, has_more) = whole_list(session).await?;
     let listed: BTreeSet<GroupId> = list
@@ -399,7 +402,7 @@ pub(super) async fn remove_unlisted(
         let fanout = &session.core.fanout;
         fanout.remove_passive(&session.recipient, &group);
     }
-    Ok(())
+    Ok(version)
 }
 
 /// Makes the node follow the user's list during the session, so that the client learns at
