@@ -128,6 +128,7 @@ async function votesPinsAndReads({ server, api }, app, room) {
     await app.reads("1 person voted", ".message.is-marked .poll");
     await app.click(".poll-option");
     await app.press("2 people voted", ".poll");
+    await app.choose("dialog [role=tab]", "Salad");
     await app.reads(WRITERS[0].name, "dialog .people");
     await app.press("Close", "dialog");
   });
