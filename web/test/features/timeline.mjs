@@ -168,7 +168,12 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
   });
 
   await step("at a cold start, links lead to what the store lacks, and a turned phone stays there", async () => {
-    await ann.click(".jump-down");
+    // The arrow first leads back, if the jump had to be repeated from another place.
+    const isAtEnd = `document.querySelector(".timeline").innerText.includes("Caught up")`;
+    for (let presses = 0; presses < 3 && !(await browser.value(isAtEnd)); presses++) {
+      await browser.value(`void document.querySelector(".jump-down")?.click()`);
+      await browser.value("new Promise((resolve) => setTimeout(resolve, 1_000))");
+    }
     await ann.reads("Caught up", ".timeline");
     await start(`/message/${reply}`);
     await ann.reads("A footnote", ".thread .message.is-marked");
