@@ -117,9 +117,11 @@ test("people are found among more than 2,000 members", { timeout: 300_000 }, asy
 
   await step("an admin is offered only those who are not in the group", async () => {
     await app.reload();
-    // The panel may be drawn again while the page starts, which closes the list.
-    const isOffered = `((form) => (form?.querySelector(".field").focus(), form?.innerText.includes("Otto Outside")))`;
-    await app.sees(`${isOffered}(document.querySelector(".add-member"))`, "Otto");
+    await app.write("", ".add-member .field");
+    // After a reload, the window may lack the focus, and then sends no such event.
+    const focus = `document.querySelector(".add-member .field").dispatchEvent(new Event("focusin", { bubbles: true }))`;
+    await app.browser.value(focus);
+    await app.reads("Otto Outside", ".add-member");
     await app.sees(`document.querySelectorAll(".known-person").length === 1`, "nobody else");
   });
 
