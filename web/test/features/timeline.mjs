@@ -200,7 +200,9 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     server.cut = true;
     await ann.reload();
     await ann.choose(".above-text", "Pinned message");
-    await ann.reads("as soon as there is a connection", ".note");
+    // Whether the store still has the message depends on what the earlier steps have loaded.
+    const waits = `document.querySelector(".note")?.innerText.includes("as soon as there is a connection")`;
+    await ann.sees(`${waits} || ${isAt("The house rules")}`, "a note, or the message");
     server.cut = false;
     await browser.value(`void dispatchEvent(new Event("online"))`);
     await ann.sees(isAt("The house rules"), "the pinned message");
