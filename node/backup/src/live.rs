@@ -174,7 +174,7 @@ mod tests {
         claim(repository, 30).await.unwrap();
         // A restore that begins later replaces it, once it has stopped.
         compete(40, 50).await.unwrap();
-        // So does one that is told to, also if its clock is behind.
+        // With `replaces_rival`, a restore wins even if its clock is behind.
         assert_eq!(
             super::compete(repository, loser, 45, true).await.unwrap(),
             51
