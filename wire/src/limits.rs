@@ -5,6 +5,7 @@ pub mod calls;
 pub mod erasure;
 pub mod faces;
 pub mod keys;
+pub mod live;
 pub mod packs;
 pub mod search;
 

@@ -119,6 +119,8 @@ pub const APPLY_MOVES_DEDUP: u32 = 16;
 /// From this apply version on, operators can give up or replace what is lost, and access ends by
 /// stricter rules.
 pub const APPLY_RECOVERY: u32 = 17;
+/// Watchable groups, groups with a key of the application, and streamed messages.
+pub const APPLY_LIVE: u32 = 17;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
@@ -148,7 +150,10 @@ pub const FEATURES: &[&str] = &[
     ENCRYPTED,
     FACES,
     MARK_PAUSES,
+    SIGNALS,
 ];
+/// The feature of clients that take signals, pieces of streamed messages and the number of viewers.
+pub const SIGNALS: &str = "signals";
 /// The feature of clients that take the names and pictures of senders from pushes.
 /// With [`CHAT`], the session gets the content of a changed profile, but not its row.
 pub const FACES: &str = "faces";
