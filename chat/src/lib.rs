@@ -44,6 +44,7 @@ pub use rules::invites::{invitation, is_valid, may_invite};
 pub use rules::members::departure;
 pub use rules::packets::settlement;
 pub use rules::posting::{may_post, may_set, needs_home};
+pub use rules::signals::may_signal;
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
 pub use shard::directory::{PUSH_TOKEN_REALM, check_token_age, directory_place};

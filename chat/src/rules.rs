@@ -55,6 +55,7 @@ pub(crate) mod rule_reports;
 pub(crate) mod scheduled;
 mod sessions;
 pub(crate) mod settings;
+pub(crate) mod signals;
 pub(crate) mod slow;
 pub(crate) mod stickers;
 pub(crate) mod sweeps;

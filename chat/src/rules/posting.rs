@@ -82,12 +82,19 @@ pub(super) fn may_add(group: &GroupValue, role: i32) -> bool {
 pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberState> {
     let member = group.active_member(user)?;
     let value = group.value()?.unwrap_or_default();
-    freeze::check(&value)?;
-    if member.rank() < Role::Member as i32 || !may_post(&value, member.rank(), false) {
-        return refuse(Code::Forbidden, "you cannot write in this group");
-    }
+    check_writer(&value, member.rank())?;
     member.require_unmuted(group.now()?)?;
     Ok(member)
+}
+
+/// Checks that the group takes messages of members with this role, outside threads.
+pub(super) fn check_writer(group: &GroupValue, role: i32) -> Result<(), Fault> {
+    freeze::check(group)?;
+    if role < Role::Member as i32 || !may_post(group, role, false) {
+        let detail = "you cannot write in this group";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
 }
 
 /// Requires a member who may delete notes and stickers. Returns whether those of others too.

@@ -37,6 +37,7 @@ pub mod restored;
 pub mod rings;
 pub mod row_digests;
 pub mod search;
+pub mod signals;
 pub mod spans;
 pub mod team;
 

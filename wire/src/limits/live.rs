@@ -10,8 +10,35 @@ pub const SIGNAL_NAME_MAX: usize = 64;
 pub const SIGNAL_VALUE_MAX: usize = 1024;
 /// Maximum count in one signal of a client. Beyond it: `too_large`.
 pub const SIGNAL_COUNT_MAX: u32 = 100;
-/// Signals that a session may send in a second, and at once. Beyond it: `rate_limited`.
+/// Signals that a user may send to a node in a second, and at once. Beyond it: `too_many_requests`.
 pub const SIGNALS_PER_SECOND: u32 = 20;
+/// Most names with counts that a group has in one interval. Further names are dropped.
+pub const MERGED_COUNTS: usize = 32;
+/// Most bytes of values that a group has in one interval. Further values are dropped.
+pub const MERGED_VALUE_BYTES: usize = 32 * 1024;
+/// The same for the pieces of streamed messages. With the values, they fit into a frame.
+pub const MERGED_PIECE_BYTES: usize = 128 * 1024;
+/// Bytes of signals that a hop takes in one interval, for all groups. Further ones are dropped.
+pub const MERGED_BYTES: usize = 4 * 1024 * 1024;
+/// How long a node waits for the answer to signals or viewers. It never sends signals again.
+pub const SIGNAL_DEADLINE: Duration = Duration::from_secs(3);
+/// With this many frames in its queue, a session is slow, and gets no signals.
+pub const SIGNAL_BACKLOG: usize = 8;
+/// The same in bytes.
+pub const SIGNAL_BACKLOG_BYTES: usize = 64 * 1024;
+/// Most streamed messages whose text a node keeps. Beyond it, it forgets the one that has rested longest.
+pub const KEPT_TEXTS: usize = 2_048;
+/// How long a node keeps such a text after its last piece.
+pub const TEXT_KEPT_FOR: Duration = Duration::from_secs(180);
+
+/// How often an edge renews its reports of viewers, and tells its sessions of changed numbers.
+pub const VIEWERS_INTERVAL: Duration = Duration::from_secs(2);
+/// How long the viewers of a silent edge still count.
+pub const VIEWERS_KEPT_FOR: Duration = Duration::from_secs(5);
+/// Most groups in one report of viewers, or in its answer. The others follow with the next one.
+pub const REPORTED_GROUPS: usize = 20_000;
+/// Most pairs of a group and an edge with viewers that a hub keeps. Further ones get no signals.
+pub const VIEWED_GROUPS: usize = 4_000_000;
 
 /// Maximum size of the text of a streamed message, in bytes. Beyond it: `too_large`.
 pub const STREAM_TEXT_MAX: usize = 60 * 1024;

@@ -13,6 +13,7 @@ const CORES: &[&str] = &[
     "cluster/replication/src/",
     "cluster/ports/src/meetings",
     "cluster/ports/src/presence",
+    "cluster/ports/src/signals",
     "storage/src/keys/slots.rs",
     "gossip/src/membership",
     "gossip/src/seal",

@@ -1,0 +1,50 @@
+//! Who may send signals. Signals pass no apply, so the edge asks with the rows of its nearest copy.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberSelf, MemberStatus};
+use folkmoot_wire::{Code, Fault, bans, limits};
+
+use super::posting;
+use crate::state::authority::MemberState;
+
+/// Checks that a viewer may send a count, or a value. One who is no member watches the group, and
+/// sends counts if they could post after joining. A block is a mute in the direct group.
+///
+/// # Errors
+/// As for a message, apart from slow mode.
+pub fn may_signal(
+    group: &GroupValue,
+    authority: MemberAuthority,
+    is_value: bool,
+    now_ms: u64,
+) -> Result<(), Fault> {
+    if bans::status_at(&authority, now_ms) == MemberStatus::Banned {
+        return Err(Code::Banned.into());
+    }
+    if group.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    let own = MemberSelf::default();
+    let sender = MemberState { authority, own };
+    let role = match sender.is_member() {
+        true => sender.rank(),
+        false => sender.role_on_joining() as i32,
+    };
+    posting::check_writer(group, role)?;
+    sender.require_unmuted(Hlc::from_parts(now_ms, 0))?;
+    if is_value && !sender.is_member() {
+        let detail = "watchers send only counts: join the group to send values";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    let most = limits::SMALL_GROUP;
+    if is_value && group.member_count > most && !group.members_send_values && !sender.is_admin() {
+        let detail = format!(
+            "members send only counts in a group of over {most}: an admin can allow values"
+        );
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,242 @@
+//! Counts the viewers of groups.
+//!
+//! An edge tells each hub only what has changed, and renews all of it with one report in each round.
+//! The answer has the sums that have changed. A group in which nobody comes or goes therefore costs
+//! nothing. After a failure, the edge begins again with all its groups at that hub.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use folkmoot_wire::limits::live::{REPORTED_GROUPS, VIEWED_GROUPS, VIEWERS_KEPT_FOR};
+use folkmoot_wire::proto::{GroupViewers, ViewerReport};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+
+/// The side of an edge.
+#[derive(Default)]
+pub(super) struct Reporter {
+    links: BTreeMap<NodeId, Link>,
+    /// The number of the latest report to any hub.
+    last_number: u64,
+}
+
+/// What one hub should know of this edge.
+#[derive(Default)]
+struct Link {
+    viewers: BTreeMap<GroupId, u64>,
+    unreported: BTreeSet<GroupId>,
+    /// The number of the latest report; 0: the hub may have nothing.
+    number: u64,
+    state: State,
+}
+
+#[derive(Default, Clone, Copy, PartialEq, Eq)]
+enum State {
+    #[default]
+    Ready,
+    AwaitsAnswer,
+    /// The next report waits for a round.
+    Failed,
+}
+
+impl Link {
+    fn has_news(&self) -> bool {
+        self.state == State::Ready && !self.unreported.is_empty()
+    }
+}
+
+impl Reporter {
+    /// Sets the viewers at this edge. The hub answers with the sum, also if nothing has changed.
+    pub(super) fn set(&mut self, group: GroupId, viewers: u64, hub: NodeId) {
+        for link in self.links.values_mut() {
+            if link.viewers.remove(&group).is_some() {
+                link.unreported.insert(group);
+            }
+        }
+        if viewers > 0 {
+            let link = self.links.entry(hub).or_default();
+            link.viewers.insert(group, viewers);
+            link.unreported.insert(group);
+        }
+    }
+
+    pub(super) fn reroute(&mut self, hub_of: &dyn Fn(&GroupId) -> NodeId) {
+        let mut moved = Vec::new();
+        for (old_hub, link) in &self.links {
+            for (group, viewers) in &link.viewers {
+                let hub = hub_of(group);
+                if hub != *old_hub {
+                    moved.push((*group, *viewers, hub));
+                }
+            }
+        }
+        for (group, viewers, hub) in moved {
+            self.set(group, viewers, hub);
+        }
+    }
+
+    pub(super) fn has_news(&self) -> bool {
+        self.links.values().any(Link::has_news)
+    }
+
+    /// The reports to send. Each needs a call of [`Reporter::answered`].
+    pub(super) fn due(&mut self, is_round: bool) -> Vec<(NodeId, ViewerReport)> {
+        self.links.retain(|_, link| {
+            !link.viewers.is_empty() || link.has_news() || link.state == State::AwaitsAnswer
+        });
+        let mut reports = Vec::new();
+        for (hub, link) in &mut self.links {
+            let is_due = link.has_news() || (is_round && link.state != State::AwaitsAnswer);
+            if !is_due {
+                continue;
+            }
+            if link.number == 0 {
+                link.unreported = link.viewers.keys().copied().collect();
+            }
+            let viewers = &link.viewers;
+            let groups = take_viewers(&mut link.unreported, |group| {
+                viewers.get(&group).copied().unwrap_or_default()
+            });
+            self.last_number += 1;
+            link.state = State::AwaitsAnswer;
+            let report = ViewerReport {
+                number: self.last_number,
+                follows: std::mem::replace(&mut link.number, self.last_number),
+                groups,
+            };
+            reports.push((*hub, report));
+        }
+        reports
+    }
+
+    /// Takes the answer to a report; `None`: it has failed. Returns the sums of the groups that
+    /// still have this hub.
+    pub(super) fn answered(
+        &mut self,
+        hub: NodeId,
+        sums: Option<&[GroupViewers]>,
+    ) -> Vec<(GroupId, u64)> {
+        let Some(link) = self.links.get_mut(&hub) else {
+            return Vec::new();
+        };
+        let Some(sums) = sums else {
+            (link.state, link.number) = (State::Failed, 0);
+            return Vec::new();
+        };
+        link.state = State::Ready;
+        let sums = sums.iter().filter_map(decode);
+        sums.filter(|(group, _)| link.viewers.contains_key(group))
+            .collect()
+    }
+}
+
+/// The side of a hub.
+#[derive(Default)]
+pub(super) struct Audiences {
+    viewers: BTreeMap<(GroupId, NodeId), u64>,
+    edges: BTreeMap<NodeId, KnownEdge>,
+}
+
+#[derive(Default)]
+struct KnownEdge {
+    /// The number and the time of its latest report.
+    number: u64,
+    heard: Duration,
+    /// The groups whose sums it gets with the next answer.
+    untold: BTreeSet<GroupId>,
+}
+
+impl Audiences {
+    /// Takes a report, and returns the sums for its sender.
+    pub(super) fn hear(
+        &mut self,
+        from: NodeId,
+        report: &ViewerReport,
+        now: Duration,
+    ) -> Result<Vec<GroupViewers>, Fault> {
+        if report.follows == 0 {
+            self.forget(from);
+        } else if self.edges.get(&from).map(|edge| edge.number) != Some(report.follows) {
+            let detail = "the hub lacks the previous report: report all viewers again";
+            return Err(Fault::new(Code::Conflict, detail));
+        }
+        let mut untold = self.edges.remove(&from).unwrap_or_default().untold;
+        for (group, viewers) in report.groups.iter().filter_map(decode) {
+            let before = self.viewers.remove(&(group, from)).unwrap_or_default();
+            if viewers > 0 && self.viewers.len() < VIEWED_GROUPS {
+                self.viewers.insert((group, from), viewers);
+                untold.insert(group);
+            }
+            if viewers != before {
+                self.sum_changed(group);
+            }
+        }
+        let sums = take_viewers(&mut untold, |group| self.sum(group));
+        let edge = KnownEdge {
+            number: report.number,
+            heard: now,
+            untold,
+        };
+        self.edges.insert(from, edge);
+        Ok(sums)
+    }
+
+    /// The edges with viewers of a group, each with their number.
+    pub(super) fn edges_of(&self, group: GroupId) -> Vec<(NodeId, u64)> {
+        let all = (group, NodeId(0))..=(group, NodeId(u32::MAX));
+        let found = self.viewers.range(all);
+        found
+            .map(|((_, edge), viewers)| (*edge, *viewers))
+            .collect()
+    }
+
+    pub(super) fn sum(&self, group: GroupId) -> u64 {
+        let viewers = self.edges_of(group).into_iter().map(|(_, viewers)| viewers);
+        viewers.fold(0, u64::saturating_add)
+    }
+
+    /// Forgets the edges that have been silent for too long.
+    pub(super) fn expire(&mut self, now: Duration) {
+        let edges = self.edges.iter();
+        let silent = edges.filter(|(_, edge)| now > edge.heard + VIEWERS_KEPT_FOR);
+        let silent: Vec<NodeId> = silent.map(|(node, _)| *node).collect();
+        for node in silent {
+            self.forget(node);
+        }
+    }
+
+    fn forget(&mut self, node: NodeId) {
+        if self.edges.remove(&node).is_none() {
+            return;
+        }
+        let gone = self.viewers.extract_if(.., |(_, edge), _| *edge == node);
+        let groups: Vec<GroupId> = gone.map(|((group, _), _)| group).collect();
+        for group in groups {
+            self.sum_changed(group);
+        }
+    }
+
+    fn sum_changed(&mut self, group: GroupId) {
+        for (node, _) in self.edges_of(group) {
+            if let Some(edge) = self.edges.get_mut(&node) {
+                edge.untold.insert(group);
+            }
+        }
+    }
+}
+
+/// Takes as many groups as one message holds.
+fn take_viewers(
+    groups: &mut BTreeSet<GroupId>,
+    viewers_of: impl Fn(GroupId) -> u64,
+) -> Vec<GroupViewers> {
+    let taken = std::iter::from_fn(|| groups.pop_first()).take(REPORTED_GROUPS);
+    let encode = |group: GroupId| GroupViewers {
+        group: group.to_bytes(),
+        viewers: viewers_of(group),
+    };
+    taken.map(encode).collect()
+}
+
+fn decode(told: &GroupViewers) -> Option<(GroupId, u64)> {
+    Some((GroupId::from_slice(&told.group).ok()?, told.viewers))
+}
