@@ -52,6 +52,7 @@ use crate::reconciler::Reconciler;
 use crate::replica::change_feed::{FeedEvent, Publisher};
 use crate::server::{RpcServer, StatePackets};
 use crate::shared::Shared;
+use crate::signals::SignalRouter;
 use crate::view::{ClusterView, FIRST_REPORT};
 
 pub use local::Figures;
@@ -70,6 +71,7 @@ pub struct Cluster {
     pub questions: Arc<Questions>,
     pub purges: Arc<Purges>,
     pub absent: Arc<AbsentUsers>,
+    pub signals: Arc<SignalRouter>,
     pub store: Arc<dyn Store>,
     pub journal: Arc<dyn Store>,
     pub gossip: Option<Arc<Gossip>>,
@@ -169,6 +171,7 @@ impl Cluster {
             status: Arc::clone(&self.status) as Arc<dyn StatusSource>,
             store_and_forward: Arc::clone(&self.cluster_port.store_and_forward),
             presences: Arc::clone(&self.cluster_port.presences),
+            signals: Arc::clone(&self.signals),
             meetings: Arc::clone(&self.cluster_port.meetings),
             absent: Arc::clone(&self.absent),
             http_sessions: Arc::clone(&self.http_sessions),
@@ -220,6 +223,9 @@ impl Cluster {
         let presences = Arc::clone(&self.cluster_port.presences);
         self.tasks
             .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
+        let older_nodes = Arc::clone(&self.signals).watch_older();
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(older_nodes));
         let meetings = Arc::clone(&self.cluster_port.meetings);
         self.tasks.spawn(meetings.run(self.stop.clone()));
         let faces = Arc::clone(&self.cluster_port.face_changes).run(

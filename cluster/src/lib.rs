@@ -21,6 +21,7 @@ pub mod replica;
 mod resubscriber;
 pub mod server;
 mod shared;
+pub mod signals;
 mod view;
 pub mod write;
 

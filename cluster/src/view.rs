@@ -9,6 +9,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -47,6 +48,8 @@ pub struct ClusterView {
     /// Living nodes with less free disk space than their reserve.
     short_of_disk: RwLock<Vec<NodeId>>,
     pub(crate) homes: Homes,
+    /// How often this node has heard that a group has another home.
+    moves: AtomicU64,
     /// The shards whose voters need longer for a vote than the usual timeouts allow.
     pub(crate) slow_elections: Mutex<BTreeSet<ShardId>>,
     changed: watch::Sender<u64>,
@@ -68,6 +71,7 @@ impl ClusterView {
             resolved: RwLock::default(),
             short_of_disk: RwLock::default(),
             homes: Homes::default(),
+            moves: AtomicU64::new(0),
             slow_elections: Mutex::default(),
             changed: watch::Sender::new(0),
             denied_by: Mutex::default(),
@@ -294,6 +298,11 @@ impl ClusterView {
         }
     }
 
+    /// A number that rises whenever [`ClusterView::watch`] notifies, or a group has another home.
+    pub(crate) fn changes(&self) -> u64 {
+        *self.changed.borrow() + self.moves.load(Ordering::Acquire)
+    }
+
     /// Notifies when the meta state, the members or a leader's slots changed.
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<u64> {
@@ -400,6 +409,7 @@ impl ClusterView {
             return Fault::new(Code::NotFound, "the group was lost with its region");
         }
         self.homes.learn(*group, asked, moved, &placement);
+        self.moves.fetch_add(1, Ordering::Release);
         Code::Moved.into()
     }
 }

@@ -83,6 +83,7 @@ mod on {
         ClockBound = "bound of stamps on disk";
         BanAtApply = "ban check at apply";
         CutAtEdge = "end of a removed member's subscription, at the edge";
+        SignalNeedsAccess = "a session gets no signals while its access is in doubt";
         AuthorityOverSelf = "authority over self in member rows";
         GapDetection = "gap detection in a follower";
         NamedHeads = "a feed remembers the groups that a follower names";

@@ -4,8 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::presence::States;
-use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::proto::{
+    GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
+};
+use folkmoot_wire::{Fault, GroupId, NodeId, UserId};
 
 use crate::MediaService;
 use crate::calls::CallService;
@@ -43,6 +45,12 @@ pub trait EdgePort: Send + Sync + 'static {
 
     /// Shows the presence of users, as the leader of their shard reported it.
     fn presence(&self, states: &States);
+
+    /// Takes signals or viewers from another node, or answers its question about them.
+    ///
+    /// # Errors
+    /// As [`Exchange::answer`](crate::signals::Exchange::answer).
+    fn signals(&self, from: NodeId, request: SignalRequest) -> Result<SignalReply, Fault>;
 
     /// Shows the new name or picture of a user in the groups of this user.
     fn face_changed(&self, change: &FaceChange);

@@ -37,6 +37,7 @@ use crate::replica::change_feed::Publisher;
 use crate::resubscriber::Resubscriber;
 use crate::server::StatePackets;
 use crate::shared::Shared;
+use crate::signals::SignalRouter;
 use crate::write::cursor_batcher::CursorBatcher;
 use crate::write::store_and_forward::{StoreAndForward, StoreAndForwardParts};
 
@@ -88,6 +89,7 @@ impl Cluster {
             shared: Arc::clone(&shared),
             cluster_port: Arc::clone(&cluster_port),
         });
+        let signals = SignalRouter::new(Arc::clone(&shared.peers), Arc::clone(&shared.view));
         let journal = Arc::clone(&parts.journal);
         let first = first_tasks(parts, &shared, gossip.clone(), &rehome_requests);
         Ok(Arc::new(Self {
@@ -102,6 +104,7 @@ impl Cluster {
             questions: Arc::default(),
             purges: Arc::clone(&shared.purges),
             absent,
+            signals: Arc::new(signals),
             gossip,
             placement_driver: Opaque::new(placement_driver),
             rehome_requests: Opaque::new(rehome_requests),

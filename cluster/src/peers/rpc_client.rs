@@ -51,6 +51,8 @@ pub enum Class {
     Voices,
     /// The pictures of calls.
     Pictures,
+    /// Signals and the numbers of viewers.
+    Signals,
 }
 
 #[derive(Default)]

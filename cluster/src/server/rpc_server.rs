@@ -36,6 +36,7 @@ use crate::replica::local_replica::hand_over;
 use crate::replica::proposal_batcher::NotDone;
 use crate::server::{follow_server, lane_server};
 use crate::shared::Shared;
+use crate::signals::SignalRouter;
 use crate::write::store_and_forward::StoreAndForward;
 
 /// Requests of one stream that are handled at once. More requests wait in the stream.
@@ -55,6 +56,7 @@ pub struct RpcServer {
     pub status: Arc<dyn StatusSource>,
     pub store_and_forward: Arc<StoreAndForward>,
     pub presences: Arc<PresenceTracker>,
+    pub signals: Arc<SignalRouter>,
     pub meetings: Arc<MeetingKeeper>,
     pub absent: Arc<AbsentUsers>,
     pub edge_port: Weak<dyn EdgePort>,
@@ -329,6 +331,9 @@ impl RpcServer {
             node_request::Request::Presence(news) => self.presences.answer(from, &news),
             node_request::Request::PresenceStates(states) => {
                 self.presences.forward_push(&self.edge_port, &states)
+            }
+            node_request::Request::Signals(request) => {
+                self.signals.answer(&self.edge_port, from, request).await
             }
             node_request::Request::Visit(visit) => self.meetings.answer(visit),
             node_request::Request::AbsentNews(news) => self.absent.answer(news),

@@ -12,6 +12,7 @@ use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::push::{PushPort, PushService};
+use folkmoot_ports::signals::SignalPort;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_storage::StoreError;
@@ -112,6 +113,7 @@ impl Node {
             search: search.as_ref().map(|search| Arc::clone(&search.service)),
             ledger: Some(Arc::clone(&cluster.ledger)),
             push: push.clone().map(|push| push as Arc<dyn PushService>),
+            signals: Some(Arc::clone(&cluster.signals) as Arc<dyn SignalPort>),
             page_token_key,
             ..parts.edge
         };

@@ -11,7 +11,7 @@
 //! - `requests`: the request handlers
 //! - `session`: one client's open requests and ordered sends
 //! - `calls`: the calls that this node forwards
-//! - `presence_sync`, `reauthorization`: background tasks that use the shared state
+//! - `presence_sync`, `reauthorization`, `signals`: background tasks that use the shared state
 //! - `state`: data that all sessions share
 //! - `fanout`: which sessions subscribe to a group, and which new entries each receives
 //! - `presence`: which users are connected here, and which users the clients watch
@@ -39,6 +39,7 @@ mod presence_sync;
 mod reauthorization;
 mod requests;
 mod session;
+mod signals;
 mod state;
 mod stats;
 #[cfg(test)]
@@ -58,8 +59,11 @@ use folkmoot_ports::presence::States;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
-use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::proto::send_signal::Signal;
+use folkmoot_wire::proto::{
+    GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
+};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
@@ -122,6 +126,8 @@ impl Edge {
                 notifier.fanout.push_changed_faces();
             }
         });
+        let exchange = Arc::clone(&core);
+        edge.run(async move { signals::run(&exchange).await });
         let lookups = Arc::clone(&core);
         edge.run(async move { lookups.run_lookups().await });
         let presence = Arc::clone(&core);
@@ -273,6 +279,31 @@ impl Edge {
         self.core.presence.stop_typist(user, group);
     }
 
+    /// Sends a signal of a member, who need not be connected, or of the application (`None`).
+    ///
+    /// # Errors
+    /// When the signal is too large, or the user may not send it.
+    pub async fn send_signal(
+        &self,
+        group: GroupId,
+        sender: Option<UserId>,
+        name: String,
+        signal: Signal,
+    ) -> Result<(), Fault> {
+        if let Some(user) = sender {
+            self.core.member(group, user).await?;
+        }
+        signals::send(&self.core, group, sender, name, signal).await
+    }
+
+    /// The number of sessions that have a group active, in all regions.
+    ///
+    /// # Errors
+    /// `unavailable` when the hub of the group does not answer.
+    pub async fn viewers(&self, group: GroupId) -> Result<u64, Fault> {
+        signals::viewers(&self.core, group).await
+    }
+
     /// Moves the read cursor of a member, who need not be connected. The home stores it a moment
     /// later. `is_hidden`: others get no receipt.
     ///
@@ -351,6 +382,10 @@ impl EdgePort for Edge {
 
     fn presence(&self, states: &States) {
         self.core.presence_pushed(states);
+    }
+
+    fn signals(&self, from: NodeId, request: SignalRequest) -> Result<SignalReply, Fault> {
+        signals::answer(&self.core, from, request)
     }
 
     fn face_changed(&self, change: &FaceChange) {

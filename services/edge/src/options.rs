@@ -11,6 +11,7 @@ use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_ports::push::PushService;
 use folkmoot_ports::search::SearchService;
+use folkmoot_ports::signals::SignalPort;
 use folkmoot_steering::Steering;
 use folkmoot_wire::proto::{EncryptionMode, MetaState};
 use folkmoot_wire::{UserId, limits};
@@ -62,6 +63,8 @@ pub struct EdgeOptions {
     pub moderation: Option<Arc<dyn ModerationService>>,
     /// Finds messages. Without it, clients search only what they have.
     pub search: Option<Arc<dyn SearchService>>,
+    /// Carries signals to other nodes. Without it, this node is the hub of every group.
+    pub signals: Option<Arc<dyn SignalPort>>,
     /// Has the money for red packets. By default, the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,
     /// Sends push notifications. Without it, clients cannot ask for them.
@@ -96,6 +99,7 @@ impl Default for EdgeOptions {
             previews: None,
             moderation: None,
             search: None,
+            signals: None,
             ledger: None,
             push: None,
             forwarder: None,

@@ -135,6 +135,12 @@ impl Outbound {
             .is_none_or(|frame| self.write(|queue| queue.push_optional(group, frame)))
     }
 
+    /// As [`OutboundQueue::push_signals`].
+    pub(crate) fn push_signals(&self, group: &GroupId, frame: Bytes, tick: Instant) -> bool {
+        self.shown(group, frame)
+            .is_none_or(|frame| self.write(|queue| queue.push_signals(group, frame, tick)))
+    }
+
     /// Tells the client that it has missed entries of `group` up to `head`.
     pub fn gap(&self, group: GroupId, head: &Head) {
         if self.shows(&group) {

@@ -45,6 +45,7 @@ mod scheduled;
 mod screening;
 mod send;
 mod settings;
+mod signals;
 mod stickers;
 pub(crate) mod table;
 mod threads;

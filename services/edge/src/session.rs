@@ -145,6 +145,7 @@ impl Session {
             tentative: has("tentative"),
             chat: has(version::CHAT),
             threads: has(version::THREADS),
+            signals: has(version::SIGNALS),
             faces: has(version::FACES),
             own_version: 0.into(),
             groups: parking_lot::Mutex::new(SessionGroups::default()),

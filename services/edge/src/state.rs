@@ -10,6 +10,7 @@ use std::time::Duration;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::ledger::{Accounts, Ledger};
 use folkmoot_ports::previews::PreviewService;
+use folkmoot_ports::signals::Exchange;
 use folkmoot_wire::proto::Hello;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
@@ -47,6 +48,9 @@ pub(crate) struct Core {
     pub(crate) fanout: Arc<Fanout>,
     pub(crate) subscriptions: Arc<GroupSubscriptions>,
     pub(crate) presence: Arc<Presence>,
+    /// Signals and viewers. Its times count from `started`.
+    pub(crate) exchange: Mutex<Exchange>,
+    pub(crate) started: Instant,
     pub(crate) counters: Counters,
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
@@ -125,6 +129,8 @@ impl Core {
         let core = Arc::new(Self {
             ledger,
             subscriptions: GroupSubscriptions::new(Arc::clone(&cluster_port)),
+            exchange: Mutex::new(Exchange::new(cluster_port.node())),
+            started: Instant::now(),
             cluster_port,
             auth,
             greetings: Admission::new(options.greetings, limits::GREETING_WAIT),

@@ -36,6 +36,12 @@ pub struct EdgeStats {
     /// Gaps: pushes were replaced by the head because a queue was full, or because this
     /// node had missed entries.
     pub gaps: u64,
+    /// Counts and values that senders have sent through this edge.
+    pub signals: u64,
+    /// Frames with signals that were queued for clients.
+    pub signal_frames: u64,
+    /// Those that slow clients did not get.
+    pub dropped_signal_frames: u64,
     /// Tokens refused.
     pub refused_tokens: u64,
     /// Connections refused because the node had its maximum of sessions.
@@ -70,6 +76,9 @@ pub(crate) struct Counters {
     pub(crate) sessions_sim: AtomicU64,
     pub(crate) requests: AtomicU64,
     pub(crate) gaps: AtomicU64,
+    pub(crate) signals: AtomicU64,
+    pub(crate) signal_frames: AtomicU64,
+    pub(crate) dropped_signal_frames: AtomicU64,
     pub(crate) refused_tokens: AtomicU64,
     pub(crate) refused_sessions: AtomicU64,
     pub(crate) too_many_requests: AtomicU64,
@@ -101,6 +110,9 @@ impl Counters {
             sessions_sim: read(&self.sessions_sim),
             requests: read(&self.requests),
             gaps: read(&self.gaps),
+            signals: read(&self.signals),
+            signal_frames: read(&self.signal_frames),
+            dropped_signal_frames: read(&self.dropped_signal_frames),
             refused_tokens: read(&self.refused_tokens),
             refused_sessions: read(&self.refused_sessions),
             too_many_requests: read(&self.too_many_requests),

@@ -93,6 +93,7 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::Gap(_)
         | Body::AccessLost(_)
         | Body::Tentative(_)
+        | Body::Signals(_)
         | Body::PresenceChanged(_)
         | Body::ResponsesChanged(_)
         | Body::ProfileChanged(_)

@@ -126,6 +126,8 @@ impl Passive {
 #[derive(Default)]
 pub(super) struct GroupState {
     pub(super) active: BTreeMap<SessionId, Subscriber>,
+    /// The sessions that have the group active at all nodes, as its hub last told.
+    pub(super) viewers: Option<u64>,
     pub(super) passive: BTreeMap<SessionId, Passive>,
     pub(super) head: Option<Head>,
     /// Keeps `head` up to date, from the first passive session on that gets bumps.

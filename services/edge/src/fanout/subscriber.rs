@@ -8,6 +8,7 @@
 //! A push may be older than the member row that the edge has read. A revocation from before
 //! the user came back does not count.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -43,6 +44,8 @@ pub(crate) struct GroupInfo {
 /// A session that has the group active.
 pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
+    /// The number of viewers that the client knows.
+    pub(super) told_viewers: Option<u64>,
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
     visible_from: u64,
@@ -144,6 +147,7 @@ impl Subscriber {
     pub(super) fn joining(recipient: Arc<Recipient>, subscription: GroupSubscription) -> Self {
         Self {
             recipient,
+            told_viewers: None,
             subscription,
             visible_from: 0,
             pushed_version: MemberVersion::default(),
@@ -157,6 +161,14 @@ impl Subscriber {
 
     pub(super) fn is_live(&self) -> bool {
         matches!(self.state, State::Live { .. })
+    }
+
+    /// The entries that the user may see, and that the client has or can fetch.
+    pub(super) fn delivered_seqs(&self) -> Range<u64> {
+        match self.state {
+            State::Live { next } => self.visible_from..next,
+            _ => 0..0,
+        }
     }
 
     /// Whether nobody has let the user into the encrypted conversation yet.

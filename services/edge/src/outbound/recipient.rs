@@ -31,6 +31,8 @@ pub(crate) struct Recipient {
     pub(crate) chat: bool,
     /// Whether the client counts followed threads.
     pub(crate) threads: bool,
+    /// Whether the client takes signals and the number of viewers.
+    pub(crate) signals: bool,
     /// Whether the client takes names and pictures from pushes.
     pub(crate) faces: bool,
     pub(crate) groups: Mutex<SessionGroups>,

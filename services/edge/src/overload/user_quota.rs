@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use folkmoot_wire::limits::calls;
+use folkmoot_wire::limits::live::SIGNALS_PER_SECOND;
 use folkmoot_wire::rate_limit::{Keys, RateLimiter};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use parking_lot::Mutex;
@@ -42,6 +43,7 @@ pub(crate) struct UserQuota {
     sessions: AtomicUsize,
     sends: Mutex<TokenBucket>,
     searches: Mutex<TokenBucket>,
+    signals: Mutex<TokenBucket>,
     call_starts: Mutex<TokenBucket>,
     call_joins: Mutex<TokenBucket>,
     /// The daily amounts, as in [`DailyLimits`](crate::options::DailyLimits).
@@ -84,6 +86,10 @@ impl UserQuota {
             )),
             sends: Mutex::new(TokenBucket::new(limits.sends, now)),
             searches: Mutex::new(TokenBucket::new(limits::search::USER_SEARCHES, now)),
+            signals: Mutex::new(TokenBucket::new(
+                (SIGNALS_PER_SECOND, SIGNALS_PER_SECOND),
+                now,
+            )),
             call_starts: Mutex::new(TokenBucket::per_minute(calls::STARTS_PER_MINUTE, now)),
             call_joins: Mutex::new(TokenBucket::per_minute(calls::JOINS_PER_MINUTE, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
@@ -135,6 +141,11 @@ impl UserQuota {
     /// so the CPU time on this one does not limit it.
     pub(crate) fn may_search(&self, now: Instant) -> Result<(), Duration> {
         self.searches.lock().take(1, now)
+    }
+
+    /// Charges a signal, or returns how long to wait.
+    pub(crate) fn may_signal(&self, now: Instant) -> Result<(), Duration> {
+        self.signals.lock().take(1, now)
     }
 
     /// Charges a new call, or returns how long to wait.
@@ -258,6 +269,7 @@ impl UserQuota {
     fn is_full(&self, now: Instant) -> bool {
         let buckets = [
             &self.sends,
+            &self.signals,
             &self.call_starts,
             &self.call_joins,
             &self.daily_bytes,

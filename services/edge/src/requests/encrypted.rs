@@ -22,6 +22,7 @@ pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
         Request::Schedule(schedule) => (&schedule.group, "scheduled messages"),
         Request::EditScheduled(edit) => (&edit.group, "scheduled messages"),
         Request::WriteNote(write) => (&write.group, "notes"),
+        Request::SendSignal(signal) => (&signal.group, "signals"),
         Request::AddSticker(add) => (&add.group, "stickers"),
         Request::SendPacket(packet) => (&packet.group, "red packets"),
         Request::TellMember(tell) => (&tell.group, "private notices"),

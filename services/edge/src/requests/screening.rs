@@ -89,6 +89,8 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::EditScheduled(_)
         | Request::ChangeSettings(_)
         | Request::SetGroupData(_) => None,
+        // Its handler asks the word lists, after it has refused a flood.
+        Request::SendSignal(_) => None,
         // Changes of documents have no whole words, and what goes to moderators may quote any.
         Request::UpdateProfile(_)
         | Request::WriteNote(_)

@@ -18,7 +18,7 @@ use super::cost::{
 use super::{
     activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
-    profile, push, receipts, responses, send, settings,
+    profile, push, receipts, responses, send, settings, signals,
 };
 use super::{bans, calls, directory, keys, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
@@ -54,6 +54,7 @@ requests! {
         UpdateSelf(r): ALL, replaces(1), 0, Small, profile::update_self(session, r);
         WatchPresence(r): BY_CONTENT, FREE, list(&r.users), Small, presence::watch(session, &r);
         Typing(r): ALL, FREE, 0, Small, presence::typing(session, &r);
+        SendSignal(r): ALL, FREE, 0, Small, signals::send(session, r);
 
         // Read cursors. `MarkRead` is free because the edge commits those of all users together.
         MarkRead(r): ALL, FREE, 0, Small, cursors::mark_read(session, &r);

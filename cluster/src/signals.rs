@@ -1,0 +1,166 @@
+//! Carries signals and the numbers of viewers between the nodes. [`folkmoot_ports::signals`]
+//! describes their way.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::{Arc, Weak};
+
+use async_trait::async_trait;
+use folkmoot_ports::EdgePort;
+use folkmoot_ports::signals::{SignalPort, choose_hub, next_hops};
+use folkmoot_wire::limits::live::{SIGNAL_DEADLINE, VIEWERS_INTERVAL};
+use folkmoot_wire::proto::signal_request::What;
+use folkmoot_wire::proto::{
+    SignalBatch, SignalDeliveries, SignalDelivery, SignalReply, SignalRequest, node_reply,
+    node_request,
+};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId};
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use tokio::time::sleep_until;
+
+use crate::peers::rpc_client::{Class, RpcClient};
+use crate::view::ClusterView;
+
+/// Implements [`SignalPort`].
+pub struct SignalRouter {
+    peers: Arc<RpcClient>,
+    view: Arc<ClusterView>,
+    routes: Mutex<Routes>,
+}
+
+#[derive(Default)]
+struct Routes {
+    /// The nodes whose release knows no signals, and how often this set has changed.
+    older: BTreeSet<NodeId>,
+    older_changes: u64,
+    /// The hubs that were chosen at this version of the routes.
+    hubs: BTreeMap<ShardId, NodeId>,
+    version: u64,
+}
+
+impl fmt::Debug for SignalRouter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SignalRouter").finish_non_exhaustive()
+    }
+}
+
+impl SignalRouter {
+    pub(crate) fn new(peers: Arc<RpcClient>, view: Arc<ClusterView>) -> Self {
+        Self {
+            peers,
+            view,
+            routes: Mutex::default(),
+        }
+    }
+
+    /// Lets the edge answer another node, and passes on what is meant for other edges.
+    pub(crate) async fn answer(
+        &self,
+        edge_port: &Weak<dyn EdgePort>,
+        from: NodeId,
+        request: SignalRequest,
+    ) -> Result<node_reply::Reply, Fault> {
+        let hops = match &request.what {
+            Some(What::Deliveries(deliveries)) => self.hops(&deliveries.groups),
+            _ => BTreeMap::new(),
+        };
+        let edge_port = edge_port.upgrade().ok_or(Code::Unavailable)?;
+        let reply = edge_port.signals(from, request)?;
+        self.send(hops).await;
+        Ok(node_reply::Reply::Signals(reply))
+    }
+
+    /// Asks the older nodes in each round whether they were upgraded. Never returns.
+    pub(crate) async fn watch_older(self: Arc<Self>) {
+        loop {
+            sleep_until(self.view.next_beat(VIEWERS_INTERVAL)).await;
+            let older = self.routes.lock().older.clone();
+            let mut calls = Vec::new();
+            for node in older {
+                if self.view.has_left(node) {
+                    self.set_older(node, false);
+                } else if self.view.alive(node) {
+                    let what = Some(What::Batch(SignalBatch::default()));
+                    calls.push(self.ask(node, SignalRequest { what }));
+                }
+            }
+            join_all(calls).await;
+        }
+    }
+
+    fn set_older(&self, node: NodeId, is_older: bool) {
+        let mut routes = self.routes.lock();
+        let has_changed = match is_older {
+            true => routes.older.insert(node),
+            false => routes.older.remove(&node),
+        };
+        routes.older_changes += u64::from(has_changed);
+    }
+
+    fn hops(&self, deliveries: &[SignalDelivery]) -> BTreeMap<NodeId, SignalDeliveries> {
+        let (me, placement) = (self.peers.me(), self.view.placement());
+        next_hops(me, deliveries, &placement, &|node| self.view.alive(node))
+    }
+
+    /// Ignores failures: signals may be lost.
+    async fn send(&self, hops: BTreeMap<NodeId, SignalDeliveries>) {
+        let mut calls = Vec::new();
+        for (node, deliveries) in hops {
+            let what = Some(What::Deliveries(deliveries));
+            calls.push(self.ask(node, SignalRequest { what }));
+        }
+        join_all(calls).await;
+    }
+}
+
+#[async_trait]
+impl SignalPort for SignalRouter {
+    fn hub_of(&self, group: &GroupId) -> NodeId {
+        let (me, version) = (self.peers.me(), self.routes_version());
+        let placement = self.view.placement();
+        let Some(home) = self.view.home_in(group, &placement) else {
+            return me;
+        };
+        let mut routes = self.routes.lock();
+        if std::mem::replace(&mut routes.version, version) != version {
+            routes.hubs.clear();
+        }
+        if let Some(hub) = routes.hubs.get(&home.id) {
+            return *hub;
+        }
+        let is_usable = |node: NodeId| self.view.alive(node) && !routes.older.contains(&node);
+        let hub = choose_hub(me, home, &placement, &is_usable);
+        routes.hubs.insert(home.id, hub);
+        hub
+    }
+
+    fn routes_version(&self) -> u64 {
+        self.view.changes() + self.routes.lock().older_changes
+    }
+
+    async fn ask(&self, node: NodeId, request: SignalRequest) -> Result<SignalReply, Fault> {
+        let request = node_request::Request::Signals(request);
+        let call = self
+            .peers
+            .call_living(node, Class::Signals, request, SIGNAL_DEADLINE);
+        match call.await {
+            Ok(node_reply::Reply::Signals(reply)) => {
+                self.set_older(node, false);
+                Ok(reply)
+            }
+            Ok(_) => Err(Code::Internal.into()),
+            Err(fault) => {
+                if fault.code == Code::UnknownRequest {
+                    self.set_older(node, true);
+                }
+                Err(fault)
+            }
+        }
+    }
+
+    async fn deliver(&self, deliveries: Vec<SignalDelivery>) {
+        let hops = self.hops(&deliveries);
+        self.send(hops).await;
+    }
+}

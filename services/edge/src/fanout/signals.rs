@@ -1,0 +1,124 @@
+//! Counts the viewers at this edge, and sends them the signals of their groups.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{Signals, StreamPiece, server_frame};
+use folkmoot_wire::{GroupId, safeguard};
+use tokio::time::Instant;
+
+use super::Fanout;
+use crate::frames::push;
+use crate::outbound::turns::Turn;
+
+/// The result of [`Fanout::push_signals`].
+#[derive(Default)]
+pub(crate) struct PushedSignals {
+    pub(crate) sent: u64,
+    /// Frames that slow sessions did not get.
+    pub(crate) dropped: u64,
+    /// Whether a session still lacks the number of viewers.
+    pub(crate) has_untold: bool,
+}
+
+impl Fanout {
+    /// Notes that a session has begun or ceased to view a group.
+    pub(super) fn viewers_changed(&self, group: GroupId) {
+        self.changed_viewers.lock().insert(group);
+        self.signals_due.notify_one();
+    }
+
+    /// The groups in which sessions have come or gone, each with those that have it active now.
+    pub(crate) fn take_changed_viewers(&self) -> Vec<(GroupId, u64)> {
+        let groups = std::mem::take(&mut *self.changed_viewers.lock());
+        let count = |group: GroupId| {
+            let mut stripe = self.stripe(&group).lock();
+            let Some(state) = stripe.groups.get_mut(&group) else {
+                return (group, 0);
+            };
+            if state.active.is_empty() {
+                state.viewers = None;
+            }
+            (group, state.active.len() as u64)
+        };
+        groups.into_iter().map(count).collect()
+    }
+
+    /// Queues one frame for each session, if it has news. The pieces must be sorted by seq. A session
+    /// gets its first number of viewers at once, and later ones only in a round.
+    pub(crate) fn push_signals(
+        &self,
+        group: GroupId,
+        signals: &Signals,
+        is_round: bool,
+        tick: Instant,
+    ) -> PushedSignals {
+        let mut pushed = PushedSignals::default();
+        let mut stripe = self.stripe(&group).lock();
+        let Some(state) = stripe.groups.get_mut(&group) else {
+            return pushed;
+        };
+        // In a direct chat, the number would show the presence of a user who hides it.
+        state.viewers = (signals.viewers.or(state.viewers)).filter(|_| group.is_group());
+        let (viewers, sessions) = (state.viewers, state.active.len());
+        let pieces_before = |seq: u64| signals.pieces.partition_point(|piece| piece.seq < seq);
+        // Nearly all sessions get the same frame.
+        let mut frames = BTreeMap::new();
+        let mut turns = Vec::new();
+        for subscriber in state.active.values_mut() {
+            if !subscriber.recipient.signals {
+                continue;
+            }
+            let mut is_untold = viewers.is_some() && subscriber.told_viewers != viewers;
+            if safeguard!(
+                SignalNeedsAccess,
+                !subscriber.is_live() || subscriber.waits_for_keys()
+            ) {
+                pushed.has_untold |= is_untold;
+                continue;
+            }
+            let tells = is_untold && (is_round || subscriber.told_viewers.is_none());
+            // A piece can overtake its message, and with it an entry that ends the user's access.
+            let seqs = subscriber.delivered_seqs();
+            let to = pieces_before(seqs.end);
+            let from = pieces_before(seqs.start).min(to);
+            let frame = frames.entry((from, to, tells)).or_insert_with(|| {
+                let pieces = &signals.pieces[from..to];
+                encode(group, signals, pieces, viewers.filter(|_| tells))
+            });
+            if let Some(frame) = frame {
+                let outbound = &subscriber.recipient.outbound;
+                turns.extend(Turn::among(sessions, outbound));
+                let is_queued = outbound.push_signals(&group, frame.clone(), tick);
+                pushed.sent += u64::from(is_queued);
+                pushed.dropped += u64::from(!is_queued);
+                if is_queued && tells {
+                    (subscriber.told_viewers, is_untold) = (viewers, false);
+                }
+            }
+            pushed.has_untold |= is_untold;
+        }
+        self.turns.send(turns);
+        pushed
+    }
+}
+
+/// The frame with the counts and values of `signals`; `None` if it would be empty.
+fn encode(
+    group: GroupId,
+    signals: &Signals,
+    pieces: &[StreamPiece],
+    viewers: Option<u64>,
+) -> Option<Bytes> {
+    let is_empty = signals.counts.is_empty() && signals.values.is_empty() && pieces.is_empty();
+    if is_empty && viewers.is_none() {
+        return None;
+    }
+    Some(push(server_frame::Body::Signals(Signals {
+        group: group.to_bytes(),
+        counts: signals.counts.clone(),
+        values: signals.values.clone(),
+        pieces: pieces.to_vec(),
+        viewers,
+    })))
+}

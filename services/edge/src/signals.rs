@@ -1,0 +1,289 @@
+//! Takes the signals of senders, and runs this node's [`Exchange`] of signals and viewers.
+//! [`folkmoot_ports::signals`] describes their way.
+
+use std::collections::BTreeSet;
+use std::pin::pin;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use folkmoot_chat::may_signal;
+use folkmoot_ports::signals::{Due, Exchange};
+use folkmoot_wire::limits::live::{
+    SIGNAL_COUNT_MAX, SIGNAL_INTERVAL, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, VIEWERS_INTERVAL,
+};
+use folkmoot_wire::proto::send_signal::Signal;
+use folkmoot_wire::proto::signal_request::What;
+use folkmoot_wire::proto::{
+    GetStreamText, MemberAuthority, MemberStatus, Row, SignalCount, SignalDelivery, SignalReply,
+    SignalRequest, SignalValue, Signals, StreamPiece, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+use crate::state::Core;
+use crate::stats::Counters;
+
+/// Checks a signal, and passes it on. `sender`: a member or a watcher; `None`: the application.
+///
+/// # Errors
+/// `invalid` or `too_large` for its form; as [`may_signal`] and the word lists for its sender.
+pub(crate) async fn send(
+    core: &Core,
+    group: GroupId,
+    sender: Option<UserId>,
+    name: String,
+    signal: Signal,
+) -> Result<(), Fault> {
+    check_form(&name, &signal, sender.is_some())?;
+    if let Some(user) = sender {
+        check_sender(core, group, user, &name, &signal).await?;
+    }
+    let mut signals = Signals::default();
+    match signal {
+        Signal::Count(count) => {
+            let count = u64::from(count);
+            signals.counts.push(SignalCount { name, count });
+        }
+        Signal::Value(value) => signals.values.push(SignalValue {
+            sender: sender.map(|user| user.to_bytes()).unwrap_or_default(),
+            name,
+            value,
+        }),
+    }
+    Counters::add(&core.counters.signals);
+    change(core, |exchange, now| exchange.send(group, signals, now));
+    Ok(())
+}
+
+/// The application may send the sum of what many people did.
+fn check_form(name: &str, signal: &Signal, is_of_user: bool) -> Result<(), Fault> {
+    let too_large = |detail: String| Err(Fault::new(Code::TooLarge, detail));
+    if name.len() > SIGNAL_NAME_MAX {
+        let len = name.len();
+        return too_large(format!("name: {len} bytes, at most {SIGNAL_NAME_MAX}"));
+    }
+    if name.is_empty() || name.contains(char::is_control) {
+        let detail = "name: must not be empty, or contain control characters";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    match signal {
+        Signal::Count(0) => Err(Fault::new(Code::Invalid, "count: must be at least 1")),
+        Signal::Count(count) if is_of_user && *count > SIGNAL_COUNT_MAX => {
+            too_large(format!("count: {count}, at most {SIGNAL_COUNT_MAX}"))
+        }
+        Signal::Value(value) if value.len() > SIGNAL_VALUE_MAX => {
+            let len = value.len();
+            too_large(format!("value: {len} bytes, at most {SIGNAL_VALUE_MAX}"))
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn check_sender(
+    core: &Core,
+    group: GroupId,
+    user: UserId,
+    name: &str,
+    signal: &Signal,
+) -> Result<(), Fault> {
+    let cluster_port = &core.cluster_port;
+    let found = cluster_port.row(group, RowKey::Group).await?;
+    let Some(row::Value::Group(settings)) = found.and_then(|row| row.value) else {
+        return Err(Code::NotFound.into());
+    };
+    let (is_value, value) = match signal {
+        Signal::Count(_) => (false, ""),
+        Signal::Value(value) => (true, value.as_str()),
+    };
+    let key = RowKey::Member(user);
+    let mut authority = authority_in(cluster_port.row(group, key).await?);
+    // The user may have joined a moment ago. A crowd of watchers must not reach the home.
+    if is_value && authority.status() != MemberStatus::Member {
+        authority = authority_in(cluster_port.row_at_home(group, key).await?);
+    }
+    may_signal(&settings, authority, is_value, cluster_port.wall_ms())?;
+    if let Some(moderation) = &core.options.moderation
+        && moderation.is_on()
+    {
+        let texts = [name, value];
+        moderation.admit_texts(user, Some(group), &texts).await?;
+    }
+    Ok(())
+}
+
+fn authority_in(found: Option<Row>) -> MemberAuthority {
+    match found.and_then(|row| row.value) {
+        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
+        _ => MemberAuthority::default(),
+    }
+}
+
+/// Passes a piece of a streamed message on to the viewers. The group need not be active here. This
+/// edge sends the text again if the hub lacks a part of it.
+pub(crate) fn publish_piece(core: &Core, group: GroupId, piece: StreamPiece) {
+    let signals = Signals {
+        pieces: vec![piece],
+        ..Signals::default()
+    };
+    change(core, |exchange, now| exchange.send(group, signals, now));
+}
+
+/// The text of a streamed message from its beginning, as the hub or else this node has it. The
+/// caller checks who may read it, and that the message is not recalled.
+pub(crate) async fn text_so_far(core: &Core, group: GroupId, seq: u64) -> Option<StreamPiece> {
+    let wanted = GetStreamText {
+        group: group.to_bytes(),
+        seq,
+    };
+    let reply = ask_hub(core, group, What::TextOf(wanted)).await;
+    let text = reply.ok().and_then(|reply| reply.text);
+    text.or_else(|| core.exchange.lock().text(group, seq))
+}
+
+/// The sessions that have a group active, at all nodes that reach its hub.
+pub(crate) async fn viewers(core: &Core, group: GroupId) -> Result<u64, Fault> {
+    let reply = ask_hub(core, group, What::ViewersOf(group.to_bytes())).await;
+    let detail = "the node that counts the viewers did not answer: try again";
+    let reply = reply.map_err(|_| Fault::new(Code::Unavailable, detail))?;
+    Ok(reply.viewers.first().map_or(0, |sum| sum.viewers))
+}
+
+/// Answers a node, which may be this one.
+pub(crate) fn answer(
+    core: &Core,
+    from: NodeId,
+    request: SignalRequest,
+) -> Result<SignalReply, Fault> {
+    change(core, |exchange, now| exchange.answer(from, request, now))
+}
+
+/// Uses the exchange, and asks for a tick if it needs one.
+fn change<T>(core: &Core, work: impl FnOnce(&mut Exchange, Duration) -> T) -> T {
+    let mut exchange = core.exchange.lock();
+    let result = work(&mut exchange, core.started.elapsed());
+    if exchange.has_work() {
+        core.fanout.signals_due.notify_one();
+    }
+    result
+}
+
+fn hub_of(core: &Core, group: &GroupId) -> NodeId {
+    match &core.options.signals {
+        Some(port) => port.hub_of(group),
+        None => core.cluster_port.node(),
+    }
+}
+
+async fn ask_hub(core: &Core, group: GroupId, what: What) -> Result<SignalReply, Fault> {
+    let request = SignalRequest { what: Some(what) };
+    ask(core, hub_of(core, &group), request).await
+}
+
+async fn ask(core: &Core, node: NodeId, request: SignalRequest) -> Result<SignalReply, Fault> {
+    match &core.options.signals {
+        Some(port) if node != core.cluster_port.node() => port.ask(node, request).await,
+        _ => answer(core, node, request),
+    }
+}
+
+/// Runs as long as the edge. Without signals, it wakes only for the rounds. The deadline of the
+/// calls limits how many are open.
+pub(crate) async fn run(core: &Core) {
+    let (mut requests, mut deliveries) = (FuturesUnordered::new(), FuturesUnordered::new());
+    let mut ticks = Ticks::default();
+    let mut round = core.cluster_port.next_beat(VIEWERS_INTERVAL);
+    loop {
+        let mut next_tick = pin!(wait_for_tick(core, round));
+        loop {
+            tokio::select! {
+                biased;
+                () = &mut next_tick => break,
+                Some(()) = requests.next() => {}
+                Some(()) = deliveries.next() => {}
+            }
+        }
+        let is_round = Instant::now() >= round;
+        if is_round {
+            round = core.cluster_port.next_beat(VIEWERS_INTERVAL);
+        }
+        let due = ticks.tick(core, is_round);
+        for (hub, request) in due.requests {
+            requests.push(send_request(core, hub, request));
+        }
+        if !due.deliveries.is_empty() {
+            deliveries.push(deliver(core, due.deliveries));
+        }
+    }
+}
+
+async fn wait_for_tick(core: &Core, round: Instant) {
+    let has_work = timeout_at(round, core.fanout.signals_due.notified());
+    if has_work.await.is_ok() {
+        sleep_until(core.cluster_port.next_beat(SIGNAL_INTERVAL)).await;
+    }
+}
+
+async fn send_request(core: &Core, hub: NodeId, request: SignalRequest) {
+    let is_report = matches!(request.what, Some(What::Report(_)));
+    let reply = ask(core, hub, request).await;
+    if let Err(fault) = &reply {
+        tracing::debug!(node = hub.0, %fault, "a hub did not take signals or viewers");
+    }
+    change(core, |exchange, _| {
+        exchange.answered(hub, is_report, reply.as_ref().ok());
+    });
+}
+
+async fn deliver(core: &Core, deliveries: Vec<SignalDelivery>) {
+    if let Some(port) = &core.options.signals {
+        port.deliver(deliveries).await;
+    }
+}
+
+/// What one tick leaves to the next.
+#[derive(Default)]
+struct Ticks {
+    routes_version: u64,
+    /// The groups in which sessions wait for the next round to learn the number of viewers.
+    untold: BTreeSet<GroupId>,
+}
+
+impl Ticks {
+    /// Serves the sessions of this node. Returns what remains to be sent to other nodes.
+    fn tick(&mut self, core: &Core, is_round: bool) -> Due {
+        let port = core.options.signals.as_ref();
+        let version = port.map_or(0, |port| port.routes_version());
+        let must_reroute =
+            is_round && std::mem::replace(&mut self.routes_version, version) != version;
+        let viewers = core.fanout.take_changed_viewers();
+        let find_hub = |group: &GroupId| hub_of(core, group);
+        let mut due = change(core, |exchange, now| {
+            if must_reroute {
+                exchange.reroute(&find_hub);
+            }
+            for (group, viewers) in viewers {
+                exchange.set_viewers(group, viewers, find_hub(&group));
+            }
+            exchange.tick(now, is_round, &find_hub)
+        });
+        let mut arrived = std::mem::take(&mut due.arrived);
+        if is_round {
+            for group in std::mem::take(&mut self.untold) {
+                arrived.entry(group).or_default();
+            }
+        }
+        let (now, counters) = (Instant::now(), &core.counters);
+        for (group, signals) in arrived {
+            let pushed = core.fanout.push_signals(group, &signals, is_round, now);
+            if pushed.has_untold {
+                self.untold.insert(group);
+            }
+            let (sent, dropped) = (&counters.signal_frames, &counters.dropped_signal_frames);
+            sent.fetch_add(pushed.sent, Ordering::Relaxed);
+            dropped.fetch_add(pushed.dropped, Ordering::Relaxed);
+        }
+        due
+    }
+}
