@@ -26,9 +26,9 @@ use catalog::{
     GROUPS_MOVED, HANDSHAKES_WAITING, JOURNAL_BYTES, LEASES_ENDED, MEMBERS, ONLINE, PAGE_BYTES,
     PAGES_WAITING, PUSHES_LOST, QUEUE_BYTES, REFUSED, REQUESTS, ROW_BYTES, ROW_FOUND, ROW_SESSIONS,
     ROWS_GONE, SEQUENCER_REFUSED, SESSIONS, SHARD_APPLIED, SHARD_FOLLOWERS, SHARD_LEADERS,
-    SHARD_LEADS, SHARD_TERM, SHARD_WATERMARK, SIGN_IN_FAILURES, SLOWED, SNAPSHOT_BYTES, SNAPSHOTS,
-    STALE_APPENDS, STORE_BYTES, TCP_BYTES, TCP_STREAMS, TENTATIVE, TENTATIVE_DONE, TUNNEL_BYTES,
-    TUNNEL_STREAMS, TUNNELS, UNREADABLE, VOTER_LAG,
+    SHARD_LEADS, SHARD_TERM, SHARD_WATERMARK, SIGN_IN_FAILURES, SIGNAL_FRAMES, SIGNALS, SLOWED,
+    SNAPSHOT_BYTES, SNAPSHOTS, STALE_APPENDS, STORE_BYTES, TCP_BYTES, TCP_STREAMS, TENTATIVE,
+    TENTATIVE_DONE, TUNNEL_BYTES, TUNNEL_STREAMS, TUNNELS, UNREADABLE, VOTER_LAG,
 };
 
 /// The current metrics of a node, as Prometheus text.
@@ -165,6 +165,9 @@ fn observe_edge(stats: &EdgeStats) {
     gauge!(QUEUE_BYTES).set(stats.queue_bytes as f64);
     counter!(DELIVERIES).absolute(stats.delivered);
     counter!(GAPS).absolute(stats.gaps);
+    counter!(SIGNALS).absolute(stats.signals);
+    counter!(SIGNAL_FRAMES, "result" => "sent").absolute(stats.signal_frames);
+    counter!(SIGNAL_FRAMES, "result" => "dropped").absolute(stats.dropped_signal_frames);
     gauge!(PAGE_BYTES).set(stats.page_bytes as f64);
     gauge!(PAGES_WAITING).set(stats.pages_waiting as f64);
     gauge!(GREETINGS_WAITING).set(stats.greetings_waiting as f64);

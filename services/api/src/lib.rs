@@ -222,6 +222,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
     let reads = entries::routes()
         .merge(reactions::routes())
         .merge(unread::routes())
+        .merge(signals::read_routes())
         .merge(files::read_routes());
     let posts = messages::routes()
         .merge(signals::routes())

@@ -52,7 +52,7 @@ pub(crate) struct Author {
     /// The user who acts, with the rights of this user. Missing: the application itself, with the
     /// rights of an owner. Needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
-    user: Option<String>,
+    pub(crate) user: Option<String>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

@@ -1,21 +1,24 @@
-//! Shows that a user is typing, or has read a group.
+//! Shows that a user is typing or has read a group, sends signals, and counts viewers.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_wire::proto::row;
+use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::BoxFuture;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
-use utoipa::IntoParams;
+use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Params, Place};
+use crate::arguments::{Body, Params, Place};
+use crate::messages::Author;
 use crate::{Api, Application, Failure};
 
 /// How long a request waits until the home has stored a cursor, and how often it looks.
@@ -36,6 +39,18 @@ pub trait LiveSignals: Send + Sync + 'static {
     /// Ends that early, if it began at this node.
     fn stop_typing(&self, group: GroupId, user: UserId);
 
+    /// Sends a signal of a member, or of the application (`None`).
+    fn send_signal(
+        &self,
+        group: GroupId,
+        sender: Option<UserId>,
+        name: String,
+        signal: Signal,
+    ) -> BoxFuture<'_, Result<(), Fault>>;
+
+    /// The number of sessions that have a group active.
+    fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>>;
+
     /// Moves a read cursor, which the home stores a moment later. `is_hidden`: others get no receipt.
     fn mark_read(
         &self,
@@ -50,6 +65,29 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(show_typing))
         .routes(routes!(mark_read))
+        .routes(routes!(send_signal))
+}
+
+pub(crate) fn read_routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(count_viewers))
+}
+
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewSignal {
+    /// Such as `heart`. At most 64 bytes.
+    #[schema(min_length = 1)]
+    name: String,
+    /// Is added to the other counts of this name. With `as`, at most 100.
+    count: Option<u32>,
+    /// In place of `count`: replaces the sender's earlier value of this name. At most 1,024 bytes.
+    value: Option<String>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ViewerCount {
+    /// The connections that have the group open, in all regions.
+    viewers: u64,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -96,6 +134,61 @@ async fn show_typing(
         .start_typing(group, user, value.member_count)
         .await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Send a signal
+///
+/// Those who have the group open get it within about a second, merged with others. It is not stored,
+/// and may be lost. A repeated request counts again.
+#[utoipa::path(
+    post, path = "/v1/groups/{group}/signals", request_body = NewSignal,
+    params(("group" = String, Path, description = "The id of the group"), Author),
+    responses((status = 204, description = "The node has taken the signal")),
+)]
+async fn send_signal(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+    Params(author): Params<Author>,
+    Body(new): Body<NewSignal>,
+) -> Result<StatusCode, Failure> {
+    let signal = match (new.count, new.value) {
+        (Some(count), None) => Signal::Count(count),
+        (None, Some(value)) => Signal::Value(value),
+        _ => return Err(Failure::invalid("a signal has either `count` or `value`")),
+    };
+    let group = api.chat_to_write(&application, &group).await?;
+    if api.group_value(group).await?.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    let sender = match &author.user {
+        Some(user) => Some(api.enabled_user(&application, user).await?.0),
+        None => None,
+    };
+    api.signals
+        .send_signal(group, sender, new.name, signal)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Count the viewers of a group
+///
+/// Members and watchers count, once for each connection. The viewers at a node that has failed count
+/// for some more seconds.
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/viewers",
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 200, body = ViewerCount, description = "The number of viewers")),
+)]
+async fn count_viewers(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+) -> Result<Json<ViewerCount>, Failure> {
+    let group = api.chat(&application, &group).await?;
+    api.group_value(group).await?;
+    let viewers = api.signals.viewers(group).await?;
+    Ok(Json(ViewerCount { viewers }))
 }
 
 /// Mark messages as read by a member

@@ -78,6 +78,7 @@ mod sdk;
 mod search;
 mod settings;
 mod shared_config;
+mod signals;
 mod sites;
 mod slow_disk;
 mod small_disk;

@@ -14,6 +14,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::BoxFuture;
 use serde::Deserialize;
@@ -38,6 +39,20 @@ impl LiveSignals for EdgeSignals {
 
     fn stop_typing(&self, group: GroupId, user: UserId) {
         self.0.stop_typing(group, user);
+    }
+
+    fn send_signal(
+        &self,
+        group: GroupId,
+        sender: Option<UserId>,
+        name: String,
+        signal: Signal,
+    ) -> BoxFuture<'_, Result<(), Fault>> {
+        Box::pin(self.0.send_signal(group, sender, name, signal))
+    }
+
+    fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>> {
+        Box::pin(self.0.viewers(group))
     }
 
     fn mark_read(

@@ -59,6 +59,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("DELETE groups/{group}/messages/{seq}/reactions/{emoji}", ""),
     ("POST groups/{group}/files", ""),
     ("PUT groups/{group}/messages/{seq}/text", ""),
+    ("POST groups/{group}/signals", ""),
     ("PUT groups/{group}/members/{user}/read", ""),
     ("PUT groups/{group}/typing", ""),
 ];

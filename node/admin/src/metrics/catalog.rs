@@ -106,6 +106,8 @@ catalog! {
         DELIVERIES = Counter "folkmoot_deliveries_total", "frames with entries sent to clients";
         QUEUE_BYTES = Gauge "folkmoot_session_queue_bytes", "bytes that wait to be sent to clients";
         GAPS = Counter "folkmoot_gaps_total", "gaps reported to clients, because their queue was full or this node had missed entries. If it rises, the clients or their network are too slow";
+        SIGNALS = Counter "folkmoot_signals_total", "counts and values that clients and applications have sent through this node";
+        SIGNAL_FRAMES = Counter "folkmoot_signal_frames_total", "frames with signals or the number of viewers, by `result`: `sent`, or `dropped` because the client was slow";
         PAGE_BYTES = Gauge "folkmoot_history_page_bytes", "bytes of history on their way to clients";
         PAGES_WAITING = Gauge "folkmoot_history_pages_waiting", "history requests that wait for memory";
         UNREADABLE = Counter "folkmoot_unreadable_messages_total", "encrypted messages that devices should read and cannot, as they report it, by `reason`: `no_key`, `damaged`, `signature` or `other`";
