@@ -175,6 +175,7 @@ commands! {
         FenceRecalls:    fence_cuts,                  APPLY_MODERATION, NO_OPERATION;
         ForgetSubjects:  directory::forget_subjects,  APPLY_MODERATION, NO_OPERATION;
         ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS, "not all nodes know the owners of push tokens yet";
+        ClaimGroupKey:   directory::claim_group_key,  APPLY_LIVE, "not all nodes support keys of groups yet: try again after the upgrade";
     }
 }
 

@@ -3,7 +3,7 @@
 use folkmoot_crdt::hlc::Hlc;
 use prost::Message;
 
-use crate::entry::{APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_SETTINGS};
+use crate::entry::{APPEND_EXPIRING, APPEND_LIVE_SETTINGS, APPEND_NEW_SETTINGS, APPEND_SETTINGS};
 use crate::limits::retention::KEEP_MS;
 use crate::proto::{
     EntryHeader, Floor, GroupValue, Head, Kind, Retention, RetentionLimits, SealedEntry,
@@ -199,6 +199,7 @@ impl SettingsChange {
         APPEND_SETTINGS
             | bit(self.sets_period(), APPEND_EXPIRING)
             | bit(is_new, APPEND_NEW_SETTINGS)
+            | bit(self.has_live_settings(), APPEND_LIVE_SETTINGS)
     }
 }
 

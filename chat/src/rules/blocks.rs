@@ -46,7 +46,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::ImportGroup(_) | Op::ActivateGroup(_) | Op::CancelImport(_) | Op::SetApplyVersion(_)
         | Op::ResolveUser(_) | Op::SplitOff(_) | Op::BeginOutbox(_) | Op::OutboxAck(_)
         | Op::DueDone(_) | Op::KeepPositions(_) | Op::FenceCuts(_) | Op::FenceRecalls(_)
-        | Op::ForgetSubjects(_) | Op::ClaimPushToken(_) | Op::TakeDown(_)
+        | Op::ForgetSubjects(_) | Op::ClaimPushToken(_) | Op::ClaimGroupKey(_) | Op::TakeDown(_)
         | Op::RemoveItems(_) => return None,
     };
     UserId::from_slice(user).ok()

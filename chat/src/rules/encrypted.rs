@@ -74,6 +74,9 @@ pub(super) fn check_settings(group: &Group, change: &SettingsChange) -> Checked<
     if texts.any(|text| !text.is_empty()) {
         refuse_feature(group, "topic and no announcement")?;
     }
+    if change.watchable == Some(true) {
+        refuse_feature(group, "watchers")?;
+    }
     check_cap(group, change.member_cap.unwrap_or(0))
 }
 

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{
-    APPEND_CALL, APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
+    APPEND_CALL, APPEND_MARKS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
 };
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, GroupKeysValue, Kind, ProfileBody};
@@ -30,7 +30,7 @@ pub fn refuse_plain(op: &Op) -> Result<(), Fault> {
 }
 
 fn plain_in(append: &Append) -> Option<&'static str> {
-    let kind = append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS);
+    let kind = append.kind & !APPEND_MARKS;
     match (kind, Kind::try_from(kind)) {
         (APPEND_PACKET, _) => Some("red packets"),
         (_, Ok(Kind::Notice)) => Some("notices"),

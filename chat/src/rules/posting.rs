@@ -34,7 +34,7 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
         ..SettingsChange::default()
     };
     let least = match group.kind() {
-        GroupKind::Group if needs_home(change) => Role::Owner,
+        GroupKind::Group if needs_owner(change) => Role::Owner,
         GroupKind::Group if group.members_pin && *change == of_members => Role::Member,
         GroupKind::Group => Role::Admin,
         _ if *change == of_members => Role::Member,
@@ -60,6 +60,10 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
 /// Whether the change decides who may do what, and therefore must wait for the home of the group.
 #[must_use]
 pub fn needs_home(change: &SettingsChange) -> bool {
+    needs_owner(change) || change.has_live_settings()
+}
+
+fn needs_owner(change: &SettingsChange) -> bool {
     change.open.is_some()
         || change.member_cap.is_some()
         || change.rules.is_some()

@@ -2,15 +2,18 @@
 //! keeps each directory slot. The first request for a user proposes the id, and
 //! all later requests get the same id.
 //!
-//! In a realm of its own, the directory also maps tokens for push notifications to their owners.
+//! In realms of their own, the directory also maps tokens for push notifications to their owners,
+//! and the application's keys to their groups.
 
 use bytes::Bytes;
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    ClaimPushToken, CreateSelf, ForgetSubjects, ResolveUser, Resolved, StoredUser, Swept, outcome,
+    ClaimGroupKey, ClaimPushToken, CreateSelf, ForgetSubjects, ResolveUser, Resolved, StoredUser,
+    Swept, outcome,
 };
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::watching::check_group_key;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 use crate::answer::{Answer, answer, invalid, refuse};
 use crate::state::State;
@@ -20,6 +23,8 @@ const NAME_MAX: usize = 512;
 /// The realm whose subjects are the hashes of tokens for push notifications. No issuer has a name
 /// with this control character.
 pub const PUSH_TOKEN_REALM: &str = "\0push tokens";
+/// The realm whose subjects are the keys of groups.
+pub const GROUP_KEY_REALM: &str = "\0group keys";
 
 /// The slot of a user in the directory, and the key within the slot.
 #[must_use]
@@ -74,7 +79,7 @@ pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
     let user = candidate.to_bytes();
     let record = StoredUser {
         user: user.clone(),
-        erased_ms: 0,
+        ..StoredUser::default()
     };
     state
         .view
@@ -96,11 +101,41 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
             return resolved(owner.user, false);
         }
     }
-    let record = StoredUser { user, erased_ms: 0 };
+    let record = StoredUser {
+        user,
+        ..StoredUser::default()
+    };
     state
         .view
         .put(Table::Users, key, value::encode_value(&record));
     resolved(record.user, false)
+}
+
+/// Answers with the group of the key afterwards. The first claim decides it.
+pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer {
+    check_group_key(&claim.key)?;
+    let group = GroupId::from_slice(&claim.group)
+        .map_err(invalid)?
+        .to_bytes();
+    let (slot, hash) = directory_place(GROUP_KEY_REALM, &claim.key);
+    let key = keys::users::key(slot, &hash);
+    let mut record: StoredUser = match state.view.get(Table::Users, &key)? {
+        Some(bytes) => value::decode_value(bytes)?,
+        None => StoredUser::default(),
+    };
+    let minted = record.user.is_empty();
+    if minted || record.user == group {
+        record.user = group;
+        record.is_ready |= claim.is_ready;
+        state
+            .view
+            .put(Table::Users, key, value::encode_value(&record));
+    }
+    answer(outcome::Result::Resolved(Resolved {
+        user: record.user,
+        minted,
+        is_ready: record.is_ready,
+    }))
 }
 
 /// Deletes the entries of an erased user in one page of the directory. Nothing else lists them: the
@@ -139,5 +174,12 @@ pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answ
 }
 
 fn resolved(user: Bytes, minted: bool) -> Answer {
-    answer(outcome::Result::Resolved(Resolved { user, minted }))
+    answer(outcome::Result::Resolved(Resolved {
+        user,
+        minted,
+        is_ready: false,
+    }))
 }
+
+#[cfg(test)]
+mod tests;

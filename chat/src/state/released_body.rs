@@ -10,8 +10,10 @@ use prost::{DecodeError, Message};
 
 /// The fields that bodies have gained with apply version 15 have numbers from this one on...
 pub(crate) const SINCE_15: u32 = 100;
-/// ...and those of version 16 from this one.
+/// ...those of version 16 from this one...
 pub(crate) const SINCE_16: u32 = 240;
+/// ...and those of version 17 from this one.
+pub(crate) const SINCE_17: u32 = 500;
 
 /// A message without its fields from the number `NEW` on.
 #[derive(Debug, Default)]
@@ -59,7 +61,8 @@ impl<const NEW: u32> Message for ReleasedSettings<NEW> {
         buf: &mut impl Buf,
         context: DecodeContext,
     ) -> Result<(), DecodeError> {
-        if tag != PICTURE {
+        // Version 16 knows all fields of a picture.
+        if tag != PICTURE || NEW >= SINCE_17 {
             return self.0.merge_field(tag, wire_type, buf, context);
         }
         let Released(settings) = &mut self.0;

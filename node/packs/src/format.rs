@@ -154,6 +154,8 @@ record! {
         data: String,
         threads_apart: bool,
         members_pin: bool,
+        watchable: bool,
+        members_send_values: bool,
         /// The setting `callers`, as its number in the protocol.
         callers: i32,
         /// The features that are off, by their numbers in the protocol.

@@ -143,6 +143,8 @@ fn every_message_of_the_schema_is_in_the_list() {
     let schema: usize = [
         include_str!("../../proto/folkmoot/v1/accounts.proto"),
         include_str!("../../proto/folkmoot/v1/archive.proto"),
+        include_str!("../../proto/folkmoot/v1/balances.proto"),
+        include_str!("../../proto/folkmoot/v1/live.proto"),
         include_str!("../../proto/folkmoot/v1/bots.proto"),
         include_str!("../../proto/folkmoot/v1/call_channel.proto"),
         include_str!("../../proto/folkmoot/v1/call_nodes.proto"),

@@ -471,3 +471,14 @@ fn a_shard_with_older_rules_answers_like_an_older_build() {
     assert_eq!(save(&mut chat.home), Got::Done);
     assert_eq!(chat.act(Kind::Rekey, 1, 1), FORBIDDEN);
 }
+
+#[test]
+fn an_encrypted_group_cannot_be_watched() {
+    let mut chat = Chat::of_three();
+    chat.home.raise(version::APPLY_LIVE);
+    let change = SettingsChange {
+        watchable: Some(true),
+        ..SettingsChange::default()
+    };
+    assert_eq!(chat.set(change), FORBIDDEN);
+}

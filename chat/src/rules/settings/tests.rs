@@ -290,3 +290,88 @@ fn during_an_upgrade_the_data_of_a_group_gets_the_answers_of_older_builds() {
     );
     assert_eq!(home.group_value(group(1)).data, "");
 }
+
+fn live(is_on: bool) -> SettingsChange {
+    SettingsChange {
+        watchable: Some(is_on),
+        members_send_values: Some(is_on),
+        ..SettingsChange::default()
+    }
+}
+
+/// Sends this body with the marks that the change needs, as an edge does.
+fn set_marked(home: &mut Home, who: u8, change: &SettingsChange) -> Got {
+    let body = ProfileBody {
+        settings: Some(change.clone()),
+        ..ProfileBody::default()
+    };
+    let append = Append {
+        kind: change.append_kind(),
+        body: body.encode_to_vec().into(),
+        ..home.fresh(user(who), Kind::Profile)
+    };
+    home.one(group(1), append)
+}
+
+#[test]
+fn admins_make_a_group_watchable_while_it_is_open() {
+    let mut home = managed();
+    home.raise(version::APPLY_LIVE);
+    let admits = |home: &Home| home.group_value(group(1)).admits_watchers();
+    assert!(!admits(&home));
+    assert_eq!(
+        set_marked(&mut home, 3, &live(true)),
+        Got::No(Code::Forbidden)
+    );
+    assert!(matches!(set_marked(&mut home, 2, &live(true)), Got::Seq(_)));
+    assert!(admits(&home) && home.group_value(group(1)).members_send_values);
+    for is_open in [false, true] {
+        let change = SettingsChange {
+            open: Some(is_open),
+            ..SettingsChange::default()
+        };
+        set(&mut home, 1, change);
+        assert_eq!(admits(&home), is_open);
+    }
+    set_marked(&mut home, 2, &live(false));
+    assert!(!admits(&home) && !home.group_value(group(1)).members_send_values);
+    set_marked(&mut home, 2, &live(true));
+    home.on(group(1), Kind::Dissolve, user(1), 0);
+    assert!(!admits(&home));
+    assert!(
+        crate::needs_home(&live(false)),
+        "no region decides it alone"
+    );
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_direct_group_cannot_be_watched() {
+    let mut home = managed();
+    home.raise(version::APPLY_LIVE);
+    let direct = GroupId::direct(&user(1), &user(2));
+    let body = CreateBody {
+        kind: GroupKind::Direct as i32,
+        open: true,
+        ..CreateBody::default()
+    };
+    assert_eq!(
+        home.act(direct, Kind::Create, user(1), user(2), &body),
+        Got::Seq(1)
+    );
+    let refused = set_in(&mut home, direct, user(1), live(true));
+    assert_eq!(refused, Got::No(Code::Forbidden));
+}
+
+#[test]
+fn during_an_upgrade_the_settings_of_live_rooms_get_the_answers_of_older_builds() {
+    let mut home = managed();
+    home.raise(version::APPLY_LIVE - 1);
+    assert_eq!(
+        set_marked(&mut home, 1, &live(true)),
+        Got::No(Code::Invalid)
+    );
+    // An older edge sets no mark, and older voters skip the fields.
+    assert_eq!(set(&mut home, 1, live(true)), Got::Done);
+    assert!(!home.group_value(group(1)).watchable);
+}

@@ -170,6 +170,8 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
         data: value.data,
         threads_apart: value.threads_apart,
         members_pin: value.members_pin,
+        watchable: value.watchable,
+        members_send_values: value.members_send_values,
         callers: value.callers,
         off: value.off,
         ..Group::default()

@@ -304,6 +304,8 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
         topic: filled(text::cut(&group.topic, limits::TOPIC_MAX)),
         announcement: filled(&group.announcement),
         members_pin: group.members_pin.then_some(true),
+        watchable: group.watchable.then_some(true),
+        members_send_values: group.members_send_values.then_some(true),
         callers: (group.callers != 0).then_some(group.callers),
         rules: (*rules != Rules::default()).then_some(GroupRules {
             admins_post: rules.admins_post,
