@@ -46,6 +46,8 @@ pub enum Credential<'a> {
     Dated { made_ms: u64, password_ms: u64 },
     /// A link, an invitation or a scheduled message. It outlasts the sessions of its maker.
     Made { made_ms: u64, could_make_now: bool },
+    /// The token of a visitor, or the address of a file that it has got. It has no person.
+    Visitor { ends_ms: u64 },
 }
 
 /// Why a credential is not valid.
@@ -105,6 +107,7 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
             ..
         } => return Err(End::RightLost),
         Credential::Made { made_ms, .. } => made_ms >= person.disabled_ms,
+        Credential::Visitor { ends_ms } => now_ms < ends_ms,
     };
     is_current.then_some(()).ok_or(End::Outlived)
 }

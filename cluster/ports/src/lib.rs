@@ -39,6 +39,7 @@ pub mod row_digests;
 pub mod search;
 pub mod spans;
 pub mod team;
+pub mod watching;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -52,9 +53,9 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    CallReply, CallRequest, EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus,
-    MemberValue, Messages, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit,
-    Visited, command, media_reply, meta_command, row,
+    CallReply, CallRequest, ClaimGroupKey, EntryHeader, GetMessages, Head, MediaRequest,
+    MemberPage, MemberStatus, MemberValue, Messages, MetaOutcome, Outcome, Resolved, Row,
+    ScannedGroups, SealedEntry, Threads, Visit, Visited, command, media_reply, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
@@ -275,6 +276,12 @@ pub trait ClusterPort: Send + Sync + 'static {
         true
     }
 
+    /// Whether this node reads the rows of the group without asking its home. The default suits a
+    /// cluster with a single copy.
+    fn has_current_copy(&self, _: &GroupId) -> bool {
+        true
+    }
+
     /// An apply version that the home of the group has reached; 0 if it does not tell one.
     async fn apply_version_of(&self, _: GroupId) -> u32 {
         0
@@ -365,6 +372,23 @@ pub trait ClusterPort: Send + Sync + 'static {
         subject: &str,
     ) -> Result<Option<UserId>, Fault> {
         self.find_user(realm, subject).await
+    }
+
+    /// The group that has this key of the application, once it is ready. Without a cluster, this
+    /// always fails.
+    ///
+    /// # Errors
+    /// When the key is not cached, and the directory cannot be reached.
+    async fn group_by_key(&self, _key: &str) -> Result<Option<GroupId>, Fault> {
+        Err(Code::Unavailable.into())
+    }
+
+    /// Proposes this claim to the directory. Without a cluster, this always fails.
+    ///
+    /// # Errors
+    /// As [`ClusterPort::propose`].
+    async fn claim_group_key(&self, _: ClaimGroupKey) -> Result<Resolved, Fault> {
+        Err(Code::Unavailable.into())
     }
 
     /// Lists groups or users, shard by shard. A page may be short or empty although more pages

@@ -132,9 +132,11 @@ impl NodePort {
         let answer = match read_router.from_home(shard, group, request.clone()).await? {
             None => match self.local_log(shard, group, range, expiry.as_ref()).await {
                 Err(fault) if self.should_ask_others(shard, group, &range, &fault).await? => {
-                    // A request for a single entry does not need a whole block.
+                    // A request for a single entry does not need a whole block. Watchers are no
+                    // `reader`, and turn the pages backward.
                     if fault.code == Code::NotHere
-                        && range.reader.is_some()
+                        && (range.reader.is_some()
+                            || (range.backward && range.limit > 1 && expiry.is_some()))
                         && !self.has_period(shard, group, expiry)?
                         && let Some(page) = read_router.older(shard, group, &range).await
                     {

@@ -1,0 +1,77 @@
+//! Finds the groups to which the application has given keys. The directory has them.
+
+use std::time::Duration;
+
+use folkmoot_chat::GROUP_KEY_REALM;
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::limits::live::GROUP_KEYS_CACHED;
+use folkmoot_wire::proto::{
+    ClaimGroupKey, Command, LookUpUser, Resolved, command, node_reply, node_request, outcome,
+};
+use folkmoot_wire::{Code, Fault, GroupId};
+use moka::sync::Cache;
+
+use crate::cluster_port::NodePort;
+use crate::write::outcome::judged;
+
+/// A key keeps its group, unless its shard of the directory is lost or restored.
+const KEPT: Duration = Duration::from_secs(24 * 3600);
+
+pub(super) fn cache() -> Cache<String, GroupId> {
+    let cache = Cache::builder().max_capacity(GROUP_KEYS_CACHED);
+    cache.time_to_live(KEPT).build()
+}
+
+impl NodePort {
+    pub(super) async fn look_up_group(&self, key: &str) -> Result<Option<GroupId>, Fault> {
+        if let Some(group) = self.groups_by_key.get(key) {
+            return Ok(Some(group));
+        }
+        let (read_router, shard) = (&self.read_router, self.shard_of_key(key)?);
+        let look_up = LookUpUser {
+            shard: shard.id.0,
+            realm: GROUP_KEY_REALM.to_owned(),
+            subject: key.to_owned(),
+        };
+        let here = match read_router.may_answer_for_all(shard.id) {
+            true => Some(read_router.reads.user(&look_up)?),
+            false => None,
+        };
+        // Another voter may not have applied the claim of a moment ago.
+        let found = match here.filter(|here| here.is_ready || read_router.leads_home(&shard)) {
+            Some(found) => found,
+            None => {
+                let request = node_request::Request::LookUpUser(look_up);
+                match read_router.ask_shard(&shard, request).await? {
+                    node_reply::Reply::User(found) => found,
+                    _ => return Err(Code::Internal.into()),
+                }
+            }
+        };
+        let group = GroupId::from_slice(&found.user).ok();
+        let group = group.filter(|_| found.is_ready);
+        if let Some(group) = group {
+            self.groups_by_key.insert(key.to_owned(), group);
+        }
+        Ok(group)
+    }
+
+    pub(super) async fn propose_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
+        let shard = self.shard_of_key(&claim.key)?;
+        let command = Command {
+            op: Some(command::Op::ClaimGroupKey(claim)),
+            ..Command::default()
+        };
+        let answer = self.router.propose(&shard, vec![command]).await?.pop();
+        match answer.map(judged).transpose()?.and_then(|it| it.result) {
+            Some(outcome::Result::Resolved(resolved)) => Ok(resolved),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+
+    fn shard_of_key(&self, key: &str) -> Result<Shard, Fault> {
+        let placement = self.view.placement();
+        let shard = placement.directory_shard(GROUP_KEY_REALM, key).cloned();
+        shard.ok_or_else(|| Fault::new(Code::Unavailable, "the directory has no shard yet"))
+    }
+}
