@@ -12,6 +12,7 @@ mod public_keys;
 #[cfg(test)]
 mod tests;
 mod verifier;
+mod visitors;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,11 +20,12 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_ports::access::SessionClaim;
+use folkmoot_ports::watching::Visitor;
 use folkmoot_wire::limits::SUBJECT_MAX;
 use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
-pub use issue::{Grant, SigningKey, issue};
+pub use issue::{Grant, SigningKey, issue, issue_for_visitor};
 use key_source::ChangingKeys;
 pub use key_source::KeySource;
 pub use public_keys::public_keys;
@@ -80,6 +82,8 @@ pub struct Identity {
     pub user_claim: Option<String>,
     /// Only in the token of an account: its session.
     pub session: Option<SessionClaim>,
+    /// Only in the token of a visitor, whose `subject` is empty.
+    pub visitor: Option<Visitor>,
 }
 
 impl Auth {
@@ -224,7 +228,8 @@ impl Auth {
             Some(Value::Number(number)) if !number.is_f64() => number.to_string(),
             _ => String::new(),
         };
-        if !(1..=SUBJECT_MAX).contains(&subject.len()) {
+        let visitor = visitors::of_claims(claims, ends_ms)?;
+        if visitor.is_none() && !(1..=SUBJECT_MAX).contains(&subject.len()) {
             return malformed(format!("sub: must be text of 1 to {SUBJECT_MAX} bytes"));
         }
         Ok(Identity {
@@ -239,6 +244,7 @@ impl Auth {
                 .map(|issued| issued.saturating_add(999)),
             user_claim: claims["folkmoot_user"].as_str().map(str::to_owned),
             session: None,
+            visitor,
         })
     }
 }

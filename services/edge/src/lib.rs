@@ -19,7 +19,8 @@
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
 //! - [`auth`], `directory`, `faces`, `frames`, `group_subscriptions`, `member_pages`,
-//!   `page_tokens`, `stats`, `timings`, `withheld`: small modules that the others share
+//!   `page_tokens`, `shared_reads`, `stats`, `timings`, `withheld`: small modules that the others
+//!   share
 
 pub mod auth;
 mod calls;
@@ -39,6 +40,7 @@ mod presence_sync;
 mod reauthorization;
 mod requests;
 mod session;
+mod shared_reads;
 mod state;
 mod stats;
 #[cfg(test)]
@@ -55,6 +57,7 @@ use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
+use folkmoot_ports::watching::TokenHolder;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
@@ -63,7 +66,9 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
-pub use auth::{Auth, Grant, Identity, Key, KeySource, SigningKey, issue, public_keys};
+pub use auth::{
+    Auth, Grant, Identity, Key, KeySource, SigningKey, issue, issue_for_visitor, public_keys,
+};
 use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 pub use overload::admission::{Admission, Admitted};
@@ -220,14 +225,18 @@ impl Edge {
         self.core.stopped.cancel();
     }
 
-    /// The user whom a client token names, and the session of their account, for services that
-    /// clients reach without a connection.
+    /// The user or the visitor whom a client token names, and the session of their account, for
+    /// services that clients reach without a connection.
     ///
     /// # Errors
     /// When the token is invalid, or the directory cannot be reached.
-    pub async fn authenticate(&self, token: &str) -> Result<(UserId, Option<SessionClaim>), Fault> {
+    pub async fn authenticate(
+        &self,
+        token: &str,
+    ) -> Result<(TokenHolder, Option<SessionClaim>), Fault> {
         let (identity, user, _) = connection::authenticate(&self.core, token).await?;
-        Ok((user, identity.session))
+        let visitor = identity.visitor.map(TokenHolder::Visitor);
+        Ok((visitor.unwrap_or(TokenHolder::User(user)), identity.session))
     }
 
     /// Checks the address of a file, which a user got at `made_ms`, in milliseconds since 1970.

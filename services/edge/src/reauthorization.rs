@@ -11,6 +11,7 @@ use folkmoot_ports::access::{
     Credential, End, SessionClaim, awaits_admission, judge, sessions_of, with_mark,
 };
 use folkmoot_ports::consent::{Consent, consent_of, contact_in, is_friend};
+use folkmoot_ports::watching::watching;
 use folkmoot_ports::{kinds, member_of, team};
 use folkmoot_wire::proto::{Head, MemberValue, PersonValue, Rights, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
@@ -61,6 +62,10 @@ impl Core {
         user: UserId,
         identity: &Identity,
     ) -> Result<Access, Fault> {
+        if let Some(visitor) = &identity.visitor {
+            visitor.check(&*self.cluster_port)?;
+            return Ok(Access::default());
+        }
         if let Some(claim) = identity.session {
             return self.check_session(user, claim).await;
         }
@@ -310,6 +315,9 @@ impl Core {
         head: &Head,
         members: u32,
     ) -> bool {
+        if self.fanout.watched_from(&recipient, &group).is_some() {
+            return self.check_watcher(group, &recipient, head).await;
+        }
         match self.member(group, recipient.user).await {
             Ok(member) => {
                 let authority = member.authority.unwrap_or_default();
@@ -322,12 +330,29 @@ impl Core {
                     visible_from: authority.visible_from.max(1),
                     member_version: MemberVersion::of(&authority),
                     members,
+                    ..GroupInfo::default()
                 };
                 self.fanout.resume(&recipient, group, &info);
                 true
             }
             Err(fault) if matches!(fault.code, Code::NotFound | Code::Banned) => {
                 self.fanout.revoke(&recipient, group, fault.code);
+                true
+            }
+            Err(_) => false,
+        }
+    }
+
+    /// As [`Core::check`]. The watcher's history still begins where it did.
+    async fn check_watcher(&self, group: GroupId, recipient: &Recipient, head: &Head) -> bool {
+        match watching(&*self.cluster_port, group, recipient.known_user()).await {
+            Ok(found) => {
+                let info = GroupInfo::of_watcher(head.clone(), 1, &found);
+                self.fanout.resume(recipient, group, &info);
+                true
+            }
+            Err(fault) if matches!(fault.code, Code::NotFound | Code::Banned | Code::Forbidden) => {
+                self.fanout.revoke(recipient, group, fault.code);
                 true
             }
             Err(_) => false,

@@ -48,6 +48,7 @@ mod settings;
 mod stickers;
 pub(crate) mod table;
 mod threads;
+mod watching;
 
 use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
 use folkmoot_wire::{Code, Fault};

@@ -9,6 +9,7 @@ mod moderation;
 pub(crate) mod pending_request;
 pub(crate) mod rights;
 pub(crate) mod send_queue;
+mod watching;
 
 use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
@@ -16,6 +17,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::access::SessionClaim;
+use folkmoot_ports::watching::Visitor;
 use folkmoot_transport::{Carrier, Connection};
 use folkmoot_wire::proto::{Hello, Place};
 use folkmoot_wire::{Code, DeviceId, Fault, UserId, limits, version};
@@ -68,6 +70,7 @@ pub(crate) struct Greeting {
     pub(crate) access: Access,
     /// As [`Recipient::account_session`].
     pub(crate) account_session: Option<SessionClaim>,
+    pub(crate) visitor: Option<Visitor>,
     pub(crate) quota: Arc<SessionQuota>,
     /// Kept until `Welcome` is sent.
     pub(crate) _admitted: Admitted,
@@ -100,6 +103,8 @@ pub(crate) struct Session {
     pub(crate) token_nick: String,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
+    /// What the token lets a visitor watch. `None`: it names a user.
+    pub(crate) visitor: Option<Box<Visitor>>,
     /// Where and with which digits the user looks for people to meet.
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
@@ -139,6 +144,7 @@ impl Session {
         let recipient = Arc::new(Recipient {
             id: core.next_session(),
             user: greeting.user,
+            is_visitor: greeting.visitor.is_some(),
             outbound: Arc::new(outbound.showing_encrypted(has(version::ENCRYPTED))),
             rows: has("rows"),
             bumps: has("bumps"),
@@ -166,6 +172,7 @@ impl Session {
             subject: greeting.subject.clone(),
             token_nick: greeting.nick.clone(),
             token_ends_ms: greeting.token_ends_ms,
+            visitor: greeting.visitor.clone().map(Box::new),
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
             reads_blanks: has(version::BLANKS),

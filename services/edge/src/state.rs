@@ -1,6 +1,7 @@
 //! The data that all sessions of an edge share.
 
 pub(crate) mod read_marks;
+mod watcher_reads;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -82,6 +83,7 @@ pub(crate) struct Core {
     lookups: Mutex<Lookups>,
     lookup_requested: Notify,
     read_marks: Mutex<read_marks::ReadMarks>,
+    watcher_reads: watcher_reads::WatcherReads,
     recipients: Mutex<BTreeMap<SessionId, Arc<Recipient>>>,
     next_session: AtomicU64,
     sessions: Arc<AtomicUsize>,
@@ -154,6 +156,7 @@ impl Core {
             lookups: Mutex::default(),
             lookup_requested: Notify::new(),
             read_marks: Mutex::default(),
+            watcher_reads: watcher_reads::WatcherReads::default(),
             recipients: Mutex::default(),
             next_session: AtomicU64::new(1),
             sessions: Arc::default(),
@@ -243,6 +246,9 @@ impl Core {
         let mut recipients = self.recipients.lock();
         recipients.insert(recipient.id, Arc::clone(recipient));
         drop(recipients);
+        if recipient.is_visitor {
+            return;
+        }
         self.fanout.add(recipient);
         if !hello.visit {
             self.presence.session_started(recipient, hello.away);

@@ -46,5 +46,7 @@ mod tentative;
 mod texts;
 mod threads;
 mod unreachable_homes;
+mod visitors;
+mod watching;
 mod withheld;
 mod world;

@@ -71,6 +71,7 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::Members(_)
         | Body::GroupCreated(_)
         | Body::Group(_)
+        | Body::FoundGroup(_)
         | Body::Profile(_)
         | Body::Digest(_)
         | Body::Receipts(_)

@@ -147,6 +147,7 @@ impl Raw {
             seq,
             chain: chain.into(),
             opening: None,
+            watch: false,
         };
         let groups = vec![resume];
         match self.ask(Request::Activate(Activate { groups })).await? {

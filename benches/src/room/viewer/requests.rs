@@ -153,6 +153,7 @@ impl Viewer {
             seq: self.timeline.last,
             chain: self.timeline.chain.clone(),
             opening: (self.script.mix == Mix::App).then_some(opening),
+            watch: false,
         }
     }
 

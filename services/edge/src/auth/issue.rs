@@ -8,7 +8,7 @@ use ring::hmac;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Map, Value, json};
 
-use super::Verifier;
+use super::{Verifier, visitors};
 
 /// A key that signs tokens.
 pub enum SigningKey {
@@ -82,8 +82,35 @@ pub struct Grant<'a> {
 /// # Errors
 /// If the key is invalid.
 pub fn issue(key: &SigningKey, kid: &str, grant: &Grant<'_>) -> Result<String, Fault> {
+    signed(key, kid, grant, ("sub", grant.subject.into()))
+}
+
+/// Creates the token of a visitor, without the subject of `grant`. `groups`: each is the id of a
+/// group, or `key:` and the application's key of one.
+///
+/// # Errors
+/// If the key is invalid; `invalid` if nodes would refuse `groups`.
+pub fn issue_for_visitor(
+    key: &SigningKey,
+    kid: &str,
+    grant: &Grant<'_>,
+    groups: &[String],
+) -> Result<String, Fault> {
+    let claim = visitors::CLAIM;
+    let checked = visitors::of_claims(&json!({ claim: groups }), grant.expires_ms);
+    checked.map_err(|fault| Fault::new(Code::Invalid, fault.detail))?;
+    signed(key, kid, grant, (claim, json!(groups)))
+}
+
+/// `holder`: the name and the value of the claim that says whose token it is.
+fn signed(
+    key: &SigningKey,
+    kid: &str,
+    grant: &Grant<'_>,
+    holder: (&str, Value),
+) -> Result<String, Fault> {
     let mut claims = Map::new();
-    claims.insert("sub".into(), grant.subject.into());
+    claims.insert(holder.0.into(), holder.1);
     claims.insert("iss".into(), grant.issuer.into());
     claims.insert("aud".into(), grant.audience.into());
     claims.insert("exp".into(), (grant.expires_ms / 1000).into());

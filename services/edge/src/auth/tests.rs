@@ -262,3 +262,33 @@ fn a_new_key_replaces_the_one_with_the_same_id() {
         Code::TokenSignature
     );
 }
+
+#[test]
+fn the_token_of_a_visitor_names_groups_and_no_user() {
+    let token = |sub: Value, watch: Value| {
+        let exp = NOW / 1000 + 60;
+        let claims = json!({ "iss": "app", "aud": "folkmoot", "exp": exp, "sub": sub, "folkmoot_watch": watch });
+        signed(&secret(), &json!({ "alg": "HS256" }), &claims)
+    };
+    let id = "g000000000000000000000001";
+    let who = auth().check(&token(Value::Null, json!([id, "key:a:b"])), NOW);
+    let visitor = who.unwrap().visitor.unwrap();
+    assert_eq!(visitor.groups[0].to_string(), id);
+    assert_eq!(visitor.keys, ["a:b"]);
+    assert_eq!(
+        refused(&token(json!("ann"), json!([id]))),
+        Code::TokenMalformed
+    );
+    let (long, many) = (format!("key:{}", "k".repeat(257)), vec![id; 33]);
+    for watch in [
+        json!([]),
+        json!(id),
+        json!([7]),
+        json!(["tea"]),
+        json!(["key:"]),
+        json!([long]),
+        json!(many),
+    ] {
+        assert_eq!(refused(&token(Value::Null, watch)), Code::TokenMalformed);
+    }
+}

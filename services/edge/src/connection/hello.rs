@@ -5,14 +5,15 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_ports::{erasure, team};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{ClientFrame, Welcome, server_frame};
+use folkmoot_wire::proto::{ClientFrame, Groups, Welcome, server_frame};
 use folkmoot_wire::version::{self, Range};
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, RegionId, Slot, UserId, limits};
 use prost::Message;
 use tokio::time::Instant;
 
 use crate::auth::{Identity, accounts};
 use crate::frames::{encode, push};
+use crate::overload::user_quota::SessionQuota;
 use crate::reauthorization::Access;
 use crate::requests::edges::best_edges;
 use crate::requests::{activation, directory, groups, opening, people};
@@ -50,12 +51,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         return Err(fault(Fault::new(Code::Invalid, detail)));
     }
     let (identity, user, access) = authenticate(core, &hello.token).await.map_err(fault)?;
-    let Some(quota) = core.quotas.open_session(user, Instant::now()) else {
-        let fault = core.retry_within(limits::GREETING_WAIT, Code::Busy);
-        let max = core.quotas.limits().sessions;
-        let detail = format!("at most {max} sessions for each user");
-        return Err((id, Fault { detail, ..fault }));
-    };
+    let quota = open_quota(core, user, &identity).map_err(fault)?;
     // A new session does not cancel a debt.
     quota
         .wait_for_debt(limits::USER_DEBT / 2)
@@ -78,10 +74,30 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         token_ends_ms: identity.ends_ms,
         access,
         account_session: identity.session,
+        visitor: identity.visitor,
         quota: Arc::new(quota),
         _admitted: admitted,
         hello,
     })
+}
+
+/// Counts a new session, unless there are too many.
+fn open_quota(core: &Core, user: UserId, identity: &Identity) -> Result<SessionQuota, Fault> {
+    let detail = if identity.visitor.is_some() {
+        let most =
+            (core.options.sessions).saturating_mul(limits::live::VISITOR_SESSIONS_PERCENT) / 100;
+        if core.session_count() <= most {
+            return Ok(core.quotas.open_visitor_session(Instant::now()));
+        }
+        "this node keeps its remaining sessions for users".to_owned()
+    } else if let Some(quota) = core.quotas.open_session(user, Instant::now()) {
+        return Ok(quota);
+    } else {
+        let max = core.quotas.limits().sessions;
+        format!("at most {max} sessions for each user")
+    };
+    let fault = core.retry_within(limits::GREETING_WAIT, Code::Busy);
+    Err(Fault { detail, ..fault })
 }
 
 /// Checks a token, and whether the user whom it names has access.
@@ -112,6 +128,12 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
     }
     let checked = core.auth.check_with_new_keys(token, now).await;
     let identity = checked.inspect_err(|_| Counters::add(&core.counters.refused_tokens))?;
+    if identity.visitor.is_some() {
+        let mut unique = [0; 11];
+        core.cluster_port.random(&mut unique);
+        // No region has this number, so no user has this id.
+        return Ok((identity, UserId::new(RegionId(0), Slot(0), unique)));
+    }
     let user = match core
         .cluster_port
         .known_user(&identity.realm, &identity.subject)
@@ -154,11 +176,15 @@ impl Session {
     /// the groups that the client activates.
     pub(super) async fn welcome(self: &Arc<Self>, greeting: Box<Greeting>) {
         let hello = &greeting.hello;
-        let (changed, own_data) = tokio::join!(
-            biased;
-            groups::changed_since(self, &hello.changed_since),
-            Box::pin(opening::own_data(self, hello)),
-        );
+        let is_visitor = self.recipient.is_visitor;
+        let (changed, own_data) = match is_visitor {
+            true => (Groups::default(), opening::OwnData::default()),
+            false => tokio::join!(
+                biased;
+                groups::changed_since(self, &hello.changed_since),
+                Box::pin(opening::own_data(self, hello)),
+            ),
+        };
         let prepared = activation::prepare(self, &hello.active).await;
         let chooses = greeting.features.iter().any(|f| f == version::EDGES);
         let edges = chooses.then(|| best_edges(&self.core, self.connection.remote().ip()));
@@ -176,15 +202,17 @@ impl Session {
             max_frame: limits::CLIENT_FRAME_MAX as u32,
             cluster: cluster_port.cluster(),
             edges,
-            team: team::info(cluster_port.placement().state()),
+            team: team::info(cluster_port.placement().state()).filter(|_| !is_visitor),
             rights: greeting.access.rights.clone(),
             encryption: self.encryption_mode() as i32,
             calls: self.calls.is_some()
+                && !is_visitor
                 && cluster_port.placement().state().apply_version >= version::APPLY_CALLS,
             own: own_data.own,
             contacts: own_data.contacts,
             me: own_data.me,
             keys: own_data.keys,
+            visitor: is_visitor,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;
@@ -199,6 +227,9 @@ impl Session {
         frames.extend(rest.into_iter().map(activated));
         frames.extend(tentative);
         outbound.uncork(frames);
+        if is_visitor {
+            return;
+        }
         let (session, is_visit) = (Arc::clone(self), greeting.hello.visit);
         self.spawn(async move {
             groups::follow_own_list(&session).await;

@@ -93,6 +93,19 @@ pub(super) fn public_rows(gathered: &Gathered, small: bool) -> Vec<Row> {
         .collect()
 }
 
+/// The part of a public row that watchers get.
+pub(super) fn row_for_watchers(row: Row) -> Option<Row> {
+    let value = match row.value? {
+        row::Value::Group(value) => row::Value::Group(value.for_watchers()),
+        profile @ row::Value::Profile(_) => profile,
+        _ => return None,
+    };
+    Some(Row {
+        key: row.key,
+        value: Some(value),
+    })
+}
+
 /// The public rows together with the user's own rows, or `None` if the latter have not
 /// changed.
 pub(super) fn rows_for(public: &[Row], gathered: &Gathered, user: &UserId) -> Option<Vec<Row>> {

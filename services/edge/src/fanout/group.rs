@@ -131,6 +131,8 @@ pub(super) struct GroupState {
     /// Keeps `head` up to date, from the first passive session on that gets bumps.
     pub(super) head_subscription: Option<HeadSubscription>,
     pub(super) members: u32,
+    /// Whether a watcher may be among the active sessions.
+    pub(super) has_watchers: bool,
     /// Rows that the active sessions get once a second: the row of the group after members
     /// joined without an entry, and in large groups the reactions to messages and the notes.
     delayed: BTreeMap<Bytes, Row>,
@@ -194,7 +196,10 @@ impl GroupState {
         }
         let seqs = seqs.into_iter().flatten();
         let entries: Vec<_> = seqs.zip(push.entries.iter().cloned()).collect();
-        let revocations = Revocations::of(&entries, &rows, &push.gone);
+        let mut revocations = Revocations::of(&entries, &rows, &push.gone);
+        if self.has_watchers {
+            revocations.read_for_watchers(&entries, &rows);
+        }
         effects.left.extend(revocations.revoked.keys().copied());
         effects.visible.extend(rows.iter().filter_map(visible));
         let separate = !revocations.is_empty()
@@ -227,7 +232,7 @@ impl GroupState {
             if let Some(row::Value::Group(value)) = &row.value {
                 self.members = value.member_count;
                 self.delayed.remove(&row.key);
-                if value.quiet > 0 {
+                if value.quiet > 0 && (!self.has_watchers || value.admits_watchers()) {
                     self.delayed.insert(row.key.clone(), row.clone());
                     continue;
                 }
@@ -411,6 +416,9 @@ impl GroupState {
         }
         let removed = revoked.into_iter().filter_map(|id| self.active.remove(&id));
         effects.revoked.extend(removed);
+        if !revocations.closed.is_empty() {
+            self.has_watchers = self.active.values().any(Subscriber::is_watcher);
+        }
         if effects.delivered > 0 {
             effects.entries.extend(gathered.entries);
         }

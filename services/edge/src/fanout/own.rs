@@ -48,6 +48,7 @@ impl Fanout {
                 self.faces.update(user, person);
                 for recipient in self.sessions_of(&user) {
                     recipient.update(person, self.cluster_port.wall_ms());
+                    self.check_kind(&recipient, person);
                 }
             }
         }

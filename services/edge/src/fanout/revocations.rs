@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use folkmoot_wire::proto::{
-    EntryHeader, Kind, MemberAuthority, MemberStatus, MemberValue, Row, SealedEntry, Tombstone, row,
+    EntryHeader, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Row, SealedEntry,
+    Tombstone, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, without};
@@ -23,6 +24,14 @@ impl MemberVersion {
         Self {
             seq: authority.seq,
             quiet: authority.quiet,
+        }
+    }
+
+    /// The versions of the group's row have the same order.
+    pub(super) fn of_group(value: &GroupValue) -> Self {
+        Self {
+            seq: value.seq,
+            quiet: value.quiet,
         }
     }
 }
@@ -58,6 +67,8 @@ pub(super) struct Revocations {
     pub(super) revoked: BTreeMap<UserId, Vec<Revocation>>,
     /// The first seq that each new member may see, and the version of the row that says so.
     pub(super) visible_from: BTreeMap<UserId, (u64, MemberVersion)>,
+    /// The versions at which the group admits no watchers.
+    pub(super) closed: Vec<MemberVersion>,
 }
 
 impl Revocations {
@@ -97,8 +108,27 @@ impl Revocations {
         all
     }
 
+    /// Reads the same push for a group with watchers. Here too, an entry counts without its row.
+    pub(super) fn read_for_watchers(&mut self, entries: &[(u64, SealedEntry)], rows: &[Row]) {
+        for (seq, entry) in entries {
+            if entry.ends_watching() {
+                self.closed.push(MemberVersion {
+                    seq: *seq,
+                    quiet: 0,
+                });
+            }
+        }
+        for row in rows {
+            if let Some(row::Value::Group(value)) = &row.value
+                && !value.admits_watchers()
+            {
+                self.closed.push(MemberVersion::of_group(value));
+            }
+        }
+    }
+
     pub(super) fn is_empty(&self) -> bool {
-        self.revoked.is_empty() && self.visible_from.is_empty()
+        self.revoked.is_empty() && self.visible_from.is_empty() && self.closed.is_empty()
     }
 
     fn read_entry(&mut self, seq: u64, header: &EntryHeader) {
@@ -134,6 +164,22 @@ impl Revocations {
     pub(super) fn first(&self, user: &UserId, member: MemberVersion) -> Option<Revocation> {
         let revoked = self.revoked.get(user)?;
         revoked.iter().find(|one| one.ends(member)).copied()
+    }
+
+    /// The first revocation for a watcher whom these versions of its own row and of the group's row
+    /// have admitted. The end of an earlier membership is none.
+    pub(super) fn first_for_watcher(
+        &self,
+        user: &UserId,
+        member: MemberVersion,
+        group: MemberVersion,
+    ) -> Option<Revocation> {
+        let own = self.revoked.get(user).into_iter().flatten().copied();
+        let bans = own.filter(|one| one.code == Code::Banned && one.ends(member));
+        let code = Code::NotFound;
+        let closings = self.closed.iter().map(|&at| Revocation { at, code });
+        let closings = closings.filter(|one| one.ends(group));
+        bans.chain(closings).min_by_key(|one| one.at)
     }
 
     /// The last revocation of a user.

@@ -11,13 +11,14 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::watching::Watching;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{Head, Kind, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
-    ChangedReactions, deliveries, profile_changed, public_rows, rows_changed, rows_for,
-    without_receipts,
+    ChangedReactions, deliveries, profile_changed, public_rows, row_for_watchers, rows_changed,
+    rows_for, without_receipts,
 };
 use super::notes::notes_changed;
 use super::revocations::{MemberVersion, Revocation, Revocations};
@@ -28,7 +29,7 @@ use crate::group_subscriptions::GroupSubscription;
 use crate::outbound::Pushed;
 use crate::outbound::recipient::Recipient;
 
-/// The state of a group, as read for one of its members.
+/// The state of a group, as read for one of its members or watchers.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupInfo {
     /// The head, read after the session was registered.
@@ -38,6 +39,20 @@ pub(crate) struct GroupInfo {
     pub(crate) member_version: MemberVersion,
     /// The number of members.
     pub(crate) members: u32,
+    /// Only for a watcher: the version of the group's row.
+    pub(crate) group_version: MemberVersion,
+}
+
+impl GroupInfo {
+    pub(crate) fn of_watcher(head: Head, visible_from: u64, found: &Watching) -> Self {
+        Self {
+            head,
+            visible_from,
+            member_version: MemberVersion::of(&found.authority),
+            members: found.group.member_count,
+            group_version: MemberVersion::of_group(&found.group),
+        }
+    }
 }
 
 /// A session that has the group active.
@@ -45,10 +60,12 @@ pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
-    visible_from: u64,
+    pub(super) visible_from: u64,
     /// The version of the last pushed row that has set `visible_from`.
     pushed_version: MemberVersion,
     member_version: MemberVersion,
+    /// Only of a watcher: the version of the group's row that has admitted it.
+    group_version: Option<MemberVersion>,
     state: State,
 }
 
@@ -110,14 +127,16 @@ impl Skipped {
     }
 }
 
+/// Rows, and their frames.
+type EncodedRows = (Vec<Row>, Vec<Bytes>);
+
 /// Frames that are encoded once for all sessions that get the same.
 #[derive(Default)]
 pub(super) struct Shared {
     faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
-    rows: Option<(Vec<Row>, Vec<Bytes>)>,
-    /// The same without the profile document.
-    short_rows: Option<(Vec<Row>, Vec<Bytes>)>,
+    /// For members and for watchers, each with and without the profile document.
+    rows: [[Option<EncodedRows>; 2]; 2],
     reactions: Option<ChangedReactions>,
     /// `None` inside: the profile has not changed.
     profile: Option<Option<Bytes>>,
@@ -141,18 +160,27 @@ impl Shared {
 }
 
 impl Subscriber {
-    pub(super) fn joining(recipient: Arc<Recipient>, subscription: GroupSubscription) -> Self {
+    pub(super) fn joining(
+        recipient: Arc<Recipient>,
+        subscription: GroupSubscription,
+        is_watcher: bool,
+    ) -> Self {
         Self {
             recipient,
             subscription,
             visible_from: 0,
             pushed_version: MemberVersion::default(),
             member_version: MemberVersion::default(),
+            group_version: is_watcher.then(MemberVersion::default),
             state: State::Joining {
                 skipped: Skipped::default(),
                 revoked: None,
             },
         }
+    }
+
+    pub(super) fn is_watcher(&self) -> bool {
+        self.group_version.is_some()
     }
 
     pub(super) fn is_live(&self) -> bool {
@@ -194,6 +222,7 @@ impl Subscriber {
             later => later,
         };
         self.member_version = self.member_version.max(info.member_version);
+        self.group_version = self.group_version.map(|held| held.max(info.group_version));
         self.state = match skipped.continues(info.head.seq) {
             true => State::Live {
                 next: live_from + 1,
@@ -263,9 +292,13 @@ impl Subscriber {
         }
     }
 
-    /// The revocation that ends this membership, if there is one.
+    /// The revocation that ends this membership or this watching, if there is one.
     pub(super) fn revocation(&self, revocations: &Revocations) -> Option<Revocation> {
-        revocations.first(&self.recipient.user, self.member_version)
+        let (user, member) = (&self.recipient.user, self.member_version);
+        match self.group_version {
+            Some(group) => revocations.first_for_watcher(user, member, group),
+            None => revocations.first(user, member),
+        }
     }
 
     /// Ends the access of the session because of the `first` of these revocations. Returns
@@ -276,6 +309,11 @@ impl Subscriber {
         first: Revocation,
         revocations: &Revocations,
     ) -> bool {
+        if self.is_watcher() && matches!(self.state, State::Joining { .. }) {
+            // The push may be older than the rows that it is reading. A check after them decides.
+            self.suspend();
+            return false;
+        }
         if let State::Joining { revoked, .. } = &mut self.state {
             let both = [*revoked, revocations.last(&self.recipient.user)];
             *revoked = both.into_iter().flatten().reduce(Revocation::later);
@@ -296,6 +334,7 @@ impl Subscriber {
     ) -> u64 {
         // A late push of the join must not make the user wait again.
         if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
+            && !self.is_watcher()
             && (version >= self.member_version || !group.is_encrypted())
         {
             (self.visible_from, self.pushed_version) = (from, version);
@@ -318,6 +357,7 @@ impl Subscriber {
             }
             return 0;
         }
+        let revocation = self.revocation(revocations);
         let next = match &mut self.state {
             State::Joining { skipped, .. } | State::Suspended { skipped, .. } => {
                 skipped.add(gathered.from, gathered.to);
@@ -332,9 +372,7 @@ impl Subscriber {
             return 0;
         }
         // A removed member still gets the entry that removes it.
-        let end = revocations
-            .first(&self.recipient.user, self.member_version)
-            .map_or(gathered.to, |revoked| gathered.to.min(revoked.seq()));
+        let end = revocation.map_or(gathered.to, |revoked| gathered.to.min(revoked.seq()));
         if *next > end {
             return 0;
         }
@@ -379,6 +417,7 @@ impl Subscriber {
         small: bool,
         shared: &mut Shared,
     ) {
+        let is_watcher = self.is_watcher();
         let State::Live { next } = &mut self.state else {
             return;
         };
@@ -388,13 +427,13 @@ impl Subscriber {
         // The document has its history, and is up to four times as large as the announcement.
         // These sessions get its content. Programs for older SDKs may read the row itself.
         let is_short = self.recipient.chat && self.recipient.faces;
-        let rows = match is_short {
-            true => &mut shared.short_rows,
-            false => &mut shared.rows,
-        };
+        let rows = &mut shared.rows[usize::from(is_watcher)][usize::from(is_short)];
         let (public, frames) = rows.get_or_insert_with(|| {
             let mut public = public_rows(gathered, small);
             public.retain(|one| !(is_short && matches!(one.value, Some(row::Value::Profile(_)))));
+            if is_watcher {
+                public = public.into_iter().filter_map(row_for_watchers).collect();
+            }
             let frames = rows_changed(group, &public);
             (public, frames)
         });
@@ -443,6 +482,7 @@ impl Subscriber {
         let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
             && self.is_live()
+            && !self.is_watcher()
         {
             self.recipient.outbound.push_optional(group, frame.clone());
         }

@@ -20,6 +20,8 @@ pub(crate) type SessionId = u64;
 pub(crate) struct Recipient {
     pub(crate) id: SessionId,
     pub(crate) user: UserId,
+    /// The token names groups to watch. `user` is then random, and has no rows anywhere.
+    pub(crate) is_visitor: bool,
     pub(crate) outbound: Arc<Outbound>,
     /// Whether the client requested changed rows.
     pub(crate) rows: bool,
@@ -51,6 +53,11 @@ pub(crate) struct Recipient {
 }
 
 impl Recipient {
+    /// The user, unless this is a visitor.
+    pub(crate) fn known_user(&self) -> Option<UserId> {
+        (!self.is_visitor).then_some(self.user)
+    }
+
     /// Whether the user shows receipts, and therefore sees those of others.
     pub(crate) fn has_receipts(&self) -> bool {
         !self.hides_receipts.load(Ordering::Relaxed)

@@ -373,6 +373,12 @@ impl UserQuotas {
         (sessions < self.limits().sessions.max(1)).then(|| SessionQuota::new(&quota))
     }
 
+    /// The quota of a visitor, which ends with the session: all visitors of a page may have one
+    /// token, and one address.
+    pub(crate) fn open_visitor_session(&self, now: Instant) -> SessionQuota {
+        SessionQuota::new(&Arc::new(UserQuota::new(&self.limits(), now)))
+    }
+
     /// Charges a search for an id of the application by a user who is at home here, or returns how long
     /// to wait.
     pub(crate) fn may_find(&self, user: UserId, now: Instant) -> Result<(), Duration> {

@@ -196,11 +196,11 @@ async fn join(
     until: Instant,
 ) -> Result<(GroupId, Activated, GroupInfo), Fault> {
     let group = group_id(&resume.group)?;
-    let subscription = timeout_at(until, subscribe(session, group)).await;
-    let subscription = subscription.unwrap_or_else(|_| Err(timed_out()))?;
+    let subscription = timeout_at(until, subscribe(session, group, resume.watch)).await;
+    let (subscription, is_watcher) = subscription.unwrap_or_else(|_| Err(timed_out()))?;
     let (core, recipient) = (&session.core, &session.recipient);
-    core.fanout.join(recipient, group, subscription);
-    let state = timeout_at(until, read_state(session, group, &resume)).await;
+    core.fanout.join(recipient, group, subscription, is_watcher);
+    let state = timeout_at(until, read_state(session, group, &resume, is_watcher)).await;
     let state = state.unwrap_or_else(|_| Err(timed_out()));
     if state.is_err() {
         core.fanout.leave(recipient, &group);
@@ -216,17 +216,26 @@ fn timed_out() -> Fault {
     )
 }
 
-/// Makes the node follow the group, if the user is a member.
-async fn subscribe(session: &Arc<Session>, group: GroupId) -> Result<GroupSubscription, Fault> {
+/// Makes the node follow the group, if the user is a member or may watch it. Also returns whether
+/// the session is a watcher.
+async fn subscribe(
+    session: &Arc<Session>,
+    group: GroupId,
+    wants_to_watch: bool,
+) -> Result<(GroupSubscription, bool), Fault> {
     // First, so that the node does not follow groups for outsiders.
-    session.member(group).await?;
+    let watched = match wants_to_watch || session.recipient.is_visitor {
+        true => Box::pin(session.admit_watcher(group)).await?,
+        false => session.member(group).await.map(|_| None)?,
+    };
     let active = session.recipient.groups.lock().active.len();
     let is_active = || session.core.fanout.is_active(&session.recipient, &group);
     if active >= limits::ACTIVE_GROUPS_MAX && !is_active() {
         let detail = format!("at most {} active groups", limits::ACTIVE_GROUPS_MAX);
         return Err(invalid(detail));
     }
-    session.core.subscriptions.subscribe(group).await
+    let subscription = session.core.subscriptions.subscribe(group).await?;
+    Ok((subscription, watched.is_some()))
 }
 
 /// Reads the state of the group after the session was registered, so that no later change is
@@ -235,47 +244,75 @@ async fn read_state(
     session: &Session,
     group: GroupId,
     resume: &Resume,
+    is_watcher: bool,
 ) -> Result<(Activated, GroupInfo), Fault> {
-    let (head, member) = catch_up(session, group, resume.seq).await?;
-    let visible_from = member.visible_from.max(1);
-    let value = session.group_value(group).await?;
-    let cursor = session.own_cursor(group).await?;
-    let resumed = can_resume(session, group, resume, &head, visible_from).await?;
+    let deadline = Instant::now() + CATCH_UP;
+    let head = catch_up(session, group, resume.seq, deadline).await?;
+    let (info, value, cursor) = if is_watcher {
+        let found = session.watching(group).await?;
+        // The rows may have come from the home, which is ahead.
+        let head = match head.seq < found.group.seq {
+            true => head_at(session, group, found.group.seq, deadline).await?,
+            false => head,
+        };
+        let visible_from = found.visible_from(head.seq);
+        (
+            GroupInfo::of_watcher(head, visible_from, &found),
+            found.group,
+            None,
+        )
+    } else {
+        let (head, member) = membership(session, group, head, deadline).await?;
+        let value = session.group_value(group).await?;
+        let info = GroupInfo {
+            head,
+            visible_from: member.visible_from.max(1),
+            member_version: MemberVersion::of(&member),
+            members: value.member_count,
+            ..GroupInfo::default()
+        };
+        (info, value, session.own_cursor(group).await?)
+    };
+    let resumed = can_resume(session, group, resume, &info.head, info.visible_from).await?;
     let reply = Activated {
         group: group.to_bytes(),
-        head: Some(head.clone()),
+        head: Some(info.head.clone()),
         resumed,
         live_from: 0,
         cursor,
-        visible_from,
+        visible_from: info.visible_from,
         error: None,
-        keep_ms: session.period(group, &value, &head).keep_ms(),
+        keep_ms: session.period(group, &value, &info.head).keep_ms(),
         opening: None,
-    };
-    let info = GroupInfo {
-        head,
-        visible_from,
-        member_version: MemberVersion::of(&member),
-        members: value.member_count,
+        watching: is_watcher,
     };
     Ok((reply, info))
 }
 
-/// Waits until this node has the entries that the client has, and the entry that made the user
-/// a member. It does not wait for entries that the home has lost.
+/// Waits until this node has the entries that the client has. It does not wait for entries that the
+/// home has lost.
 async fn catch_up(
     session: &Session,
     group: GroupId,
     seq: u64,
-) -> Result<(Head, MemberAuthority), Fault> {
-    let deadline = Instant::now() + CATCH_UP;
-    let mut head = tokio::select! {
+    deadline: Instant,
+) -> Result<Head, Fault> {
+    tokio::select! {
         biased;
-        head = head_at(session, group, seq, deadline) => head?,
+        head = head_at(session, group, seq, deadline) => head,
         Some(end) = end_before(session, group, seq) => {
-            head_at(session, group, end, deadline).await?
+            head_at(session, group, end, deadline).await
         }
-    };
+    }
+}
+
+/// Waits until this node has the entry that made the user a member.
+async fn membership(
+    session: &Session,
+    group: GroupId,
+    mut head: Head,
+    deadline: Instant,
+) -> Result<(Head, MemberAuthority), Fault> {
     loop {
         let member = session.member(group).await?.authority.unwrap_or_default();
         if member.seq <= head.seq {
@@ -401,14 +438,21 @@ async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: De
         Err(fault) => return pending.reply(Err(fault)).await,
     };
     // With version 0, `remove_unlisted` removes nothing.
-    let list = list_version(session).await.unwrap_or(0);
+    let list = match session.recipient.is_visitor {
+        true => 0,
+        false => list_version(session).await.unwrap_or(0),
+    };
     let (fanout, recipient) = (&session.core.fanout, &session.recipient);
     for group in groups.iter().copied() {
         if !fanout.is_active(recipient, &group) {
             continue;
         }
+        // A watcher who has joined since has the group in its list.
+        let is_listed = recipient.groups.lock().passive.contains(&group);
+        let may_be_member = is_listed || fanout.is_active_member(recipient, &group);
         fanout.leave(recipient, &group);
-        if session.member(group).await.is_ok()
+        if may_be_member
+            && session.member(group).await.is_ok()
             && let Ok(head) = session.head(group).await
         {
             let cursor = session.own_cursor(group).await.ok();

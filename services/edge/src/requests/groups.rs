@@ -597,7 +597,7 @@ pub(super) async fn get_group(
 }
 
 pub(super) async fn group_info(session: &Session, group: GroupId) -> Result<GroupInfo, Fault> {
-    let me = session.member(group).await?;
+    let viewer = session.viewer(group).await?;
     let placement = session.core.cluster_port.placement();
     let home = session
         .core
@@ -608,10 +608,13 @@ pub(super) async fn group_info(session: &Session, group: GroupId) -> Result<Grou
         .to_owned();
     Ok(GroupInfo {
         group: group.to_bytes(),
-        value: Some(session.group_value(group).await?),
+        value: Some(viewer.shown(session.group_value(group).await?)),
         head: Some(session.head(group).await?),
         home,
-        me: Some(me),
-        cursor: session.own_cursor(group).await?,
+        cursor: match viewer.is_watcher() {
+            true => None,
+            false => session.own_cursor(group).await?,
+        },
+        me: viewer.member,
     })
 }

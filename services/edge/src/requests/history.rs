@@ -49,12 +49,13 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
 
 pub(super) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
     let group = group_id(&request.group)?;
-    let visible_from = session.visible_from(group).await?;
+    let viewer = session.viewer(group).await?;
+    let visible_from = viewer.visible_from;
     let range = range(request, visible_from);
     let page = match range {
         Some(range) => {
             let range = LogRange {
-                reader: Some(session.user),
+                reader: (!viewer.is_watcher()).then_some(session.user),
                 ..range
             };
             let page = session.core.cluster_port.log(group, range).await;
@@ -76,6 +77,10 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
         }
         None => empty(session.head(group).await?),
     };
+    if viewer.is_watcher() {
+        // The copy that answers checks only members, and one of these entries may end the watching.
+        session.watching(group).await?;
+    }
     let mut page = visible(page, visible_from);
     page.slice.group = group.to_bytes();
     Ok(page)

@@ -48,6 +48,7 @@ pub(super) async fn preview(
     session
         .check_entrance(group, &request.secret, &found)
         .await?;
+    let watchable = found.group.admits_watchers() && session.may(UserRight::Join).await?;
     Ok(server_frame::Body::GroupPreview(GroupPreview {
         group: group.to_bytes(),
         name: found.group.name,
@@ -56,6 +57,7 @@ pub(super) async fn preview(
         approval: found.approval,
         member: found.member,
         asked: found.asked,
+        watchable,
     }))
 }
 

@@ -19,14 +19,18 @@ pub(super) async fn get_messages(
     if request.seqs.len() > limits::MESSAGES {
         return Err(invalid(format!("seqs: at most {}", limits::MESSAGES)));
     }
-    let visible_from = session.visible_from(group).await?;
-    let found = session
-        .core
-        .cluster_port
-        .messages(group, request, visible_from);
-    let found = found.await?;
+    let (core, viewer) = (&session.core, session.viewer(group).await?);
+    let visible_from = viewer.visible_from;
+    let found = match viewer.is_watcher() {
+        true => Box::pin(core.shared_messages(group, request, visible_from)).await?,
+        false => {
+            core.cluster_port
+                .messages(group, request, visible_from)
+                .await?
+        }
+    };
     // The read may have waited for new entries, and one of them may remove the user.
-    session.member(group).await?;
+    session.viewer(group).await?;
     if has_faces(session, group).await {
         let senders = newest_senders(found.entries.iter());
         push_faces(session, group, senders).await;

@@ -42,8 +42,9 @@ async fn soon<T>(read: impl Future<Output = Result<T, Fault>>) -> Option<Box<T>>
 
 async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result<Opening, Fault> {
     let group = group_id(group)?;
-    // This checks that the user is a member.
+    // This checks that the user is a member or a watcher.
     let info = groups::group_info(session, group).await?;
+    let is_member = info.me.is_some();
     let members = info.value.as_ref().map_or(0, |value| value.member_count);
     let newest = info.head.as_ref().map_or(0, |head| head.seq);
     let cluster_port = &session.core.cluster_port;
@@ -52,7 +53,7 @@ async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result
         cluster_port.row(group, RowKey::Profile),
         cluster_port.row(group, RowKey::Scheduled(session.user)),
         async {
-            match members > limits::SMALL_GROUP {
+            match is_member && members > limits::SMALL_GROUP {
                 true => admins(session, group).await,
                 false => Ok(Vec::new()),
             }
@@ -72,7 +73,7 @@ async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result
         },
         async {
             let groups = vec![group.to_bytes()];
-            match wanted.inbox {
+            match is_member && wanted.inbox {
                 true => threads::inbox(session, &GetInbox { groups }).await.map(Some),
                 false => Ok(None),
             }
@@ -90,10 +91,11 @@ async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result
         responses,
         responses_from: responses_from.unwrap_or(0),
         inbox,
-        has_scheduled: matches!(
-            scheduled.and_then(|row| row.value),
-            Some(row::Value::Scheduled(value)) if !value.messages.is_empty()
-        ),
+        has_scheduled: is_member
+            && matches!(
+                scheduled.and_then(|row| row.value),
+                Some(row::Value::Scheduled(value)) if !value.messages.is_empty()
+            ),
     };
     if opening.encoded_len() > OPENING_BYTES {
         (opening.responses, opening.responses_from) = (None, 0);
@@ -120,6 +122,7 @@ async fn admins(session: &Session, group: GroupId) -> Result<Vec<Member>, Fault>
 }
 
 /// The fields of `Welcome` about the user.
+#[derive(Default)]
 pub(crate) struct OwnData {
     pub(crate) own: Option<Box<OwnStates>>,
     pub(crate) contacts: Option<Box<Contacts>>,

@@ -17,13 +17,19 @@ use crate::state::Core;
 /// Number of member rows that are read at the same time.
 const AT_ONCE: usize = 16;
 
-/// Decodes the id of a group that the session has active. The fan-out ensures that the user is
-/// a member of such a group.
+/// Decodes the id of a group that the session has active as a member. The fan-out ensures that the
+/// user still is one.
 fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     let group = group_id(group)?;
-    match session.core.fanout.is_active(&session.recipient, &group) {
+    match session
+        .core
+        .fanout
+        .is_active_member(&session.recipient, &group)
+    {
         true => Ok(group),
-        false => Err(invalid("the group is not active: activate it first")),
+        false => Err(invalid(
+            "the group is not active: activate it first, as a member",
+        )),
     }
 }
 
@@ -98,7 +104,7 @@ async fn check_watches(session: Arc<Session>) {
 async fn check_group(session: &Session, group: GroupId, users: BTreeMap<UserId, bool>) -> bool {
     let (core, recipient) = (&session.core, &session.recipient);
     let mut members = BTreeMap::new();
-    if group == session.user.self_group() || core.fanout.is_active(recipient, &group) {
+    if group == session.user.self_group() || core.fanout.is_active_member(recipient, &group) {
         let ids: BTreeSet<UserId> = users.keys().copied().collect();
         members = members_among(session, group, ids).await.unwrap_or_default();
     }

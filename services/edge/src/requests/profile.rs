@@ -17,7 +17,7 @@ pub(super) async fn get_profile(
     group: &[u8],
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(group)?;
-    session.member(group).await?;
+    session.viewer(group).await?;
     let row = session
         .core
         .cluster_port

@@ -10,6 +10,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_reaction;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use futures_util::FutureExt;
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use ring::aead::NONCE_LEN;
 
@@ -63,7 +64,8 @@ pub(super) async fn responses(
     request: &GetResponses,
 ) -> Result<Responses, Fault> {
     let group = group_id(&request.group)?;
-    let from = session.visible_from(group).await?.max(request.from);
+    let (core, viewer) = (&session.core, session.viewer(group).await?);
+    let from = viewer.visible_from.max(request.from);
     if request.to.saturating_sub(request.from) >= limits::RESPONSES {
         let detail = format!(
             "to: at most {} messages after `from`",
@@ -76,7 +78,10 @@ pub(super) async fn responses(
         ..Responses::default()
     };
     if from <= request.to {
-        let threads = session.core.cluster_port.threads(group, from, request.to);
+        let threads = match viewer.is_watcher() {
+            true => core.shared_threads(group, from, request.to).boxed(),
+            false => core.cluster_port.threads(group, from, request.to),
+        };
         let reactions = reactions(session, group, from, request.to);
         let (threads, mut messages) = tokio::try_join!(threads, reactions)?;
         for thread in threads.threads {

@@ -97,6 +97,7 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         // Nobody else reads a text of these.
         Request::OpenDirect(_)
         | Request::GetGroup(_)
+        | Request::FindGroup(_)
         | Request::ListGroups(_)
         | Request::GetUnread(_)
         | Request::GetProfile(_)

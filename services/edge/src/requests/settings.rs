@@ -22,7 +22,7 @@ pub(super) async fn get_settings(
     group: &[u8],
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(group)?;
-    session.member(group).await?;
+    let viewer = session.viewer(group).await?;
     let cluster_port = &session.core.cluster_port;
     let row = cluster_port.row(group, RowKey::Group).await?;
     let value = match row.and_then(|row| row.value) {
@@ -32,7 +32,7 @@ pub(super) async fn get_settings(
     let row = cluster_port.row(group, RowKey::Profile).await?;
     let profile = row.and_then(|row| profile_content(&group, &row));
     Ok(server_frame::Body::Settings(Settings {
-        value: Some(value),
+        value: Some(viewer.shown(value)),
         // Self groups have no profile.
         profile: Some(profile.unwrap_or_default()),
     }))

@@ -42,6 +42,7 @@ requests! {
         CreateGroup(r): CREATE, adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
         OpenDirect(r): BY_CONTENT, adds(1, r), 0, Small, create::open_direct(session, &r);
         GetGroup(r): ALL, FREE, 0, Small, groups::get_group(session, &r.group);
+        FindGroup(r): BY_CONTENT, FREE, 0, Small, super::watching::find_group(session, &r);
         ListGroups(r): ALL, FREE, list(&r.groups), Large, groups::list_groups(session, &r);
         GetUnread(r): ALL, FREE, 0, Large, groups::get_unread(session, &r);
         GetProfile(r): ALL, FREE, 0, Large, profile::get_profile(session, &r.group);
@@ -211,7 +212,8 @@ macro_rules! requests {
             $pending: PendingRequest,
             request: Request,
         ) -> ControlFlow<()> {
-            if let Err(fault) = super::encrypted::refuse_plain(&request) {
+            let admitted = super::watching::admit($session, &request);
+            if let Err(fault) = admitted.and_then(|()| super::encrypted::refuse_plain(&request)) {
                 $pending.reply_first(Err(fault)).await;
                 return ControlFlow::Continue(());
             }

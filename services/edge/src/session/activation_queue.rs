@@ -23,6 +23,8 @@ pub(crate) struct ActivationQueue(Mutex<Queue>);
 struct Queue {
     waiting: VecDeque<ActivationRequest>,
     running: bool,
+    /// One of the requests since the task has started asks to watch a group.
+    watches: bool,
 }
 
 impl ActivationQueue {
@@ -35,8 +37,16 @@ impl ActivationQueue {
     /// Adds a request. Returns true if the caller has to start the task.
     pub(crate) fn push(&self, request: ActivationRequest) -> bool {
         let mut queue = self.0.lock();
+        if let ActivationRequest::Activate(_, activate) = &request {
+            queue.watches |= activate.groups.iter().any(|resume| resume.watch);
+        }
         queue.waiting.push_back(request);
         !std::mem::replace(&mut queue.running, true)
+    }
+
+    /// Whether the session may be about to watch a group.
+    pub(crate) fn is_about_to_watch(&self) -> bool {
+        self.0.lock().watches
     }
 
     /// The next request, or `None` if the task ends.

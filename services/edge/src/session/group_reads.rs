@@ -13,6 +13,9 @@ impl Session {
     /// # Errors
     /// If the user is not a member.
     pub(crate) async fn member(&self, group: GroupId) -> Result<MemberValue, Fault> {
+        if self.recipient.is_visitor {
+            return Err(Fault::new(Code::Forbidden, "a visitor is no member"));
+        }
         self.require_support(group)?;
         self.core.member(group, self.user).await
     }
@@ -26,7 +29,7 @@ impl Session {
         Ok(member.authority.map_or(1, |a| a.visible_from).max(1))
     }
 
-    /// The head of a group. The caller has checked that the user is a member.
+    /// The head of a group. The caller has checked that the user may see it.
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
         let head = self.core.cluster_port.head(group).await?;
         head.ok_or_else(|| Code::NotFound.into())

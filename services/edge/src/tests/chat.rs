@@ -121,6 +121,7 @@ async fn a_client_resumes_only_from_an_entry_of_this_log() {
             seq,
             chain: with,
             opening: None,
+            watch: false,
         }];
         let (_, welcome) = Client::hello(&world, back.clone()).await;
         let activated = &welcome.active[0];

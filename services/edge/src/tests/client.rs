@@ -272,6 +272,7 @@ impl Client {
             seq,
             chain,
             opening: None,
+            watch: false,
         };
         let groups = vec![resume];
         self.ask(Request::Activate(Activate { groups })).await

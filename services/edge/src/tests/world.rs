@@ -68,6 +68,8 @@ pub(super) struct World {
     pub(super) person_latency: Mutex<Duration>,
     /// The self group of each read of such a row, without those at the home.
     pub(super) person_reads: Mutex<Vec<GroupId>>,
+    /// For each group, the reads of its own row or of a member that would have gone to its home.
+    pub(super) home_reads: Mutex<BTreeMap<GroupId, usize>>,
     /// If set, the local copy ends at this head.
     pub(super) head_here: Mutex<Option<Head>>,
     pub(super) tentative: Mutex<BTreeMap<GroupId, Vec<SealedEntry>>>,
@@ -127,6 +129,7 @@ impl World {
             contact_latency: Mutex::default(),
             person_latency: Mutex::default(),
             person_reads: Mutex::default(),
+            home_reads: Mutex::default(),
             head_here: Mutex::default(),
             tentative: Mutex::default(),
             no_stamp: AtomicBool::new(false),

@@ -72,7 +72,7 @@ async fn push_late(session: Arc<Session>, group: GroupId, mut reads: Reads) {
         let Some(frame) = faces_frame(next_faces(&mut reads).await) else {
             continue;
         };
-        if session.member(group).await.is_err() {
+        if session.viewer(group).await.is_err() {
             return;
         }
         session.recipient.outbound.push_optional(&group, frame);

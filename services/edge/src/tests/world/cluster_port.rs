@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_chat::{GROUP_KEY_REALM, directory_place};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::people::faces;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
@@ -16,9 +17,9 @@ use folkmoot_storage::{
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    CallReply, CallRequest, Command, Covers, CursorBatch, GetMessages, Head, LogSlice, Messages,
-    Outcome, ResolveUser, Row, ScannedGroup, ScannedGroups, SealedEntry, Threads, Visit, Visited,
-    command, outcome, row,
+    CallReply, CallRequest, ClaimGroupKey, Command, Covers, CursorBatch, GetMessages, Head,
+    LogSlice, Messages, Outcome, ResolveUser, Resolved, Row, ScannedGroup, ScannedGroups,
+    SealedEntry, StoredUser, Threads, Visit, Visited, command, outcome, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId, entry};
@@ -208,6 +209,9 @@ impl ClusterPort for World {
         if self.silent_groups.lock().contains(&group) {
             return Err(Code::Unavailable.into());
         }
+        if self.wanted.lock().get(&group).copied().unwrap_or(0) == 0 {
+            self.count_home_read(group, key);
+        }
         let is_not_here = self.only_at_home.lock().contains(&key);
         let row = match is_not_here {
             true => None,
@@ -228,6 +232,7 @@ impl ClusterPort for World {
     }
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
+        self.count_home_read(group, key);
         match self.silent_at_home.lock().contains(&key) {
             true => Err(Code::Unavailable.into()),
             false => Ok(self.stored_row(group, key)),
@@ -346,6 +351,27 @@ impl ClusterPort for World {
         Ok(self.users.lock().get(subject).copied())
     }
 
+    async fn group_by_key(&self, key: &str) -> Result<Option<GroupId>, Fault> {
+        let (slot, hash) = directory_place(GROUP_KEY_REALM, key);
+        let held = self.store.get(Table::Users, &keys::users::key(slot, &hash));
+        let held = held
+            .unwrap()
+            .map(|bytes| value::decode_value::<StoredUser>(bytes).unwrap());
+        let held = held.filter(|held| held.is_ready);
+        Ok(held.map(|held| GroupId::from_slice(&held.user).unwrap()))
+    }
+
+    async fn claim_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
+        let claim = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::ClaimGroupKey(claim)),
+        };
+        match self.apply(vec![claim]).pop().unwrap().result {
+            Some(outcome::Result::Resolved(resolved)) => Ok(resolved),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
         let head = self.head_of(&group).ok_or(Code::NotFound)?;
         let LogRange {
@@ -445,6 +471,12 @@ impl ClusterPort for World {
 }
 
 impl World {
+    fn count_home_read(&self, group: GroupId, key: RowKey) {
+        if matches!(key, RowKey::Group | RowKey::Member(_)) {
+            *self.home_reads.lock().entry(group).or_default() += 1;
+        }
+    }
+
     fn stored_row(&self, group: GroupId, key: RowKey) -> Option<Row> {
         if self.not_yet_at_home.lock().contains(&key) {
             return None;

@@ -1,0 +1,126 @@
+//! Whether a session reads a group as a member, or watches it.
+
+use std::sync::Arc;
+
+use folkmoot_ports::watching::{Watching, watching};
+use folkmoot_wire::proto::{GroupValue, MemberValue};
+use folkmoot_wire::{Code, Fault, GroupId};
+
+use super::Session;
+use crate::group_subscriptions::GroupSubscription;
+
+/// Somebody who may read a group.
+pub(crate) struct Viewer {
+    /// `None`: a watcher.
+    pub(crate) member: Option<MemberValue>,
+    /// The first seq that they may see.
+    pub(crate) visible_from: u64,
+}
+
+impl Viewer {
+    pub(crate) fn is_watcher(&self) -> bool {
+        self.member.is_none()
+    }
+
+    /// What they get of the row of the group.
+    pub(crate) fn shown(&self, value: GroupValue) -> GroupValue {
+        match self.is_watcher() {
+            true => value.for_watchers(),
+            false => value,
+        }
+    }
+}
+
+impl Session {
+    /// Checks a read that watchers may make too. A user is a watcher only after asking for it, so
+    /// `not_found` still tells other clients that their user is no member.
+    ///
+    /// # Errors
+    /// As [`Session::member`]; for a visitor, as [`Session::watching`].
+    pub(crate) async fn viewer(&self, group: GroupId) -> Result<Viewer, Fault> {
+        // In this order, because the activation may end in between.
+        let is_about_to_watch = self.activations.is_about_to_watch();
+        let watched_from = self.core.fanout.watched_from(&self.recipient, &group);
+        let is_visitor = self.recipient.is_visitor;
+        if is_visitor || is_about_to_watch || watched_from.is_some() {
+            match Box::pin(self.watcher(group, watched_from)).await {
+                Ok(Some(watcher)) => return Ok(watcher),
+                Err(fault) if is_visitor || fault.code.temporary() => return Err(fault),
+                _ => {}
+            }
+        }
+        let member = self.member(group).await?;
+        Ok(Viewer {
+            visible_from: member.authority.map_or(1, |a| a.visible_from).max(1),
+            member: Some(member),
+        })
+    }
+
+    /// `None`: the user is a member.
+    async fn watcher(
+        &self,
+        group: GroupId,
+        watched_from: Option<u64>,
+    ) -> Result<Option<Viewer>, Fault> {
+        // The activation has checked the token.
+        if watched_from.is_none() {
+            self.require_in_token(group).await?;
+        }
+        let found = self.watching(group).await?;
+        if found.is_member() {
+            return Ok(None);
+        }
+        let visible_from = match watched_from {
+            Some(from) if from > 0 => from,
+            _ => found.visible_from(self.head(group).await?.seq),
+        };
+        Ok(Some(Viewer {
+            member: None,
+            visible_from,
+        }))
+    }
+
+    /// The rows that let this session watch a group, which its token names if it is a visitor's.
+    ///
+    /// # Errors
+    /// As [`watching`].
+    pub(crate) async fn watching(&self, group: GroupId) -> Result<Watching, Fault> {
+        watching(&*self.core.cluster_port, group, self.recipient.known_user()).await
+    }
+
+    /// # Errors
+    /// `forbidden` for a visitor whose token does not name the group.
+    pub(crate) async fn require_in_token(&self, group: GroupId) -> Result<(), Fault> {
+        let Some(visitor) = &self.visitor else {
+            return Ok(());
+        };
+        let find = |key: String| async move { self.core.group_by_key(&key).await };
+        visitor.require(group, find).await
+    }
+
+    /// Checks the activation of a session that would watch the group. The result keeps the node
+    /// following it. `None`: the user is a member.
+    pub(crate) async fn admit_watcher(
+        &self,
+        group: GroupId,
+    ) -> Result<Option<Arc<GroupSubscription>>, Fault> {
+        self.require_in_token(group).await?;
+        let core = &self.core;
+        // First, so that the node follows no other groups for outsiders.
+        if !core.shared_value(group, false).await?.admits_watchers() {
+            if !self.recipient.is_visitor {
+                match self.member(group).await {
+                    Err(fault) if fault.code == Code::NotFound => {}
+                    member => return member.map(|_| None),
+                }
+            }
+            // The nearest copy may be behind.
+            if !core.shared_value(group, true).await?.admits_watchers() {
+                return Err(Code::NotFound.into());
+            }
+        }
+        let followed = core.follow_for_watchers(group).await?;
+        let is_member = self.watching(group).await?.is_member();
+        Ok((!is_member).then_some(followed))
+    }
+}

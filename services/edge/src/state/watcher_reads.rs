@@ -1,0 +1,105 @@
+//! The reads that watchers share. They arrive in crowds, and the home of their group would otherwise
+//! get a request from each.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::watching::group_of;
+use folkmoot_wire::proto::{GetMessages, GroupValue, Messages, Threads};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Fault, GroupId};
+use prost::Message;
+use tokio::time::{Instant, sleep};
+
+use super::Core;
+use crate::group_subscriptions::GroupSubscription;
+use crate::shared_reads::SharedReads;
+
+/// How long watchers wait for the rows of a new copy. Afterwards the home answers for them.
+const COPY_WAIT: Duration = Duration::from_secs(1);
+/// How often to check for these rows.
+const COPY_CHECK: Duration = Duration::from_millis(20);
+
+#[derive(Default)]
+pub(super) struct WatcherReads {
+    keys: SharedReads<String, Option<GroupId>>,
+    /// By group, and whether its home answers.
+    values: SharedReads<(GroupId, bool), GroupValue>,
+    copies: SharedReads<GroupId, Arc<GroupSubscription>>,
+    /// By group and range.
+    threads: SharedReads<(GroupId, u64, u64), Threads>,
+    /// By the request, the first visible seq, and the last seq here.
+    messages: SharedReads<(Vec<u8>, u64, u64), Messages>,
+}
+
+impl Core {
+    /// The group with this key of the application.
+    pub(crate) async fn group_by_key(&self, key: &str) -> Result<Option<GroupId>, Fault> {
+        let read = self.cluster_port.group_by_key(key);
+        self.watcher_reads.keys.get(key.to_owned(), read).await
+    }
+
+    /// The row of a group from the nearest copy, or from its home. Empty if there is no such group.
+    pub(crate) async fn shared_value(
+        &self,
+        group: GroupId,
+        at_home: bool,
+    ) -> Result<GroupValue, Fault> {
+        let read = async {
+            let row = match at_home {
+                true => self.cluster_port.row_at_home(group, RowKey::Group).await?,
+                false => self.cluster_port.row(group, RowKey::Group).await?,
+            };
+            Ok::<_, Fault>(group_of(row).unwrap_or_default())
+        };
+        self.watcher_reads.values.get((group, at_home), read).await
+    }
+
+    /// Makes this node follow a watchable group, and waits until its own copy admits watchers.
+    pub(crate) async fn follow_for_watchers(
+        &self,
+        group: GroupId,
+    ) -> Result<Arc<GroupSubscription>, Fault> {
+        let follow = async {
+            let subscription = self.subscriptions.subscribe(group).await?;
+            let until = Instant::now() + COPY_WAIT;
+            while Instant::now() < until {
+                if self.cluster_port.has_current_copy(&group)
+                    && self.shared_value(group, false).await?.admits_watchers()
+                {
+                    break;
+                }
+                sleep(COPY_CHECK).await;
+            }
+            Ok::<_, Fault>(Arc::new(subscription))
+        };
+        self.watcher_reads.copies.get(group, follow).await
+    }
+
+    /// Counts the replies in threads. A copy that starts late asks the home for that.
+    pub(crate) async fn shared_threads(
+        &self,
+        group: GroupId,
+        from: u64,
+        to: u64,
+    ) -> Result<Threads, Fault> {
+        let read = self.cluster_port.threads(group, from, to);
+        self.watcher_reads
+            .threads
+            .get((group, from, to), read)
+            .await
+    }
+
+    /// The same for single messages. A read from before a recall is not shared with those after it.
+    pub(crate) async fn shared_messages(
+        &self,
+        group: GroupId,
+        wanted: GetMessages,
+        visible_from: u64,
+    ) -> Result<Messages, Fault> {
+        let head = self.cluster_port.head(group).await?.unwrap_or_default();
+        let key = (wanted.encode_to_vec(), visible_from, head.seq);
+        let read = self.cluster_port.messages(group, wanted, visible_from);
+        self.watcher_reads.messages.get(key, read).await
+    }
+}
