@@ -25,6 +25,8 @@ use crate::Media;
 pub(crate) const OFFER_TYPE: &str = "application/vnd.folkmoot.cdn+json";
 /// All readers of a file get the same address for so many seconds. It is valid for as long again.
 const PERIOD: u64 = 3_600;
+/// The longest time for which an address is valid.
+pub(crate) const ADDRESS_MS: u64 = 2 * PERIOD * 1_000;
 const PART: u64 = limits::MEDIA_PART as u64;
 
 /// The secrets that prove addresses. All nodes have the same.

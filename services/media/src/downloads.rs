@@ -1,4 +1,4 @@
-//! Sends files to the members of their group, and the pictures of users to all users.
+//! Sends files to the members and watchers of their group, and the pictures of users to all.
 
 use std::sync::Arc;
 
@@ -7,14 +7,17 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_ports::media::{FileBytes, MediaService};
+use folkmoot_ports::member_of;
+use folkmoot_ports::watching::{TokenHolder, Visitor, watching};
 use folkmoot_wire::proto::Attachment;
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
 use futures_util::stream::{self, StreamExt};
 use serde::Deserialize;
 
 use crate::Media;
 use crate::answer::{Refusal, refuse};
-use crate::cdn::OFFER_TYPE;
+use crate::cdn::{ADDRESS_MS, OFFER_TYPE};
 use crate::content::kind;
 use crate::objects::missing;
 use crate::user_pictures::PICTURE_BYTES;
@@ -119,7 +122,7 @@ pub(crate) struct Pass {
 
 pub(crate) async fn download(
     State(media): State<Arc<Media>>,
-    Extension(user): Extension<UserId>,
+    Extension(holder): Extension<TokenHolder>,
     Path((group, file)): Path<(String, String)>,
     Query(pass): Query<Pass>,
     method: Method,
@@ -127,17 +130,29 @@ pub(crate) async fn download(
 ) -> Result<Response, Refusal> {
     let group: GroupId = group.parse().map_err(|_| missing())?;
     let file: ObjectId = file.parse().map_err(|_| missing())?;
-    let is_of_other_user = group.self_user().is_some_and(|owner| owner != user);
+    let is_of_other_user =
+        (group.self_user()).is_some_and(|owner| holder != TokenHolder::User(owner));
     let is_user_picture = is_of_other_user && media.is_user_picture(group, file).await;
-    if !is_user_picture
-        && let Err(fault) = media.check_member(group, user).await
-        && !media.is_picture(group, file, user, &pass.invite).await
-    {
-        return Err(fault.into());
+    let mut may_use_cdn = true;
+    match &holder {
+        _ if is_user_picture => {}
+        TokenHolder::User(user) => {
+            if let Err(fault) = media.check_viewer(group, *user).await
+                && !media.is_picture(group, file, *user, &pass.invite).await
+            {
+                return Err(fault.into());
+            }
+        }
+        TokenHolder::Visitor(visitor) => {
+            media.check_visitor(group, visitor).await?;
+            // Nothing ends an address at the CDN early.
+            may_use_cdn = media.cluster_port.wall_ms() + ADDRESS_MS <= visitor.ends_ms;
+        }
     }
     let record = media.record_in(group, &file).await?;
     let about = record.attachment.clone().unwrap_or_default();
     if method == Method::GET
+        && may_use_cdn
         && let Some(from) = start_of_offer(&request, about.size)
     {
         let kind = shown_type(&about).unwrap_or(kind::UNKNOWN);
@@ -258,6 +273,29 @@ impl Media {
         headers.remove(header::ACCEPT_RANGES);
         headers.insert(header::CONTENT_LENGTH, HeaderValue::from(about.size));
         Ok((headers, Body::from_stream(bytes)).into_response())
+    }
+
+    /// Checks that the user is a member of the group, or may watch it. Only the others cost its
+    /// home a request.
+    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<(), Fault> {
+        let cluster_port = &*self.cluster_port;
+        let own = cluster_port.row(group, RowKey::Member(user)).await?;
+        if member_of(own).is_ok() || watching(cluster_port, group, Some(user)).await.is_ok() {
+            return Ok(());
+        }
+        member_of(
+            cluster_port
+                .row_at_home(group, RowKey::Member(user))
+                .await?,
+        )?;
+        Ok(())
+    }
+
+    async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<(), Fault> {
+        let cluster_port = &*self.cluster_port;
+        let find = |key: String| async move { cluster_port.group_by_key(&key).await };
+        visitor.require(group, find).await?;
+        watching(cluster_port, group, None).await.map(drop)
     }
 
     /// Whether the file is the picture of a group that this user may join.

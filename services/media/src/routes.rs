@@ -87,7 +87,8 @@ impl Media {
             .with_state(Arc::clone(self))
     }
 
-    /// The routes, without their prefix. Each request needs the user as an extension.
+    /// The routes, without their prefix. Each request needs the user as an extension, and a download
+    /// the `TokenHolder`.
     pub fn routes(self: &Arc<Self>) -> Router {
         Router::new()
             .route(

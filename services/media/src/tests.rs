@@ -3,6 +3,7 @@ mod cluster;
 mod ending;
 mod node;
 mod user_pictures;
+mod watchers;
 
 use std::collections::BTreeSet;
 

@@ -186,7 +186,7 @@ fn access() -> Vec<Route> {
         Route::change("/keys", Right::ManageAccess, "key.create", "Creates a key for an application or a script", keys::create).body(&["name", "scopes", "role", "groups", "seconds"]),
         Route::change("/keys/revoke", Right::ManageAccess, "key.revoke", "Revokes a key", keys::revoke).body(&["name"]),
         Route::change("/tokens", Right::ManageAccess, "node.invite", "Creates a join token, valid for an hour or for fewer `seconds`. With `region`, the new node must have that region", views::join_token).body(&["region", "seconds"]),
-        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject` with the cluster's secret, valid for a day or for `seconds`", views::client_token).body(&["subject", "seconds"]).hiding(&["subject"]),
+        Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token for the `sub` in `subject`, or for visitors of the groups in `watch`, with the cluster's secret, valid for a day or for `seconds`", views::client_token).body(&["subject", "watch", "seconds"]).hiding(&["subject"]),
         Route::read("/audit", Right::SignedIn, "Lists actions, the newest first. Operators and moderators get their own", audit::list).query(&["person", "key", "action", "target", "since_ms", "until_ms", "limit", "from"]),
         Route::audited_read("/audit/export", Right::ReadWholeAudit, "audit.export", "Reads the audit log of a region with its proof", audit::export).query(&["region", "after"]),
     ]

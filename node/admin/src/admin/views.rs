@@ -21,7 +21,7 @@ use crate::findings::{self, Area, Finding, Severity};
 use crate::health::Health;
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
 use folkmoot_cluster::join::JoinToken;
-use folkmoot_edge::{Grant, SigningKey, issue};
+use folkmoot_edge::{Grant, SigningKey, issue, issue_for_visitor};
 use folkmoot_ops::Kind;
 
 /// How long a client token is valid by default.
@@ -165,7 +165,9 @@ pub(super) async fn join_token(
 
 #[derive(Deserialize)]
 pub(super) struct ClientTokenRequest {
-    subject: String,
+    subject: Option<String>,
+    /// The groups of a visitor, instead of `subject`.
+    watch: Option<Vec<String>>,
     #[serde(default)]
     seconds: u64,
 }
@@ -190,7 +192,7 @@ pub(super) async fn client_token(
     };
     let now = SystemClock.wall_ms();
     let grant = Grant {
-        subject: &request.subject,
+        subject: request.subject.as_deref().unwrap_or_default(),
         issuer: &running.issuer,
         audience: &running.audience,
         issued_ms: Some(now),
@@ -198,8 +200,17 @@ pub(super) async fn client_token(
         ..Grant::default()
     };
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
+    let sub = match (&request.subject, &request.watch) {
+        (Some(sub), None) => sub.as_str(),
+        (None, Some(groups)) => {
+            let token = issue_for_visitor(&key, CLUSTER_KEY, &grant, groups)?;
+            tracing::info!(seconds, "an operator created a token for visitors");
+            notes.target("visitors");
+            return Ok(Json(json!({ "token": token })));
+        }
+        _ => return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into()),
+    };
     let token = issue(&key, CLUSTER_KEY, &grant)?;
-    let sub = request.subject.as_str();
     // Tokens must not depend on the directory, which may be cut off. A new user has no id yet.
     let found = running
         .node

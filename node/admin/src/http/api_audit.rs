@@ -33,6 +33,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("PUT users/{user}/picture", "person.set_picture"),
     ("DELETE users/{user}/picture", "person.remove_picture"),
     ("POST groups", "group.create"),
+    ("PUT group-keys/{key}", "group.find_or_create"),
     ("POST direct-chats", "group.open_direct"),
     ("PATCH groups/{group}", "group.change"),
     ("DELETE groups/{group}", "group.dissolve"),
@@ -111,7 +112,8 @@ pub(super) async fn watch(
     let address =
         peer.and_then(|peer| behind_proxies(&watcher.proxies, peer.0.ip(), &parts.headers));
     let mut target = Vec::new();
-    for (name, value) in variables {
+    // A key may contain the name of a person. The id of its group takes its place.
+    for (name, value) in variables.into_iter().filter(|(name, _)| name != "key") {
         target.push(match name == "user" && value.parse::<UserId>().is_err() {
             true => watcher.user(&application, &value).await,
             false => value,

@@ -1,5 +1,5 @@
-//! Identifies the users of the media service: by their client token, or by a key in the address of
-//! a file. Browsers load pictures and videos without a token.
+//! Identifies the users and visitors of the media service: by their client token, or by a key in
+//! the address of a file. Browsers load pictures and videos without a token.
 
 use std::sync::Arc;
 
@@ -16,13 +16,16 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::SessionClaim;
+use folkmoot_ports::watching::{TokenHolder, Visitor};
 use folkmoot_replication::meta::supports;
-use folkmoot_wire::{Code, Fault, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::own_export;
 
 /// Length of the proof in a key, in hexadecimal digits.
 const PROOF: usize = 32;
+/// The beginning of a visitor's key. The ids of its groups follow, each after a `~`.
+const VISITOR: &str = "visitor";
 
 /// The routes of the media service, if this node has one.
 pub(super) fn routes(running: &Running) -> Router {
@@ -45,17 +48,38 @@ pub(super) fn routes(running: &Running) -> Router {
 
 async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
-    match user_of(&node, &parts).await {
-        Ok((user, session)) => {
-            parts.extensions.insert(user);
-            parts.extensions.insert(session);
-            next.run(Request::from_parts(parts, body)).await
+    let (holder, session) = match holder_of(&node, &parts).await {
+        Ok(found) => found,
+        Err(fault) => return Refusal(fault).into_response(),
+    };
+    if let TokenHolder::User(user) = holder {
+        parts.extensions.insert(user);
+    } else if !is_for_visitors(&parts) {
+        let detail = "this token only lets a visitor read the files of the groups that it names";
+        return Refusal(Fault::new(Code::Forbidden, detail)).into_response();
+    }
+    parts.extensions.insert(holder);
+    parts.extensions.insert(session);
+    next.run(Request::from_parts(parts, body)).await
+}
+
+/// Whether the request asks for a file, or for the key to the addresses of files.
+fn is_for_visitors(request: &Parts) -> bool {
+    let path = request.uri.path();
+    match request.method {
+        Method::POST => path == "/key",
+        Method::GET | Method::HEAD => {
+            let group = path.split('/').nth(1).unwrap_or_default();
+            group.parse::<GroupId>().is_ok()
         }
-        Err(fault) => Refusal(fault).into_response(),
+        _ => false,
     }
 }
 
-async fn user_of(node: &Node, request: &Parts) -> Result<(UserId, Option<SessionClaim>), Fault> {
+async fn holder_of(
+    node: &Node,
+    request: &Parts,
+) -> Result<(TokenHolder, Option<SessionClaim>), Fault> {
     let header = request.headers.get(header::AUTHORIZATION);
     if let Some(header) = header {
         // Routes that refuse keys rely on this: with any such header, only the token counts.
@@ -71,11 +95,21 @@ async fn user_of(node: &Node, request: &Parts) -> Result<(UserId, Option<Session
     let key = query.split('&').find_map(|pair| pair.strip_prefix("key="));
     match key {
         Some(key) if reads => {
-            let (holder, issued_ms) = check_key(node, key)?;
+            let (holder, ends_ms) = check_key(node, key)?;
+            if let Some(groups) = holder.strip_prefix(VISITOR) {
+                let visitor = Visitor {
+                    groups: groups.split('~').filter_map(|id| id.parse().ok()).collect(),
+                    keys: Vec::new(),
+                    ends_ms,
+                };
+                visitor.check(&*node.cluster.cluster_port)?;
+                return Ok((TokenHolder::Visitor(visitor), None));
+            }
+            let issued_ms = ends_ms.saturating_sub(KEY_MS);
             let malformed = || Fault::new(Code::TokenMalformed, "key");
             let (user, session) = parse_holder(holder).ok_or_else(malformed)?;
             node.edge.check_address(user, session, issued_ms).await?;
-            Ok((user, session))
+            Ok((TokenHolder::User(user), session))
         }
         _ => Err(Code::TokenMissing.into()),
     }
@@ -86,23 +120,35 @@ fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
     hash.to_hex()[..PROOF].to_owned()
 }
 
-/// Makes a key with which browsers can read files as this user.
+/// Makes a key with which browsers can read files as this user or visitor. That of a visitor ends
+/// with the token.
 async fn new_key(
     State(node): State<Arc<Node>>,
-    Extension(user): Extension<UserId>,
+    Extension(holder): Extension<TokenHolder>,
     Extension(session): Extension<Option<SessionClaim>>,
 ) -> Result<String, Refusal> {
     // Older nodes would refuse a key with a session.
     let placement = node.cluster.view.placement();
     let session = session.filter(|_| supports(placement.state(), version::APPLY_CREDENTIALS));
-    let user = match session {
-        Some(SessionClaim { id, seen }) => format!("{user}~{id}~{seen}"),
-        None => user.to_string(),
+    let cluster_port = &node.cluster.cluster_port;
+    let mut until = cluster_port.wall_ms() + KEY_MS;
+    let holder = match (holder, session) {
+        (TokenHolder::User(user), Some(SessionClaim { id, seen })) => format!("{user}~{id}~{seen}"),
+        (TokenHolder::User(user), None) => user.to_string(),
+        (TokenHolder::Visitor(visitor), _) => {
+            until = until.min(visitor.ends_ms);
+            let mut parts = vec![VISITOR.to_owned()];
+            parts.extend(visitor.groups.iter().map(GroupId::to_string));
+            for key in &visitor.keys {
+                let group = cluster_port.group_by_key(key).await?;
+                parts.extend(group.map(|group| group.to_string()));
+            }
+            parts.join("~")
+        }
     };
-    let until = (node.cluster.cluster_port.wall_ms() + KEY_MS).to_string();
     let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;
-    let proof = proof(secrets.signing(), &user, &until);
-    Ok(format!("{user}.{until}.{proof}"))
+    let proof = proof(secrets.signing(), &holder, &until.to_string());
+    Ok(format!("{holder}.{until}.{proof}"))
 }
 
 /// Reads the first part of a key: the user, and the session with which the key ends.
@@ -115,7 +161,7 @@ fn parse_holder(holder: &str) -> Option<(UserId, Option<SessionClaim>)> {
     Some((user.parse().ok()?, Some(SessionClaim { id, seen })))
 }
 
-/// Returns the first part of a key, and when a node issued it.
+/// Returns the first part of a key, and when the key ends.
 fn check_key<'a>(node: &Node, key: &'a str) -> Result<(&'a str, u64), Fault> {
     let mut parts = key.split('.');
     let (Some(user), Some(until), Some(given), None) =
@@ -132,6 +178,5 @@ fn check_key<'a>(node: &Node, key: &'a str) -> Result<(&'a str, u64), Fault> {
         return Err(Fault::new(Code::TokenSignature, "key"));
     }
     let until = until.parse::<u64>().ok().filter(|until| *until > now);
-    let issued_ms = until.ok_or(Code::TokenExpired)?.saturating_sub(KEY_MS);
-    Ok((user, issued_ms))
+    Ok((user, until.ok_or(Code::TokenExpired)?))
 }

@@ -7,6 +7,7 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::Response;
 use folkmoot_ports::media::object_name;
+use folkmoot_ports::watching::TokenHolder;
 use folkmoot_wire::proto::{Attachment, PersonValue, Row, StoredObject, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, UserId, version};
@@ -37,7 +38,11 @@ async fn upload(node: &Node, number: u8) -> ObjectId {
 async fn get(node: &Node, viewer: u8, file: ObjectId) -> Option<Response> {
     let answer = download(
         State(Arc::clone(&node.media)),
-        Extension(UserId::new(RegionId(1), Slot(9), [viewer; 11])),
+        Extension(TokenHolder::User(UserId::new(
+            RegionId(1),
+            Slot(9),
+            [viewer; 11],
+        ))),
         Path((uploader().self_group().to_string(), file.to_string())),
         Query(serde_json::from_str("{}").unwrap()),
         Method::GET,

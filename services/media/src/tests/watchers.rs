@@ -1,0 +1,79 @@
+//! The files of a group, as those read them who are no members.
+
+use std::sync::Arc;
+
+use axum::extract::{Extension, Path, Query, State};
+use axum::http::{HeaderMap, Method};
+use folkmoot_ports::watching::{TokenHolder, Visitor};
+use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, MemberValue, Row, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, GroupId, ObjectId, RegionId, Slot, UserId};
+
+use super::node::{Node, group};
+use crate::downloads::download;
+
+fn put(node: &Node, key: RowKey, value: row::Value) {
+    let row = Row {
+        key: key.to_bytes(),
+        value: Some(value),
+    };
+    node.state().rows.insert((group(), key.to_bytes()), row);
+}
+
+fn set(node: &Node, open: bool, watchable: bool) {
+    let value = GroupValue {
+        open,
+        watchable,
+        ..GroupValue::default()
+    };
+    put(node, RowKey::Group, row::Value::Group(value));
+}
+
+async fn get(node: &Node, holder: &TokenHolder, file: ObjectId) -> Result<(), Code> {
+    let answer = download(
+        State(Arc::clone(&node.media)),
+        Extension(holder.clone()),
+        Path((group().to_string(), file.to_string())),
+        Query(serde_json::from_str("{}").unwrap()),
+        Method::HEAD,
+        HeaderMap::new(),
+    );
+    answer.await.map(drop).map_err(|refusal| refusal.0.code)
+}
+
+fn visitor_of(group: GroupId) -> TokenHolder {
+    TokenHolder::Visitor(Visitor {
+        groups: vec![group],
+        keys: Vec::new(),
+        ends_ms: u64::MAX,
+    })
+}
+
+#[tokio::test]
+async fn watchers_and_visitors_read_files_only_while_they_may_watch() {
+    let node = Node::start();
+    let file = node.upload(1).await;
+    let user = UserId::new(RegionId(1), Slot(9), [9; 11]);
+    let (watcher, visitor) = (TokenHolder::User(user), visitor_of(group()));
+    for (open, watchable, answer) in [
+        (true, false, Err(Code::NotFound)),
+        (false, true, Err(Code::NotFound)),
+        (true, true, Ok(())),
+    ] {
+        set(&node, open, watchable);
+        assert_eq!(get(&node, &watcher, file).await, answer);
+        assert_eq!(get(&node, &visitor, file).await, answer);
+    }
+    let stranger = visitor_of(GroupId::new(RegionId(1), Slot(1), [7; 11]));
+    assert_eq!(get(&node, &stranger, file).await, Err(Code::Forbidden));
+
+    let banned = MemberValue {
+        authority: Some(MemberAuthority {
+            status: MemberStatus::Banned as i32,
+            ..MemberAuthority::default()
+        }),
+        self_: None,
+    };
+    put(&node, RowKey::Member(user), row::Value::Member(banned));
+    assert_eq!(get(&node, &watcher, file).await, Err(Code::Banned));
+}
