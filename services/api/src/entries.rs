@@ -102,11 +102,14 @@ pub(crate) struct EntriesQuery {
     before: Option<u64>,
     /// Only entries after this one, the oldest ones. Not together with `before`.
     after: Option<u64>,
-    /// Number of entries, at most 100. Missing: 50. A page can have fewer although more follow.
+    /// Number of entries, at most 100. Missing: 50 messages and up to 500 events among them; with
+    /// `after`, 50 entries. A page can have fewer although more follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
     /// False: without the replies in threads, as the app shows the group. Missing: true.
     replies: Option<bool>,
+    /// False: only messages, actions and notices, without events such as leaves. Missing: true.
+    events: Option<bool>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -231,6 +234,10 @@ fn no_message() -> Failure {
 
 fn is_change(header: &EntryHeader) -> bool {
     matches!(header.kind(), Kind::Edit | Kind::Recall)
+}
+
+fn is_event(header: &EntryHeader) -> bool {
+    !matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice)
 }
 
 fn has_timed_out(sealed: &SealedEntry, now_ms: u64) -> bool {
@@ -435,16 +442,24 @@ impl Api {
     ) -> Result<(Vec<SealedEntry>, Option<u64>), Fault> {
         let backward = query.after.is_none();
         let now_ms = self.cluster_port.wall_ms();
+        // Programs that name a `limit` rely on it, and those that read forward want every entry.
+        let counts_events = query.limit.is_some() || !backward;
         let is_listed = |header: &EntryHeader| match query.replies {
+            _ if query.events == Some(false) && is_event(header) => false,
             Some(false) => is_in_timeline(header),
             _ => !is_change(header) && header.kind() != Kind::Rekey,
         };
         let (mut pager, mut listed) = (Pager::for_messages(limit), Vec::new());
         let (mut next, mut bytes) = (query.after.or(query.before), 0);
+        // Events that do not count towards `limit`.
+        let mut events = 0;
         if matches!(query.before, Some(0 | 1)) {
             return Ok((listed, None));
         }
-        while let Some(size) = pager.next_fetch().filter(|_| bytes < limits::PAGE_BYTES) {
+        while let Some(size) = pager
+            .next_fetch()
+            .filter(|_| bytes < limits::PAGE_BYTES && events < limits::live::PAGE_EVENTS)
+        {
             let from = next.unwrap_or_default();
             let range = LogRange {
                 after: if backward { 0 } else { from },
@@ -458,18 +473,19 @@ impl Api {
             if backward {
                 page.entries.reverse();
             }
-            let (before, mut examined) = (listed.len(), None);
+            let (before, mut examined) = (listed.len() - events, None);
             for (header, sealed) in headers(&page.entries) {
-                if listed.len() == limit as usize {
+                if listed.len() - events == limit as usize || events == limits::live::PAGE_EVENTS {
                     break;
                 }
                 examined = Some(header.seq);
                 if is_listed(&header) && !has_timed_out(sealed, now_ms) {
                     bytes += sealed.body.len();
+                    events += usize::from(!counts_events && is_event(&header));
                     listed.push(sealed.clone());
                 }
             }
-            pager.fetched(page.entries.len(), listed.len() - before);
+            pager.fetched(page.entries.len(), listed.len() - events - before);
             let head = page.head.unwrap_or_default();
             next = examined.filter(|seq| match backward {
                 true => *seq > head.floor_seq() + 1,
@@ -506,8 +522,7 @@ impl Api {
         group: GroupId,
         entries: &[SealedEntry],
     ) -> Result<BTreeMap<u64, SealedEntry>, Fault> {
-        let kinds = [Kind::Message, Kind::Action, Kind::Notice];
-        let said = headers(entries).filter(|(header, _)| kinds.contains(&header.kind()));
+        let said = headers(entries).filter(|(header, _)| !is_event(header));
         let seqs: Vec<u64> = said.map(|(header, _)| header.seq).collect();
         let found = all_messages(&*self.cluster_port, group, seqs).await?;
         Ok(by_target(found.changes))
