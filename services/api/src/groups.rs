@@ -28,6 +28,8 @@ use crate::{Api, Failure, Scope};
 
 /// The place of its data among the commands for a new group. The joins have those from 1 on.
 const DATA_PLACE: u64 = u64::MAX;
+/// The same for its further settings.
+const SETTINGS_PLACE: u64 = u64::MAX - 1;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -94,6 +96,10 @@ pub(crate) struct Group {
     member_cap: u32,
     /// Every user can join.
     open: bool,
+    /// While the group is open, users and visitors can read it without joining.
+    watchable: bool,
+    /// Members send signals with values also when the group has more than 200 members.
+    members_send_values: bool,
     /// New members do not see earlier messages.
     history_from_join: bool,
     /// Only admins post. Members answer in threads.
@@ -140,6 +146,12 @@ pub(crate) struct NewGroup {
     /// Every user can join.
     #[serde(default)]
     open: bool,
+    /// While the group is open, users and visitors can read it without joining.
+    #[serde(default)]
+    watchable: bool,
+    /// Members send signals with values also when the group has more than 200 members.
+    #[serde(default)]
+    members_send_values: bool,
     /// New members do not see earlier messages.
     #[serde(default)]
     history_from_join: bool,
@@ -186,6 +198,10 @@ pub(crate) struct GroupChange {
     announcement: Option<String>,
     /// Every user can join.
     open: Option<bool>,
+    /// While the group is open, users and visitors can read it without joining.
+    watchable: Option<bool>,
+    /// Members send signals with values also when the group has more than 200 members.
+    members_send_values: Option<bool>,
     /// The largest number of members, from 1 to 1,000,000.
     #[schema(minimum = 1, maximum = 1000000)]
     member_cap: Option<u32>,
@@ -226,6 +242,16 @@ pub(crate) struct GroupChange {
     data: DataChange,
 }
 
+/// A checked request for a new group.
+pub(crate) struct GroupPlan {
+    pub(crate) id: GroupId,
+    /// The first entry.
+    pub(crate) create: Append,
+    data: Option<String>,
+    settings: SettingsChange,
+    members: Vec<UserId>,
+}
+
 /// Create a group
 #[utoipa::path(
     post, path = "/v1/groups", request_body = NewGroup,
@@ -237,33 +263,10 @@ async fn create_group(
     attempt: Attempt,
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
-    commands::require_name(&new.name)?;
-    let data = new.data.checked()?.filter(|data| !data.is_empty());
-    let owner = match &new.owner {
-        Some(owner) => Some(api.user(&attempt.application, owner).await?),
-        None => None,
-    };
-    let mut members = api.users(&attempt.application, &new.members).await?;
-    members.retain(|member| Some(*member) != owner);
-    let home = api.home(new.region.as_deref(), owner.or(members.first().copied()))?;
-    let group = new_id(home, attempt.unique(&api));
-    let nick = match owner {
-        Some(owner) => api.person(owner).await?.name,
-        None => String::new(),
-    };
-    let mut create = commands::create_group(commands::NewGroup {
-        name: &new.name,
-        nick: &nick,
-        member_cap: new.member_cap.unwrap_or_default(),
-        history_from_join: new.history_from_join,
-        open: new.open,
-        threads_apart: new.threads_apart,
-        in_team: false,
-    })?;
-    create.subject = owner.map(|owner| owner.to_bytes()).unwrap_or_default();
-    api.act(&attempt, group, create).await?;
-    api.set_data(&attempt, DATA_PLACE, group, data).await?;
-    api.add(&attempt, group, &members).await?;
+    let plan = api.plan_group(&attempt, new).await?;
+    let group = plan.id;
+    api.act(&attempt, group, plan.create.clone()).await?;
+    api.fill_group(&attempt, group, plan).await?;
     Ok((StatusCode::CREATED, api.describe_group(group).await?))
 }
 
@@ -347,19 +350,7 @@ async fn change_group(
     // Early, so that a cluster that cannot store data yet changes nothing.
     api.set_data(&attempt, 2, group, data).await?;
     let settings = settings(change, held.rules.unwrap_or_default());
-    if settings != SettingsChange::default() {
-        let kind = settings.append_kind();
-        let body = ProfileBody {
-            changes: Vec::new(),
-            settings: Some(settings),
-        };
-        let change = Append {
-            kind,
-            body: body.encode_to_vec().into(),
-            ..Append::default()
-        };
-        api.act(&attempt, group, change).await?;
-    }
+    api.set_settings(&attempt, 0, group, settings).await?;
     if let Some(seconds) = slow {
         let body = SlowBody {
             interval_ms: u64::from(seconds) * 1_000,
@@ -431,6 +422,8 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
         pin: change.pin.unwrap_or_default(),
         unpin: change.unpin.unwrap_or_default(),
         open: change.open,
+        watchable: change.watchable,
+        members_send_values: change.members_send_values,
         member_cap: change.member_cap,
         rules: (rules != held).then_some(rules),
         keep_ms: ms(change.keep_seconds),
@@ -443,6 +436,85 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
 }
 
 impl Api {
+    /// Checks a request for a new group, and changes nothing.
+    pub(crate) async fn plan_group(
+        &self,
+        attempt: &Attempt,
+        new: NewGroup,
+    ) -> Result<GroupPlan, Failure> {
+        commands::require_name(&new.name)?;
+        let data = new.data.checked()?.filter(|data| !data.is_empty());
+        let owner = match &new.owner {
+            Some(owner) => Some(self.user(&attempt.application, owner).await?),
+            None => None,
+        };
+        let mut members = self.users(&attempt.application, &new.members).await?;
+        members.retain(|member| Some(*member) != owner);
+        let home = self.home(new.region.as_deref(), owner.or(members.first().copied()))?;
+        let nick = match owner {
+            Some(owner) => self.person(owner).await?.name,
+            None => String::new(),
+        };
+        let mut create = commands::create_group(commands::NewGroup {
+            name: &new.name,
+            nick: &nick,
+            member_cap: new.member_cap.unwrap_or_default(),
+            history_from_join: new.history_from_join,
+            open: new.open,
+            threads_apart: new.threads_apart,
+            in_team: false,
+        })?;
+        create.subject = owner.map(|owner| owner.to_bytes()).unwrap_or_default();
+        Ok(GroupPlan {
+            id: new_id(home, attempt.unique(self)),
+            create,
+            data,
+            settings: SettingsChange {
+                watchable: new.watchable.then_some(true),
+                members_send_values: new.members_send_values.then_some(true),
+                ..SettingsChange::default()
+            },
+            members,
+        })
+    }
+
+    /// Gives a group what its first entry lacks of the plan. A repetition changes nothing.
+    pub(crate) async fn fill_group(
+        &self,
+        attempt: &Attempt,
+        group: GroupId,
+        plan: GroupPlan,
+    ) -> Result<(), Failure> {
+        self.set_data(attempt, DATA_PLACE, group, plan.data).await?;
+        self.set_settings(attempt, SETTINGS_PLACE, group, plan.settings)
+            .await?;
+        self.add(attempt, group, &plan.members).await
+    }
+
+    async fn set_settings(
+        &self,
+        attempt: &Attempt,
+        place: u64,
+        group: GroupId,
+        settings: SettingsChange,
+    ) -> Result<(), Fault> {
+        if settings == SettingsChange::default() {
+            return Ok(());
+        }
+        let kind = settings.append_kind();
+        let body = ProfileBody {
+            changes: Vec::new(),
+            settings: Some(settings),
+        };
+        let change = Append {
+            kind,
+            body: body.encode_to_vec().into(),
+            ..Append::default()
+        };
+        let change = self.command(attempt, place, change)?;
+        self.propose(group, change).await.map(drop)
+    }
+
     /// Replaces the data of a group. `None` changes nothing.
     async fn set_data(
         &self,
@@ -505,7 +577,7 @@ impl Api {
         Ok(profile.unwrap_or_default())
     }
 
-    async fn describe_group(&self, group: GroupId) -> Result<Json<Group>, Failure> {
+    pub(crate) async fn describe_group(&self, group: GroupId) -> Result<Json<Group>, Failure> {
         let value = self.group_value(group).await?;
         let profile = self.profile(group).await?;
         let owner_sub = self.sub_of(&value.owner).await;
@@ -529,6 +601,8 @@ impl Api {
             members: value.member_count,
             member_cap: value.member_cap,
             open: value.open,
+            watchable: value.watchable,
+            members_send_values: value.members_send_values,
             history_from_join: value.history_from_join,
             admins_post: rules.admins_post,
             members_add: rules.members_add,

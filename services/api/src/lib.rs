@@ -14,6 +14,7 @@ mod entries;
 mod erasure;
 mod export;
 mod files;
+mod group_keys;
 mod groups;
 mod incoming;
 mod lists;
@@ -211,6 +212,7 @@ pub fn routes(
 
 fn operations() -> OpenApiRouter<Arc<Api>> {
     let groups = groups::routes()
+        .merge(group_keys::routes())
         .merge(lists::group_routes())
         .merge(members::routes())
         .merge(bots::routes());

@@ -7,6 +7,7 @@ mod files;
 mod groups;
 mod lists;
 mod users;
+mod watching;
 
 use folkmoot_client::Trust;
 use folkmoot_transport::tls;
@@ -157,6 +158,9 @@ fn an_application_takes_part_in_conversations() {
         conversation::a_streamed_answer_keeps_its_data_and_fills_no_page(shop).await;
         conversation::recalled_and_expired_messages_and_anonymous_voters_stay_hidden(node, shop)
             .await;
+        watching::the_next_request_finishes_the_group_of_a_key(shop).await;
+        watching::the_token_of_a_visitor_opens_only_the_files_of_its_group(node, shop).await;
+        watching::events_do_not_fill_the_first_page(shop).await;
     });
 }
 
@@ -176,6 +180,7 @@ fn an_application_uses_two_regions() {
         groups::a_repeated_request_changes_nothing_in_any_region(shop, there).await;
         conversation::a_bot_types_and_reads_a_message_its_thread_and_its_reactions(eu, shop, there)
             .await;
+        watching::two_regions_get_one_group_for_a_key(shop, there).await;
         users::a_disabled_user_is_disconnected_in_all_regions(us, shop, there).await;
     });
 }

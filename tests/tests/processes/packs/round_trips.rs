@@ -260,7 +260,7 @@ fn a_pack_keeps_guests_and_the_settings_and_marks_of_threads() {
         };
         let anns = ann.create_group(wanted).await.expect("made");
         let group = format!("/v1/groups/{}", anns.id());
-        let settings = json!({ "threads_apart": true, "members_pin": true, "callers": "admins", "off": ["polls"] });
+        let settings = json!({ "threads_apart": true, "members_pin": true, "watchable": true, "members_send_values": true, "callers": "admins", "off": ["polls"] });
         until("the settings", || async {
             (app.patch(&group, settings.clone()).await.0 < 300).then_some(())
         })
@@ -299,7 +299,7 @@ fn a_pack_keeps_guests_and_the_settings_and_marks_of_threads() {
         };
         has(
             "groups.jsonl",
-            json!({ "threads_apart": true, "members_pin": true, "callers": 1, "off": [1] }),
+            json!({ "threads_apart": true, "members_pin": true, "watchable": true, "members_send_values": true, "callers": 1, "off": [1] }),
         );
         has(
             "people.jsonl",

@@ -1,0 +1,99 @@
+//! Creates and finds groups by a key of the application.
+//!
+//! The directory gives a key its id before the group exists, and marks it as ready afterwards. So all
+//! requests for one key work on one group, and the next one finishes what a crash has left.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use folkmoot_wire::proto::ClaimGroupKey;
+use folkmoot_wire::watching::check_group_key;
+use folkmoot_wire::{Code, Fault, GroupId};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::{Body, Place};
+use crate::attempt::Attempt;
+use crate::groups::{Group, NewGroup};
+use crate::{Api, Failure, in_new_cluster};
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(find_or_create_group, find_group))
+}
+
+/// Create or find the group with your key
+///
+/// All requests with one key get the same group, also at the same moment in different regions. The
+/// body changes nothing once a request has succeeded. The key stays with its group for good, also
+/// after that is dissolved.
+#[utoipa::path(
+    put, path = "/v1/group-keys/{key}", request_body = NewGroup,
+    params(("key" = String, Path, description = "Your name for the group, such as the id of a stream: 1 to 256 bytes")),
+    responses(
+        (status = 200, body = Group, description = "The group that had the key already"),
+        (status = 201, body = Group, description = "The new group"),
+    ),
+)]
+async fn find_or_create_group(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Place(key): Place<String>,
+    Body(new): Body<NewGroup>,
+) -> Result<(StatusCode, Json<Group>), Failure> {
+    check_group_key(&key)?;
+    // After a failure, the claim waits for a leader, and gives the same answer.
+    if let Ok(Some(group)) = api.cluster_port.group_by_key(&key).await {
+        return Ok((StatusCode::OK, api.describe_group(group).await?));
+    }
+    let plan = api.plan_group(&attempt, new).await?;
+    let (group, is_ready) = api.claim(&key, plan.id, false).await?;
+    let mut status = StatusCode::OK;
+    if !is_ready {
+        match api.act(&attempt, group, plan.create.clone()).await {
+            Ok(_) => status = StatusCode::CREATED,
+            Err(fault) if fault.code == Code::AlreadyExists => {}
+            Err(fault) => return Err(fault.into()),
+        }
+        api.fill_group(&attempt, group, plan).await?;
+        api.claim(&key, group, true).await?;
+    }
+    Ok((status, api.describe_group(group).await?))
+}
+
+/// Find the group with your key
+#[utoipa::path(
+    get, path = "/v1/group-keys/{key}",
+    params(("key" = String, Path, description = "The key with which you have created the group")),
+    responses((status = 200, body = Group, description = "The group")),
+)]
+async fn find_group(
+    State(api): State<Arc<Api>>,
+    Place(key): Place<String>,
+) -> Result<Json<Group>, Failure> {
+    check_group_key(&key)?;
+    match api.cluster_port.group_by_key(&key).await? {
+        Some(group) => api.describe_group(group).await,
+        None => Err(Failure::new(Code::NotFound, "no group has this key")),
+    }
+}
+
+impl Api {
+    /// The group of the key after this claim, and whether it is ready.
+    async fn claim(
+        &self,
+        key: &str,
+        group: GroupId,
+        is_ready: bool,
+    ) -> Result<(GroupId, bool), Fault> {
+        let claim = ClaimGroupKey {
+            key: key.to_owned(),
+            group: group.to_bytes(),
+            is_ready,
+        };
+        let held = in_new_cluster(|| self.cluster_port.claim_group_key(claim.clone())).await?;
+        let group = GroupId::from_slice(&held.user).map_err(|_| Code::Internal)?;
+        Ok((group, held.is_ready))
+    }
+}
