@@ -49,6 +49,7 @@ mod signals;
 mod stickers;
 pub(crate) mod table;
 mod threads;
+mod watching;
 
 use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
 use folkmoot_wire::{Code, Fault};
