@@ -19,7 +19,7 @@ use crate::rules::{
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
-use crate::rules::{made, takedown};
+use crate::rules::{made, streamed, takedown};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -185,6 +185,9 @@ fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
 /// Runs the rule for the kind of entry that an append asks for.
 fn judge(group: &mut Group, request: &Request) -> Answer {
     erasure::check_append(group, request)?;
+    if request.kind == Kind::Edit && request.append.streaming != 0 {
+        return streamed::edit(group, request);
+    }
     freeze::check_change(group, request)?;
     blocks::check_entry(group, request)?;
     match request.kind {
@@ -235,6 +238,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if group.id().is_record() && group.supports(version::APPLY_RECORDS) {
         return Err(Code::NotFound.into());
     }
+    streamed::take_kind(group, &mut append)?;
     settings::take_version(group, &mut append)?;
     timers::take_kind(group, &mut append)?;
     let poll = polls::take_rules(group, &mut append)?;

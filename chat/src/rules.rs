@@ -57,6 +57,7 @@ mod sessions;
 pub(crate) mod settings;
 pub(crate) mod slow;
 pub(crate) mod stickers;
+pub(crate) mod streamed;
 pub(crate) mod sweeps;
 pub(crate) mod takedown;
 pub(crate) mod threads;

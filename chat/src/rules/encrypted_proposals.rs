@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use folkmoot_wire::entry::{
     APPEND_CALL, APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_PACKET, APPEND_POLL, APPEND_SETTINGS,
+    APPEND_STREAMED,
 };
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, GroupKeysValue, Kind, ProfileBody};
@@ -32,6 +33,7 @@ pub fn refuse_plain(op: &Op) -> Result<(), Fault> {
 fn plain_in(append: &Append) -> Option<&'static str> {
     let kind = append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS);
     match (kind, Kind::try_from(kind)) {
+        _ if kind & APPEND_STREAMED != 0 => Some("streamed messages"),
         (APPEND_PACKET, _) => Some("red packets"),
         (_, Ok(Kind::Notice)) => Some("notices"),
         (APPEND_POLL | APPEND_CALL, _) | (_, Ok(Kind::Message | Kind::Action | Kind::Edit)) => {

@@ -4,7 +4,8 @@ use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
 use folkmoot_wire::{Code, version};
 
 use super::{
-    calls, encrypted, features, holds, packets, polls, posting, reactions, settings, slow, threads,
+    calls, encrypted, features, holds, packets, polls, posting, reactions, settings, slow,
+    streamed, threads,
 };
 use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::Actor;
@@ -30,6 +31,7 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     polls::open(group, request, header.seq)?;
     packets::add(group, request, header.seq)?;
     calls::start(group, request, &header)?;
+    streamed::await_writer(group, header.seq, &header);
     committed(&header)
 }
 
@@ -92,6 +94,7 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     if message.sender != request.append.sender {
         return refuse(Code::Forbidden, "you can only edit your own messages");
     }
+    let ends_stream = streamed::check_ordinary_edit(group, &message, &responses)?;
     posting::check_deadline(request, &actor, &message)?;
     features::check_entry(&actor.group, request)?;
     if (1..responses.replaced_by).contains(&request.append.based_on) {
@@ -99,8 +102,8 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::Conflict, detail);
     }
     encrypted::check_message(group, request)?;
-    let header = threads::commit_edit(group, request, &message, actor.nick())?;
-    if request.append.based_on == 0 && group.supports(version::APPLY_TEXT_EDITS) {
+    let header = threads::commit_edit(group, request, &message, actor.nick(), false)?;
+    if (request.append.based_on == 0 || ends_stream) && group.supports(version::APPLY_TEXT_EDITS) {
         responses.replaced_by = header.seq;
         reactions::put_of_message(group, message.seq, responses)?;
     }

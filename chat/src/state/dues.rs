@@ -1,6 +1,6 @@
 //! Tasks with a time: the payments that follow from applied commands, scheduled messages, the checks
-//! of calls, and the reports of rules. The leader of the shard does them, at least once, and in no
-//! particular order.
+//! of calls and of streamed messages, and the reports of rules. The leader of the shard does them, at
+//! least once, and in no particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
@@ -73,6 +73,9 @@ fn task_id(task: &StoredDue) -> Vec<u8> {
         }
         (None, None) if task.call.is_some() => {
             [&task.group[..], &task.seq.to_be_bytes()[..], b"call"].concat()
+        }
+        (None, None) if task.interrupts => {
+            [&task.group[..], &task.seq.to_be_bytes()[..], b"stream"].concat()
         }
         (None, None) => Vec::new(),
     }

@@ -174,6 +174,7 @@ pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
         cipher: append.cipher,
         subject: append.subject.clone(),
         holds: append.holds,
+        streaming: append.streaming,
         also_in_group: append.also_in_group && is_message && append.thread > 0,
         key: encrypted.map_or(0, |parts| parts.key),
         files: encrypted.map_or_else(Vec::new, |parts| parts.files.clone()),

@@ -38,6 +38,7 @@ pub mod rings;
 pub mod row_digests;
 pub mod search;
 pub mod spans;
+pub mod streamed;
 pub mod team;
 
 use std::collections::BTreeSet;

@@ -2,7 +2,7 @@
 //! full disk stops a node, and the voters of a shard fill their disks at the same pace.
 
 use folkmoot_wire::entry::{APPEND_CALL, APPEND_PACKET, APPEND_POLL};
-use folkmoot_wire::proto::{Kind, command};
+use folkmoot_wire::proto::{Kind, Streaming, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::NodePort;
@@ -46,6 +46,7 @@ fn needs_space(op: &command::Op) -> bool {
     op.append().is_some_and(|append| {
         matches!(append.kind, APPEND_POLL | APPEND_PACKET | APPEND_CALL)
             || append.keep_ms > 0
+            || matches!(append.streaming(), Streaming::Writing | Streaming::Finished)
             || matches!(
                 append.kind(),
                 Kind::Message | Kind::Action | Kind::Notice | Kind::Edit | Kind::Create

@@ -1,4 +1,4 @@
-//! Does the tasks of the ledger, posts scheduled messages, and checks calls.
+//! Does the tasks of the ledger, posts scheduled messages, and checks calls and streamed messages.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Command, PacketState, Payment, PaymentStep, StoredDue
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::tasks::Work;
-use super::{call_checks, scheduled_messages};
+use super::{abandoned_streams, call_checks, scheduled_messages};
 use crate::cluster_port::NodePort;
 use crate::environment::Stamps;
 use crate::read::read_router::ReadRouter;
@@ -30,6 +30,7 @@ impl Work for LedgerTasks {
         match task.scheduled {
             Some(_) => "a scheduled message",
             None if task.call.is_some() => "the check of a call",
+            None if task.interrupts => "the interruption of a streamed message",
             None => "a payment for a red packet",
         }
     }
@@ -42,6 +43,10 @@ impl Work for LedgerTasks {
         }
         if let Some(check) = task.call {
             return call_checks::check(&self.port, &task.group, task.seq, check).await;
+        }
+        if task.interrupts {
+            let now_ms = self.stamps.wall_ms();
+            return abandoned_streams::interrupt(&*self.port, &task.group, task.seq, now_ms).await;
         }
         let Some(payment) = &task.payment else {
             return Ok(());

@@ -17,6 +17,7 @@ pub(crate) fn commit_edit(
     request: &Request,
     message: &EntryHeader,
     nick: &str,
+    follows_interruption: bool,
 ) -> Checked<EntryHeader> {
     if !group.supports(version::APPLY_THREADS) {
         return Ok(group.commit(request, nick)?);
@@ -39,6 +40,7 @@ pub(crate) fn commit_edit(
         adds_mentions: !added.is_empty(),
         removed_mentions: removed.iter().map(UserId::to_bytes).collect(),
         removes_mention_of_all: append.removes_mention_of_all && message.mentions_all,
+        follows_interruption,
         ..Addressed::default()
     };
     let header = group.commit_addressed(request, nick, &addressed)?;
