@@ -10,6 +10,26 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use crate::ClusterPort;
 
+/// What may happen with a text that is still being written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Screened {
+    /// The word lists allow so many bytes from its beginning. Further text decides about the rest.
+    pub passed: usize,
+    /// Nobody may see them before the application's check has.
+    pub needs_check: bool,
+}
+
+impl Screened {
+    /// No rule concerns the text.
+    #[must_use]
+    pub fn whole(text: &str) -> Self {
+        Self {
+            passed: text.len(),
+            needs_check: false,
+        }
+    }
+}
+
 /// Judges what people write. `sub` is the id of the sender in the application; empty: unknown.
 #[async_trait]
 pub trait ModerationService: Debug + Send + Sync + 'static {
@@ -59,6 +79,15 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
         group: Option<GroupId>,
         texts: &[&str],
     ) -> Result<(), Fault>;
+
+    /// Judges the text so far of a streamed message. It counts and reports nothing: the edits that
+    /// store the text do. The default suits a service without lists and without a check.
+    ///
+    /// # Errors
+    /// `forbidden` if no further text could make it acceptable.
+    fn screen_unfinished(&self, _: GroupId, text: &str) -> Result<Screened, Fault> {
+        Ok(Screened::whole(text))
+    }
 }
 
 /// Proposes one command, through the service if it has to see it.

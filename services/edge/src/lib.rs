@@ -10,6 +10,7 @@
 //! - `connection`: one client's stream, from `Hello` to `Closing`
 //! - `requests`: the request handlers
 //! - `session`: one client's open requests and ordered sends
+//! - `streamed`: the messages that are streamed through this edge
 //! - `calls`: the calls that this node forwards
 //! - `presence_sync`, `reauthorization`: background tasks that use the shared state
 //! - `state`: data that all sessions share
@@ -41,6 +42,7 @@ mod requests;
 mod session;
 mod state;
 mod stats;
+mod streamed;
 #[cfg(test)]
 mod tests;
 mod timings;
@@ -55,10 +57,11 @@ use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
+use folkmoot_ports::streamed::{StreamPort, Writer};
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
-use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
+use folkmoot_wire::proto::{Appended, GroupPush, NetworkMedians, SealedEntry, Settled};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
@@ -320,6 +323,27 @@ impl Edge {
     #[must_use]
     pub fn delivery_times(&self) -> Durations {
         self.core.timings.read().1
+    }
+}
+
+#[async_trait::async_trait]
+impl StreamPort for Edge {
+    async fn append_piece(&self, by: Writer, offset: usize, text: &str) -> Result<Appended, Fault> {
+        let piece = streamed::Piece {
+            offset,
+            text,
+            subject: "",
+            quota: None,
+        };
+        streamed::append(&self.core, by, piece).await
+    }
+
+    fn leave_stream(&self, writer: Writer, has_ended: bool) {
+        streamed::leave(&self.core, writer, has_ended);
+    }
+
+    async fn stop_stream(&self, group: GroupId, seq: u64, by: Option<UserId>) -> Result<(), Fault> {
+        streamed::stop(&self.core, group, seq, by).await
     }
 }
 

@@ -46,6 +46,7 @@ mod screening;
 mod send;
 mod settings;
 mod stickers;
+mod streamed;
 pub(crate) mod table;
 mod threads;
 

@@ -1,6 +1,7 @@
 //! The data that all sessions of an edge share.
 
 pub(crate) mod read_marks;
+pub(crate) mod streams;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -57,6 +58,7 @@ pub(crate) struct Core {
     pub(crate) faces: Arc<Faces>,
     pub(crate) directory: Directory,
     pub(crate) member_pages: MemberPages,
+    pub(crate) streams: streams::Streams,
     pub(crate) history_budget: HistoryBudget,
     pub(crate) compression: CompressionBudget,
     /// Clients between `Hello` and `Welcome`.
@@ -139,6 +141,7 @@ impl Core {
             faces,
             directory: Directory::default(),
             member_pages: MemberPages::default(),
+            streams: streams::Streams::default(),
             options,
             fanout,
             presence,

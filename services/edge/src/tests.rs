@@ -40,6 +40,7 @@ mod request_cost;
 mod responses;
 mod rows;
 mod settings;
+mod streamed;
 mod suspension;
 mod team;
 mod tentative;

@@ -82,6 +82,8 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::GroupPreview(_)
         | Body::Joined(_)
         | Body::Meeting(_)
+        | Body::Appended(_)
+        | Body::StreamText(_)
         | Body::Notes(_)
         | Body::NewWebhook(_)
         | Body::GroupKeys(_)

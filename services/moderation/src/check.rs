@@ -237,7 +237,7 @@ fn message_json(message: &Append) -> Value {
     let files = content.attachments.iter();
     let files =
         files.map(|file| json!({ "name": file.name, "type": file.r#type, "size": file.size }));
-    json!({
+    let mut json = json!({
         "id": hex::encode(&message.client_msg_id),
         "text": content.text,
         "texts": texts::of(message),
@@ -246,7 +246,11 @@ fn message_json(message: &Append) -> Value {
         "files": files.collect::<Vec<_>>(),
         "content_kind": (!content.kind.is_empty()).then_some(&content.kind),
         "data": serde_json::from_str::<Value>(&content.data).ok(),
-    })
+    });
+    if let Some(state) = message.streaming().name() {
+        json["streaming"] = state.into();
+    }
+    json
 }
 
 fn verdicts(body: &[u8], messages: usize) -> Result<Vec<Verdict>, String> {

@@ -107,7 +107,7 @@ fn is_invisible(letter: char) -> bool {
 }
 
 /// Whether two such characters beside each other belong to one word.
-fn is_in_word(letter: char) -> bool {
+pub(crate) fn is_in_word(letter: char) -> bool {
     match letter {
         '\0'..='\x7f' => IS_ALPHANUMERIC[letter as usize],
         // The scripts of India join letters with marks. The gap has their full stops.

@@ -10,7 +10,7 @@ use async_trait::async_trait;
 use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
 use folkmoot_ports::evidence::own_region;
-use folkmoot_ports::moderation::ModerationService;
+use folkmoot_ports::moderation::{ModerationService, Screened};
 use folkmoot_ports::{ClusterPort, restored};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse, RuleReport};
@@ -243,20 +243,14 @@ impl Moderation {
             .flat_map(|text| rules.words.find(group, text.as_ref()));
         let found: BTreeMap<&str, Match> = found.map(|one| (one.list.name.as_str(), one)).collect();
         let mut verdict = Verdict::Allow;
-        for (name, Match { list, word }) in found {
+        for (name, one) in found {
             *self.matches.lock().entry(name.to_owned()).or_default() += 1;
-            verdict = verdict.and(match (list.action, list.message.trim()) {
-                (Action::Count, _) => Verdict::Allow,
-                (Action::Report, _) => {
-                    Verdict::report(Some(name), format!("word list {name}: {word}"))
+            verdict = verdict.and(match one.list.action {
+                Action::Count => Verdict::Allow,
+                Action::Report => {
+                    Verdict::report(Some(name), format!("word list {name}: {}", one.word))
                 }
-                (Action::Refuse, "") => {
-                    let word = word.trim_matches('*');
-                    Verdict::Refuse(format!(
-                        "this contains a word that is not allowed here: {word}"
-                    ))
-                }
-                (Action::Refuse, message) => Verdict::Refuse(message.to_owned()),
+                Action::Refuse => Verdict::Refuse(one.refusal()),
             });
         }
         verdict
@@ -467,6 +461,18 @@ impl ModerationService for Moderation {
         };
         let verdict = self.by_words(&rules, group, texts);
         self.admit(verdict, author, || texts.join(" ")).await
+    }
+
+    fn screen_unfinished(&self, group: GroupId, text: &str) -> Result<Screened, Fault> {
+        let Some(rules) = self.rules.load_full().filter(|rules| rules.cover(group)) else {
+            return Ok(Screened::whole(text));
+        };
+        let passed = rules.words.passed_bytes(group, text);
+        let passed = passed.map_err(|found| Fault::new(Code::Forbidden, found.refusal()))?;
+        Ok(Screened {
+            passed,
+            needs_check: rules.check.is_some(),
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use folkmoot_wire::entry::{
     APPEND_CALL, APPEND_EXPIRING, APPEND_GROUP_DATA, APPEND_NEW_SETTINGS, APPEND_PACKET,
-    APPEND_POLL, APPEND_SETTINGS,
+    APPEND_POLL, APPEND_SETTINGS, APPEND_STREAMED,
 };
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
@@ -26,7 +26,7 @@ pub(crate) fn judged_append(op: &Op) -> Option<&Append> {
 
 /// The kind of the entry that an append makes.
 pub(crate) fn kind_of(append: &Append) -> Kind {
-    match append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS) {
+    match append.kind & !(APPEND_EXPIRING | APPEND_NEW_SETTINGS | APPEND_STREAMED) {
         APPEND_POLL | APPEND_PACKET | APPEND_CALL => Kind::Message,
         APPEND_SETTINGS | APPEND_GROUP_DATA => Kind::Profile,
         kind => Kind::try_from(kind).unwrap_or_default(),

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use aho_corasick::BuildError;
+use folkmoot_wire::limits::words::WORD_MAX;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::markup::as_shown;
-use crate::matcher::{Matcher, Pattern, accented_form, compared_form};
-use crate::settings::WordList;
+use crate::matcher::{Matcher, Pattern, accented_form, compared_form, is_in_word};
+use crate::settings::{Action, WordList};
 
 /// A list that has found something.
 #[derive(Debug)]
@@ -15,6 +16,19 @@ pub struct Match<'a> {
     pub list: &'a WordList,
     /// As the list has it.
     pub word: &'a str,
+}
+
+impl Match<'_> {
+    /// What the sender reads if the list refuses the text.
+    pub(crate) fn refusal(&self) -> String {
+        match self.list.message.trim() {
+            "" => {
+                let word = self.word.trim_matches('*');
+                format!("this contains a word that is not allowed here: {word}")
+            }
+            message => message.to_owned(),
+        }
+    }
 }
 
 struct CompiledList {
@@ -79,6 +93,30 @@ impl Words {
             matches.append(&mut more);
         }
         matches
+    }
+
+    /// How many bytes of a text that goes on can be shown. That leaves out its last word, which may
+    /// yet become a forbidden one, or an innocent one. 0 while an exception may still excuse a match.
+    ///
+    /// # Errors
+    /// The match of a list that refuses, if no further text can undo it.
+    pub(crate) fn passed_bytes(&self, group: GroupId, text: &str) -> Result<usize, Match<'_>> {
+        let refuses = |list: &WordList| list.action == Action::Refuse;
+        if !(self.lists.iter()).any(|one| refuses(&one.list) && one.covers(Some(group))) {
+            return Ok(text.len());
+        }
+        let refusal = |end: usize| {
+            let mut found = self.find(Some(group), &text[..end]).into_iter();
+            found.find(|one| refuses(one.list))
+        };
+        let end = text.trim_end_matches(is_in_word).len();
+        let Some(found) = refusal(end) else {
+            return Ok(end);
+        };
+        let before_any_entry = text.char_indices().rev().nth(WORD_MAX).map(|(at, _)| at);
+        let before_last_word = text.rfind(char::is_whitespace);
+        let settled = before_last_word.filter(|_| found.list.exceptions.is_empty());
+        refusal(settled.max(before_any_entry).unwrap_or(0)).map_or(Ok(0), Err)
     }
 
     fn find_literally(

@@ -1,7 +1,7 @@
 //! What a request takes of the limits of its user, and of the memory of its session.
 
 use folkmoot_wire::limits;
-use folkmoot_wire::proto::{Kind, Rekey, Send, UpdateOwn};
+use folkmoot_wire::proto::{Kind, Rekey, Send, Streaming, UpdateOwn};
 use prost::Message;
 
 /// The cost of a request.
@@ -27,9 +27,21 @@ pub(super) fn adds(sends: u32, request: &impl Message) -> Cost {
     Cost { sends, bytes }
 }
 
+/// The edit that stops a streamed message may have its longest text.
+pub(super) const STOP_SENDS: u32 = (limits::live::STREAM_TEXT_MAX / limits::SEND_BYTES) as u32;
+
+/// The pieces of a streamed message have paid for its text. The handler charges what they lacked.
+pub(super) fn send_cost(send: &Send) -> Cost {
+    let mut cost = adds(message_sends(send), send);
+    if send.streaming() == Streaming::Finished {
+        cost.bytes -= send.body.len();
+    }
+    cost
+}
+
 /// All voters receive the bytes of a message, and the home stores each mention. A change of the
 /// profile costs as much as with a request of its own.
-pub(super) fn message_sends(send: &Send) -> u32 {
+fn message_sends(send: &Send) -> u32 {
     let mentions = send.mentions.len() + send.removed_mentions.len();
     let cost = 1 + send.body.len() / limits::SEND_BYTES + mentions;
     let least = match send.kind() {

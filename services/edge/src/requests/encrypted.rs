@@ -25,6 +25,8 @@ pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
         Request::AddSticker(add) => (&add.group, "stickers"),
         Request::SendPacket(packet) => (&packet.group, "red packets"),
         Request::TellMember(tell) => (&tell.group, "private notices"),
+        Request::Send(send) if send.streaming != 0 => (&send.group, "streamed messages"),
+        Request::AppendPiece(piece) => (&piece.group, "streamed messages"),
         Request::UpdateProfile(update) => (&update.group, "profile that clients edit"),
         Request::ChangeSettings(settings) if settings.change.as_ref().is_some_and(has_text) => {
             (&settings.group, "topic and no announcement")

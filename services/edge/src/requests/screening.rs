@@ -89,6 +89,8 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::EditScheduled(_)
         | Request::ChangeSettings(_)
         | Request::SetGroupData(_) => None,
+        // The edge screens the whole text so far, because a word can be split between two pieces.
+        Request::AppendPiece(_) => None,
         // Changes of documents have no whole words, and what goes to moderators may quote any.
         Request::UpdateProfile(_)
         | Request::WriteNote(_)
@@ -120,6 +122,8 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::GetReactors(_)
         | Request::VoteIn(_)
         | Request::EndPoll(_)
+        | Request::GetStreamText(_)
+        | Request::StopStream(_)
         | Request::GetNotes(_)
         | Request::GetNote(_)
         | Request::DeleteNote(_)

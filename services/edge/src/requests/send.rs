@@ -27,7 +27,7 @@ use prost::Message;
 
 use super::arguments::{check_json, group_id, invalid, user_id};
 use super::files::check_form;
-use super::{applicants, commands, encrypted, polls};
+use super::{applicants, commands, encrypted, polls, streamed};
 use crate::session::files::FileUse;
 use crate::session::rights::no_such_user;
 use crate::session::{PendingRequest, QueuedCommand, Session};
@@ -65,6 +65,9 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
     };
+    if let Err(fault) = streamed::admit(session, group, &send) {
+        return request.reply_first(Err(fault)).await;
+    }
     let mut applicant = None;
     if matches!(send.kind(), Kind::Join | Kind::Rename)
         && kinds::are_in_use(session.core.cluster_port.placement().state())
@@ -77,7 +80,8 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     let has_more = !content.attachments.is_empty()
         || content.poll.is_some()
         || !content.kind.is_empty()
-        || !content.data.is_empty();
+        || !content.data.is_empty()
+        || send.streaming != 0;
     if send.kind() == Kind::Message
         && !has_more
         && let Some(line) = content.text.strip_prefix('/')
@@ -100,8 +104,11 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     };
     let append = Append {
         encrypted: encrypted::is_message(group, &send).then(|| encrypted::parts_of(&send)),
+        kind: send
+            .streaming()
+            .append_kind(kind_with_timer(kind, send.keep_ms)),
         client_msg_id: send.client_msg_id,
-        kind: kind_with_timer(kind, send.keep_ms),
+        streaming: send.streaming,
         keep_ms: send.keep_ms,
         poll,
         body: send.body,

@@ -12,9 +12,10 @@ use folkmoot_wire::proto::client_frame::Request;
 use super::answer::{Handler, ReplySize, answer};
 use super::arguments::invalid;
 use super::cost::{
-    Cost, FREE, adds, draft_sends, list, message_sends, rekey_cost, rekey_lists, replaces,
+    Cost, FREE, STOP_SENDS, adds, draft_sends, list, rekey_cost, rekey_lists, replaces, send_cost,
     sends_by_size,
 };
+use super::streamed;
 use super::{
     activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
@@ -90,6 +91,11 @@ requests! {
             Small, scheduled::edit(session, r);
         Reschedule(r): ALL, replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
 
+        // Streamed messages. A piece pays for its bytes in the handler.
+        AppendPiece(r): ALL, FREE, 0, Small, streamed::append(session, &r);
+        GetStreamText(r): ALL, FREE, 0, Large, streamed::get_text(session, &r);
+        StopStream(r): ALL, adds(STOP_SENDS, r), 0, Small, streamed::stop(session, &r);
+
         // Red packets
         SendPacket(r): ALL, adds(1, r), 0, Small, packets::send(session, r);
         TakeShare(r): ALL, adds(1, r), 0, Small, packets::take(session, &r);
@@ -159,7 +165,7 @@ requests! {
     // of users, except for the entries that `send` checks.
     // Rare handlers with large futures are boxed, because every frame allocates the largest one.
     in_order {
-        Send(r): adds(message_sends(r), r), list(&r.mentions) + list(&r.removed_mentions) + list(&r.files),
+        Send(r): send_cost(r), list(&r.mentions) + list(&r.removed_mentions) + list(&r.files),
             send::send(session, pending, r).await;
         UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
             Box::pin(send::update_profile(session, pending, r)).await;

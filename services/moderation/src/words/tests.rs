@@ -117,3 +117,37 @@ fn an_exception_can_have_marks() {
     judge(list("", "spam", "spam_filter"), found, "my spam_filter");
     judge(list("spam", "", "s_pam"), "spam", "s_pam");
 }
+
+/// What viewers have seen of a text that grows by characters, and whether it was refused.
+fn streamed(list: WordList, text: &str) -> (&str, bool) {
+    let words = Words::new(vec![list]).expect("a small list");
+    let (group, mut shown) = (GroupId::new(RegionId(1), Slot(1), [1; 11]), 0);
+    for (at, letter) in text.char_indices() {
+        match words.passed_bytes(group, &text[..at + letter.len_utf8()]) {
+            Ok(passed) => shown = passed.max(shown),
+            Err(_) => return (&text[..shown], true),
+        }
+        assert!(words.find(None, &text[..shown]).is_empty(), "{text}");
+    }
+    (&text[..shown], false)
+}
+
+#[test]
+fn a_growing_text_never_shows_a_word_and_is_not_refused_for_a_prefix() {
+    for (text, shown, is_refused) in [
+        ("no spam here", "no ", true),
+        ("a spammer came.", "a spammer came.", false),
+        ("so buy now please", "so buy ", true),
+        ("buy nowhere.", "buy nowhere.", false),
+        ("s**pa**m ", "s**pa**", true),
+        ("请加群吧", "请加", false),
+    ] {
+        let found = streamed(list("spam,buy now", "加群", ""), text);
+        assert_eq!(found, (shown, is_refused), "{text}");
+    }
+    let excused = list("spam", "", "spam filter");
+    let text = "a spam filter works.";
+    assert_eq!(streamed(excused.clone(), text), (text, false));
+    let text = format!("a spam {}", "again ".repeat(WORD_MAX));
+    assert_eq!(streamed(excused, &text), ("a ", true));
+}

@@ -1,0 +1,69 @@
+//! The requests of the writers and viewers of streamed messages.
+
+use std::sync::Arc;
+
+use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    AppendPiece, GetStreamText, Kind, Ok as Done, Send, StopStream, StreamPiece, Streaming,
+};
+use folkmoot_wire::{Fault, GroupId};
+use tokio::time::Instant;
+
+use super::arguments::{group_id, invalid, too_many};
+use crate::session::Session;
+use crate::streamed::{self, Piece};
+
+/// Checks an entry that may begin or finish a streamed message, and charges the rest of its text.
+pub(super) fn admit(session: &Session, group: GroupId, send: &Send) -> Result<(), Fault> {
+    match (send.kind(), Streaming::try_from(send.streaming)) {
+        (_, Ok(Streaming::None)) | (Kind::Message, Ok(Streaming::Writing)) => Ok(()),
+        (Kind::Edit, Ok(Streaming::Finished)) => {
+            let paid = streamed::finish(&session.core, session.user, group, send.target);
+            let rest = send.body.len().saturating_sub(paid);
+            let charged = session.quota.may_store(rest, Instant::now());
+            charged.map_err(|wait| too_many("the daily amount of messages", wait))
+        }
+        _ => Err(invalid(
+            "streaming: a client sets WRITING in a message, or FINISHED in an edit",
+        )),
+    }
+}
+
+pub(super) async fn append(session: &Session, request: &AppendPiece) -> Result<Body, Fault> {
+    let writer = Writer {
+        group: group_id(&request.group)?,
+        seq: request.seq,
+        user: Some(session.user),
+        session: session.recipient.id,
+    };
+    let piece = Piece {
+        offset: request.offset as usize,
+        text: &request.text,
+        subject: &session.subject,
+        quota: Some(&**session.quota),
+    };
+    let appended = streamed::append(&session.core, writer, piece).await?;
+    Ok(Body::Appended(appended))
+}
+
+pub(super) async fn get_text(
+    session: &Arc<Session>,
+    request: &GetStreamText,
+) -> Result<Body, Fault> {
+    let (core, group) = (&session.core, group_id(&request.group)?);
+    let from = session.viewer(group).await?.visible_from;
+    let stored = StreamedMessage::read(&*core.cluster_port, group, request.seq, from).await?;
+    let piece = streamed::live_text(core, group, &stored).await;
+    Ok(Body::StreamText(piece.unwrap_or(StreamPiece {
+        seq: request.seq,
+        sender: stored.header.sender,
+        ..StreamPiece::default()
+    })))
+}
+
+pub(super) async fn stop(session: &Session, request: &StopStream) -> Result<Body, Fault> {
+    let group = group_id(&request.group)?;
+    streamed::stop(&session.core, group, request.seq, Some(session.user)).await?;
+    Ok(Body::Ok(Done {}))
+}

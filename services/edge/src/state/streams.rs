@@ -1,0 +1,122 @@
+//! The texts of the messages that are streamed through this edge.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_wire::limits::live::STREAM_SILENCE;
+use folkmoot_wire::limits::{self, streamed};
+use folkmoot_wire::proto::StreamPiece;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+/// The writer of a message, its group and its seq.
+pub(crate) type StreamKey = (Option<UserId>, GroupId, u64);
+
+pub(crate) fn key_of(writer: Writer) -> StreamKey {
+    (writer.user, writer.group, writer.seq)
+}
+
+/// One message that is being written.
+pub(crate) struct Stream {
+    pub(crate) stored: StreamedMessage,
+    /// The session whose offsets count in `text`.
+    pub(crate) session: u64,
+    /// The id of the writer in the application.
+    pub(crate) subject: String,
+    pub(crate) text: String,
+    /// The bytes of `text` that the word lists have passed.
+    pub(crate) passed: usize,
+    /// The bytes of `text` that viewers have got.
+    pub(crate) published: usize,
+    /// As in [`StreamPiece`].
+    pub(crate) revision: u64,
+    /// The application's check must see a text first, so viewers get only the stored ones.
+    pub(crate) needs_check: bool,
+    /// A piece has arrived since the last save.
+    pub(crate) has_news: bool,
+    /// Why the last save was refused, until the writer has heard it.
+    pub(crate) refusal: Option<Fault>,
+    /// The bytes of saves that the writer's next piece pays for.
+    pub(crate) owed: usize,
+    /// These four say when each step is due.
+    pub(crate) check_at: Instant,
+    pub(crate) repeat_at: Instant,
+    pub(crate) save_at: Instant,
+    pub(crate) interrupt_at: Instant,
+}
+
+impl Stream {
+    /// A stream without text, with all steps but the interruption due.
+    pub(crate) fn new(stored: StreamedMessage, session: u64, subject: &str) -> Self {
+        let now = Instant::now();
+        Self {
+            stored,
+            session,
+            subject: subject.to_owned(),
+            text: String::new(),
+            passed: 0,
+            published: 0,
+            revision: 0,
+            needs_check: false,
+            has_news: false,
+            refusal: None,
+            owed: 0,
+            check_at: now,
+            repeat_at: now,
+            save_at: now,
+            interrupt_at: now + STREAM_SILENCE,
+        }
+    }
+
+    /// What viewers may see from the byte `offset` on, if there is anything.
+    pub(crate) fn piece_from(&self, offset: usize) -> Option<StreamPiece> {
+        (offset < self.passed && !self.needs_check).then(|| StreamPiece {
+            seq: self.stored.header.seq,
+            revision: self.revision,
+            offset: offset as u32,
+            text: self.text[offset..self.passed].to_owned(),
+            sender: self.stored.header.sender.clone(),
+        })
+    }
+}
+
+pub(crate) type SharedStream = Arc<Mutex<Stream>>;
+
+#[derive(Default)]
+pub(crate) struct Streams(Mutex<BTreeMap<StreamKey, SharedStream>>);
+
+impl Streams {
+    pub(crate) fn get(&self, key: StreamKey) -> Option<SharedStream> {
+        self.0.lock().get(&key).cloned()
+    }
+
+    /// Adds a stream. One with the same key ends.
+    ///
+    /// # Errors
+    /// When the user or the edge has too many.
+    pub(crate) fn add(&self, key: StreamKey, stream: &SharedStream) -> Result<(), Fault> {
+        let mut all = self.0.lock();
+        let of_user = all.keys().filter(|other| other.0 == key.0).count();
+        let (code, who, most) = if key.0.is_some() && of_user >= streamed::OF_USER {
+            (Code::TooManyRequests, "a user", streamed::OF_USER)
+        } else if all.len() >= streamed::OF_EDGE {
+            (Code::Busy, "a node", streamed::OF_EDGE)
+        } else {
+            all.insert(key, Arc::clone(stream));
+            return Ok(());
+        };
+        let detail = format!("{who} can stream {most} messages at the same time");
+        Err(Fault::new(code, detail).retry_after(limits::BUSY_RETRY_MS))
+    }
+
+    pub(crate) fn remove(&self, key: StreamKey) -> Option<SharedStream> {
+        self.0.lock().remove(&key)
+    }
+
+    /// Whether this stream has not ended.
+    pub(crate) fn has(&self, key: StreamKey, stream: &SharedStream) -> bool {
+        self.get(key).is_some_and(|held| Arc::ptr_eq(&held, stream))
+    }
+}

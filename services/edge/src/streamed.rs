@@ -1,0 +1,301 @@
+//! The edge of the writer of a streamed message. It keeps the text, screens it, and gives it to the
+//! viewers as signals. `saves` brings it into the log.
+//!
+//! An edge may forget a text at any time: the writer then learns that it has 0 bytes, and sends all
+//! of it again.
+
+mod saves;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::moderation::Screened;
+use folkmoot_ports::streamed::{StreamedMessage, Writer};
+use folkmoot_wire::limits::live::{STREAM_SAVE_INTERVAL, STREAM_SILENCE, STREAM_TEXT_MAX};
+use folkmoot_wire::proto::{Appended, Role, StreamPiece, Streaming, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+use crate::overload::user_quota::UserQuota;
+use crate::signals::{publish_piece, text_so_far};
+use crate::state::Core;
+use crate::state::streams::{SharedStream, Stream, key_of};
+
+/// For how long a look at the writer's rights and at the state of the message holds.
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// How often the whole text is published. A new leader has none of it.
+const REPEAT_INTERVAL: Duration = Duration::from_secs(5);
+
+/// What a writer sends.
+#[derive(Clone, Copy)]
+pub(crate) struct Piece<'a> {
+    pub(crate) offset: usize,
+    pub(crate) text: &'a str,
+    /// The id of the writer in the application; empty: unknown.
+    pub(crate) subject: &'a str,
+    /// Applications have none.
+    pub(crate) quota: Option<&'a UserQuota>,
+}
+
+/// Takes a piece. One without text only asks for the state.
+pub(crate) async fn append(
+    core: &Arc<Core>,
+    writer: Writer,
+    piece: Piece<'_>,
+) -> Result<Appended, Fault> {
+    if piece.offset.saturating_add(piece.text.len()) > STREAM_TEXT_MAX {
+        let detail = format!("a streamed message can have at most {STREAM_TEXT_MAX} bytes");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    // Such an answer asks for no repetition, which would keep a silent writer's message going.
+    let unchanged = |state| appended(piece.offset, state);
+    let shared = match core.streams.get(key_of(writer)) {
+        Some(shared) => {
+            refresh(core, writer, &shared).await?;
+            shared
+        }
+        None => {
+            let visible_from = check_writer(core, writer).await?;
+            let stored = read_own(core, writer, visible_from).await?;
+            let resumes = stored.state == Streaming::Interrupted && !piece.text.is_empty();
+            if stored.state != Streaming::Writing && !resumes {
+                return Ok(unchanged(stored.state));
+            }
+            open(core, writer, stored, piece.subject)?
+        }
+    };
+    let mut stream = shared.lock();
+    let state = stream.stored.state;
+    if !state.is_open() {
+        core.streams.remove(key_of(writer));
+        return Ok(unchanged(state));
+    }
+    if let Some(fault) = stream.refusal.take() {
+        return Err(fault);
+    }
+    let is_same_session = stream.session == writer.session;
+    if piece.text.is_empty() && (!is_same_session || state == Streaming::Interrupted) {
+        return Ok(unchanged(state));
+    }
+    // Another session may have written another text meanwhile, through another edge.
+    let mut length = if is_same_session {
+        stream.text.len()
+    } else {
+        0
+    };
+    if !piece.text.is_empty() && piece.offset <= length {
+        take(core, writer, piece, &mut stream)?;
+        length = stream.text.len();
+    }
+    publish(core, writer.group, &mut stream);
+    Ok(appended(length, state))
+}
+
+fn appended(length: usize, state: Streaming) -> Appended {
+    let streaming = match state {
+        Streaming::None => Streaming::Finished,
+        state => state,
+    };
+    Appended {
+        length: length as u32,
+        streaming: streaming as i32,
+    }
+}
+
+/// Checks what the home checks of an edit: pieces never pass it. Returns the first seq that the
+/// writer may see.
+async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
+    let Some(user) = writer.user else {
+        return Ok(0);
+    };
+    let member = core.member(writer.group, user).await?;
+    let authority = member.authority.unwrap_or_default();
+    let found = core.cluster_port.row(writer.group, RowKey::Group).await?;
+    let Some(row::Value::Group(value)) = found.and_then(|found| found.value) else {
+        return Err(Code::NotFound.into());
+    };
+    let muted_ms = (authority.muted_until_ms).saturating_sub(core.cluster_port.wall_ms());
+    if value.dissolved {
+        Err(Code::Dissolved.into())
+    } else if value.frozen || authority.role < Role::Member as i32 {
+        Err(Fault::new(
+            Code::Forbidden,
+            "you cannot write in this group",
+        ))
+    } else if muted_ms > 0 {
+        Err(Fault::from(Code::Muted).retry_after(muted_ms))
+    } else {
+        Ok(authority.visible_from)
+    }
+}
+
+async fn read_own(core: &Core, writer: Writer, from: u64) -> Result<StreamedMessage, Fault> {
+    let stored = StreamedMessage::read(&*core.cluster_port, writer.group, writer.seq, from).await?;
+    if sender_of(&stored) != writer.user {
+        let detail = "you can only write your own messages";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(stored)
+}
+
+fn sender_of(stored: &StreamedMessage) -> Option<UserId> {
+    UserId::from_slice(&stored.header.sender).ok()
+}
+
+fn open(
+    core: &Arc<Core>,
+    writer: Writer,
+    stored: StreamedMessage,
+    subject: &str,
+) -> Result<SharedStream, Fault> {
+    let age_ms = core.cluster_port.wall_ms().saturating_sub(stored.latest_ms);
+    let mut stream = Stream::new(stored, writer.session, subject);
+    stream.check_at += CHECK_INTERVAL;
+    stream.save_at += STREAM_SAVE_INTERVAL.saturating_sub(Duration::from_millis(age_ms));
+    let shared = Arc::new(Mutex::new(stream));
+    core.streams.add(key_of(writer), &shared)?;
+    saves::start(Arc::clone(core), key_of(writer), Arc::clone(&shared));
+    Ok(shared)
+}
+
+/// Learns of a ban, a stop or a recall. The message itself is read only if its row has changed.
+async fn refresh(core: &Core, writer: Writer, shared: &SharedStream) -> Result<(), Fault> {
+    let (check_at, latest) = {
+        let stream = shared.lock();
+        (stream.check_at, stream.stored.latest)
+    };
+    let now = Instant::now();
+    if now < check_at {
+        return Ok(());
+    }
+    let visible_from = check_writer(core, writer).await?;
+    let key = RowKey::Reactions(writer.seq);
+    let found = core.cluster_port.row(writer.group, key).await?;
+    if let Some(row::Value::Reactions(responses)) = found.and_then(|found| found.value)
+        && (responses.closed || responses.replaced_by > latest)
+    {
+        let stored = read_own(core, writer, visible_from).await?;
+        let mut stream = shared.lock();
+        if stored.latest >= stream.stored.latest {
+            stream.stored = stored;
+        }
+    }
+    shared.lock().check_at = now + CHECK_INTERVAL;
+    Ok(())
+}
+
+/// Puts a piece into the text. A refused one changes nothing.
+fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
+    let Some((before, after)) = stream.text.split_at_checked(piece.offset) else {
+        return Err(Fault::new(Code::Invalid, "offset: is inside a character"));
+    };
+    if piece.offset > 0 && after.starts_with(piece.text) {
+        return Ok(());
+    }
+    let new_bytes = piece.text.strip_prefix(after).unwrap_or(piece.text).len();
+    let text = [before, piece.text].concat();
+    // What the application writes in its own name is never judged.
+    let screened = match &core.options.moderation {
+        Some(service) if writer.user.is_some() => service.screen_unfinished(writer.group, &text)?,
+        _ => Screened::whole(&text),
+    };
+    let now = Instant::now();
+    if let Some(quota) = piece.quota
+        && let Err(wait) = quota.may_store(new_bytes + stream.owed, now)
+    {
+        let fault = Fault::new(Code::TooManyRequests, "the daily amount of messages");
+        return Err(fault.retry_after(wait.as_millis() as u64 + 1));
+    }
+    if stream.passed == 0 || !text.starts_with(&stream.text[..stream.passed]) {
+        stream.revision = core.cluster_port.stamp()?.as_u64();
+        (stream.passed, stream.published) = (0, 0);
+    }
+    stream.passed = stream.passed.max(screened.passed);
+    stream.needs_check = screened.needs_check;
+    (stream.text, stream.session) = (text, writer.session);
+    (stream.has_news, stream.owed) = (true, 0);
+    stream.interrupt_at = now + STREAM_SILENCE;
+    Ok(())
+}
+
+fn publish(core: &Core, group: GroupId, stream: &mut Stream) {
+    let now = Instant::now();
+    if now >= stream.repeat_at {
+        (stream.published, stream.repeat_at) = (0, now + REPEAT_INTERVAL);
+    }
+    if let Some(piece) = stream.piece_from(stream.published) {
+        stream.published = stream.passed;
+        publish_piece(core, group, piece);
+    }
+}
+
+/// Forgets the text of a message that its writer finishes. Returns the bytes that they have paid for.
+pub(crate) fn finish(core: &Core, user: UserId, group: GroupId, seq: u64) -> usize {
+    let shared = core.streams.remove((Some(user), group, seq));
+    shared.map_or(0, |shared| shared.lock().text.len())
+}
+
+/// As [`folkmoot_ports::streamed::StreamPort::leave_stream`].
+pub(crate) fn leave(core: &Core, writer: Writer, has_ended: bool) {
+    if has_ended {
+        core.streams.remove(key_of(writer));
+    } else if let Some(shared) = core.streams.get(key_of(writer)) {
+        let mut stream = shared.lock();
+        if stream.session == writer.session {
+            stream.interrupt_at = Instant::now();
+        }
+    }
+}
+
+/// The newest text that viewers have got of a message, if it is still being written.
+pub(crate) async fn live_text(
+    core: &Arc<Core>,
+    group: GroupId,
+    stored: &StreamedMessage,
+) -> Option<StreamPiece> {
+    if stored.state != Streaming::Writing {
+        return None;
+    }
+    let seq = stored.header.seq;
+    let at_leader = text_so_far(core, group, seq).await;
+    let shared = core.streams.get((sender_of(stored), group, seq));
+    let here = shared.and_then(|shared| shared.lock().piece_from(0));
+    let known = at_leader.into_iter().chain(here);
+    known
+        .filter(|piece| piece.sender == stored.header.sender)
+        .max_by_key(|piece| (piece.revision, piece.text.len()))
+}
+
+/// Ends a message with its text so far. The home checks the right of the member `by`.
+pub(crate) async fn stop(
+    core: &Arc<Core>,
+    group: GroupId,
+    seq: u64,
+    by: Option<UserId>,
+) -> Result<(), Fault> {
+    let authority = match by {
+        Some(user) => core.member(group, user).await?.authority,
+        None => None,
+    };
+    let visible_from = authority.map_or(0, |authority| authority.visible_from);
+    let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;
+    if !stored.state.is_open() {
+        return Ok(());
+    }
+    let text = live_text(core, group, &stored)
+        .await
+        .unwrap_or_default()
+        .text;
+    let edit = saves::Edit {
+        group,
+        stored: &stored,
+        state: Streaming::Stopped,
+        subject: "",
+        stopped_by: by,
+    };
+    edit.end_with(core, &text).await?;
+    core.streams.remove((sender_of(&stored), group, seq));
+    Ok(())
+}

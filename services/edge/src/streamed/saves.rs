@@ -1,0 +1,152 @@
+//! Stores the text of a streamed message now and then, and interrupts it when its writer is silent.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::moderation;
+use folkmoot_ports::streamed::StreamedMessage;
+use folkmoot_wire::limits::live::STREAM_SAVE_INTERVAL;
+use folkmoot_wire::limits::streamed::SAVE_DIVISOR;
+use folkmoot_wire::proto::{Streaming, outcome};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use tokio::time::{Instant, sleep_until};
+
+use crate::state::Core;
+use crate::state::streams::{SharedStream, Stream, StreamKey};
+
+/// How often the task of a stream looks whether a step is due.
+const TICK: Duration = Duration::from_secs(1);
+
+/// An edit that this node makes in the name of the writer.
+pub(super) struct Edit<'a> {
+    pub(super) group: GroupId,
+    pub(super) stored: &'a StreamedMessage,
+    pub(super) state: Streaming,
+    /// The id of the writer in the application; empty: unknown.
+    pub(super) subject: &'a str,
+    pub(super) stopped_by: Option<UserId>,
+}
+
+impl Edit<'_> {
+    /// Proposes the edit, and returns its seq, or 0 if it has changed nothing. The operator's rules
+    /// judge a new text like that of any edit.
+    async fn propose(&self, core: &Core, text: Option<&str>) -> Result<u64, Fault> {
+        let port = &*core.cluster_port;
+        let op = self.stored.edit(port, self.state, text, self.stopped_by)?;
+        let service = core.options.moderation.as_ref().filter(|_| text.is_some());
+        let answer = moderation::propose(port, service, self.group, self.subject, op).await?;
+        match answer.result {
+            Some(outcome::Result::Committed(committed)) => Ok(committed.seq),
+            Some(outcome::Result::Rejected(rejected)) => {
+                let code = Code::from_u32(rejected.code).unwrap_or(Code::Internal);
+                Err(Fault::new(code, rejected.detail))
+            }
+            _ => Ok(0),
+        }
+    }
+
+    /// Ends the message with this text. It keeps the stored one if that has more, or if this one is
+    /// refused.
+    pub(super) async fn end_with(&self, core: &Core, text: &str) -> Result<(), Fault> {
+        if !text.trim().is_empty() && !self.stored.content.text.starts_with(text) {
+            match self.propose(core, Some(text)).await {
+                Err(fault) if matches!(fault.code, Code::Forbidden | Code::TooLarge) => {}
+                result => return result.map(drop),
+            }
+        }
+        self.propose(core, None).await.map(drop)
+    }
+}
+
+/// An edit that is due, with all that it needs of its stream.
+struct Step {
+    stored: StreamedMessage,
+    state: Streaming,
+    subject: String,
+    text: String,
+}
+
+/// Starts the task of a stream. It outlives the session of the writer.
+pub(super) fn start(core: Arc<Core>, key: StreamKey, shared: SharedStream) {
+    tokio::spawn(async move {
+        let work = run(&core, key, &shared);
+        core.stopped.run_until_cancelled(work).await;
+        if core.streams.has(key, &shared) {
+            core.streams.remove(key);
+        }
+    });
+}
+
+async fn run(core: &Core, key: StreamKey, shared: &SharedStream) {
+    loop {
+        sleep_until(core.cluster_port.next_beat(TICK)).await;
+        if !core.streams.has(key, shared) {
+            return;
+        }
+        let Some(step) = due_step(&mut shared.lock(), Instant::now()) else {
+            continue;
+        };
+        let edit = Edit {
+            group: key.1,
+            stored: &step.stored,
+            state: step.state,
+            subject: &step.subject,
+            stopped_by: None,
+        };
+        if step.state == Streaming::Interrupted {
+            // If this fails, the home does it a little later.
+            _ = edit.end_with(core, &step.text).await;
+            return;
+        }
+        let saved = edit.propose(core, Some(&step.text)).await;
+        if !note_save(&mut shared.lock(), step.text, saved) {
+            return;
+        }
+    }
+}
+
+fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
+    let (state, text) = if now >= stream.interrupt_at {
+        (Streaming::Interrupted, stream.text.clone())
+    } else {
+        // Viewers show no pieces before the log says again that the message is being written.
+        let resumes = stream.stored.state == Streaming::Interrupted && !stream.needs_check;
+        let passed = &stream.text[..stream.passed];
+        let is_new = resumes || passed != stream.stored.content.text;
+        let is_due = stream.has_news && (resumes || now >= stream.save_at);
+        if !is_new || !is_due || passed.trim().is_empty() {
+            return None;
+        }
+        (stream.has_news, stream.save_at) = (false, now + STREAM_SAVE_INTERVAL);
+        (Streaming::Writing, passed.to_owned())
+    };
+    Some(Step {
+        stored: stream.stored.clone(),
+        state,
+        subject: stream.subject.clone(),
+        text,
+    })
+}
+
+/// Returns whether the stream goes on.
+fn note_save(stream: &mut Stream, text: String, saved: Result<u64, Fault>) -> bool {
+    match saved {
+        Ok(seq) => {
+            stream.owed += text.len() / SAVE_DIVISOR;
+            let stored = &mut stream.stored;
+            if seq > stored.latest {
+                (stored.latest, stored.state) = (seq, Streaming::Writing);
+                (stored.content.text, stored.content.fallback) = (text, false);
+            }
+        }
+        // The message has ended, or another edge writes it.
+        Err(fault) if matches!(fault.code, Code::Conflict | Code::TargetNotFound) => return false,
+        Err(fault) if fault.code.temporary() => stream.has_news = true,
+        Err(fault) => {
+            stream.text.clear();
+            (stream.passed, stream.published) = (0, 0);
+            stream.refusal = Some(fault);
+        }
+    }
+    true
+}
