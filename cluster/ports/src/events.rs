@@ -11,12 +11,16 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::EntryHeader;
+use folkmoot_wire::proto::{Content, EntryHeader, Kind, SealedEntry, Streaming};
 use folkmoot_wire::{Fault, GroupId};
+use prost::Message;
 use tokio::sync::watch;
 
 /// A committed entry of a group. There are none for the private groups of users, and none for
 /// commands that make no entry, such as reactions and joins into large groups.
+///
+/// A streamed message has one event, at the edit that first ends it. That event has the header of the
+/// message with the seq, the time and the state of the edit, and the seq of the message in `target`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Event {
     pub group: GroupId,
@@ -27,6 +31,57 @@ pub struct Event {
 }
 
 impl Event {
+    /// The event of an entry, if it has one. `read` gives another entry of the group.
+    ///
+    /// # Errors
+    /// Those of `read`.
+    pub fn of<E>(
+        group: GroupId,
+        entry: SealedEntry,
+        read: impl FnOnce(u64) -> Result<Option<SealedEntry>, E>,
+    ) -> Result<Option<Self>, E> {
+        // Imported entries are no news: nobody must be notified, and no bot must answer.
+        let is_news = |it: &EntryHeader| it.said_ms == 0 && it.streaming() != Streaming::Writing;
+        let Some(header) = entry.decode_header().ok().filter(is_news) else {
+            return Ok(None);
+        };
+        let mut event = Self {
+            group,
+            header,
+            body: entry.body,
+        };
+        if event.header.streaming().is_end()
+            && !event.header.follows_interruption
+            && let Some(message) = read(event.header.target)?
+        {
+            event.stand_for(&message);
+        }
+        Ok(Some(event))
+    }
+
+    /// Makes the event of a streamed message out of that of its edit.
+    fn stand_for(&mut self, message: &SealedEntry) {
+        let Ok(mut header) = message.decode_header() else {
+            return;
+        };
+        let edit = &self.header;
+        (header.target, header.seq, header.hlc) = (edit.target, edit.seq, edit.hlc);
+        header.streaming = edit.streaming;
+        let mentions = &mut header.mentions;
+        mentions.retain(|user| !edit.mentions.contains(user));
+        mentions.retain(|user| !edit.removed_mentions.contains(user));
+        mentions.extend_from_slice(&edit.mentions);
+        header.mentions_all &= !edit.removes_mention_of_all;
+        self.header = header;
+        // An edit without files of its own keeps those of the message.
+        let content = |body: &Bytes| Content::decode(body.clone()).unwrap_or_default();
+        let mut current = content(&self.body);
+        if !self.body.is_empty() && current.attachments.is_empty() {
+            current.attachments = content(&message.body).attachments;
+            self.body = current.encode_to_vec().into();
+        }
+    }
+
     /// Identifies the entry in the cluster. A repetition has the same id. The seq alone is not
     /// enough: after a restore, a new entry gets the seq of a lost one.
     #[must_use]
@@ -42,6 +97,15 @@ impl Event {
     #[must_use]
     pub fn time_ms(&self) -> u64 {
         Hlc::from_u64(self.header.hlc).millis()
+    }
+}
+
+/// The seq under which members know the entry of an event with this header.
+#[must_use]
+pub fn shown_seq(header: &EntryHeader) -> u64 {
+    match header.kind() == Kind::Message && header.streaming().is_end() {
+        true => header.target,
+        false => header.seq,
     }
 }
 
@@ -126,3 +190,6 @@ impl Consumers {
         self.0.subscribe()
     }
 }
+
+#[cfg(test)]
+mod tests;

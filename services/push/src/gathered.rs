@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use folkmoot_ports::events::shown_seq;
 use folkmoot_wire::proto::{EntryHeader, Kind};
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::time::{Duration, Instant};
@@ -39,7 +40,11 @@ impl Message {
         }
         let mentions = header.named();
         Some(Self {
-            seq: if is_news { header.seq } else { header.target },
+            seq: if is_news {
+                shown_seq(header)
+            } else {
+                header.target
+            },
             thread: header.thread,
             in_thread: header.in_thread,
             is_edited: !is_news,

@@ -1,7 +1,7 @@
 //! What a search can find in a message.
 
 use folkmoot_wire::content::holds;
-use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, Messages, SealedEntry};
+use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, Messages, SealedEntry, Streaming};
 use folkmoot_wire::words::search_form;
 use prost::Message;
 
@@ -17,19 +17,24 @@ pub(crate) struct Document {
 
 impl Document {
     /// `change`: the latest edit of the message, or its recall. `None` if the entry is no message,
-    /// or has no text that a node can read.
+    /// is still being written, or has no text that a node can read.
     pub(crate) fn of(entry: &SealedEntry, change: Option<&SealedEntry>) -> Option<Self> {
         let (header, mut content) = read(entry)?;
         if !matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) {
             return None;
         }
+        let mut state = header.streaming();
         if let Some(change) = change {
-            let (_, edit) = read(change).filter(|(header, _)| header.kind() == Kind::Edit)?;
+            let (latest, edit) = read(change).filter(|(header, _)| header.kind() == Kind::Edit)?;
+            state = latest.streaming();
             (content.text, content.fallback) = (edit.text, edit.fallback);
             // An edit without files of its own keeps those of the message.
             if !edit.attachments.is_empty() {
                 content.attachments = edit.attachments;
             }
+        }
+        if state == Streaming::Writing {
+            return None;
         }
         let mut parts = Vec::new();
         // Nobody has written the text of a call.
@@ -67,3 +72,6 @@ pub(crate) fn find_in(found: &Messages, seq: u64) -> Option<(&SealedEntry, Optio
     let change = found.changes.iter().find(|by| header(by).target == seq);
     Some((found.entries.get(at.ok()?)?, change))
 }
+
+#[cfg(test)]
+mod tests;

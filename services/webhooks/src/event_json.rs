@@ -1,7 +1,7 @@
 //! An event as JSON: a CloudEvent.
 
 use bytes::Bytes;
-use folkmoot_ports::events::Event;
+use folkmoot_ports::events::{Event, shown_seq};
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, CreateBody, EntryHeader, JoinBody, Kind, MuteBody, ProfileBody,
@@ -75,7 +75,8 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     let header = &event.header;
     let mut data = Fields::default();
     data.add("group", event.group.to_string());
-    data.add("seq", header.seq);
+    let seq = shown_seq(header);
+    data.add("seq", seq);
     data.add("kind", event_name(header.kind()));
     data.add("time_ms", event.time_ms());
     data.add("sender", user(&header.sender));
@@ -83,7 +84,8 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     data.add("key", header.key_name.as_str());
     data.add("webhook", header.webhook_name.as_str());
     data.add("subject", user(&header.subject));
-    data.add("target", header.target);
+    data.add("target", (header.target != seq).then_some(header.target));
+    data.add("streaming", header.streaming().name());
     data.add("reply_to", header.reply_to);
     data.add("thread", header.thread);
     let mentions = header.mentions.iter().map(|id| user(id));

@@ -225,20 +225,12 @@ impl Stream {
         }
         *next = first;
         let after = page.last().map_or(*next, |(seq, _)| seq + 1);
-        let events = page.into_iter().filter_map(|(_, entry)| {
-            // Imported entries are no news: nobody must be notified, and no bot must answer.
-            let header = entry
-                .decode_header()
-                .ok()
-                .filter(|header| header.said_ms == 0)?;
-            let event = Event {
-                group: *group,
-                header,
-                body: entry.body,
-            };
-            self.consumer.wants(group, &event.header).then_some(event)
-        });
-        let mut events: Vec<Event> = events.collect();
+        let mut events: Vec<Event> = Vec::new();
+        for (_, entry) in page {
+            let event = Event::of(*group, entry, |seq| log::read_entry(&keyspace, group, seq));
+            let event = event.map_err(of_store)?;
+            events.extend(event.filter(|event| self.consumer.wants(group, &event.header)));
+        }
         for skipped in self.skipped(|event| event.group[..] == group.as_bytes()[..]) {
             events.retain(|event| place_of(event) != skipped);
         }

@@ -37,6 +37,8 @@ pub(super) type Visit<'a> =
 pub(super) trait Entries {
     /// Whether it gets messages with a timer. They outlast the time that their author has chosen.
     const HAS_TIMERS: bool;
+    /// Whether it gets each stored text of a streamed message, and not only the latest.
+    const HAS_ALL_VERSIONS: bool;
 
     /// Passes those of a group to `visit`, in order.
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()>;
@@ -47,6 +49,7 @@ struct Visible<'a>(&'a Services);
 
 impl Entries for Visible<'_> {
     const HAS_TIMERS: bool = false;
+    const HAS_ALL_VERSIONS: bool = false;
 
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
         self.0
@@ -224,7 +227,8 @@ fn write_messages<E: Entries>(
         }
         let message = match copy {
             Some(copy) => exporter.recalled_message(copy, header, entry)?,
-            None => exporter.message(id, header, entry)?,
+            None if E::HAS_ALL_VERSIONS => exporter.message(id, header, entry)?,
+            None => exporter.shown_message(id, header, entry)?,
         };
         let Some(mut message) = message else {
             return Ok(());

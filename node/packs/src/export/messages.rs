@@ -1,20 +1,21 @@
 //! Turns entries into the records of an export, and copies their files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use chrono::DateTime;
 use folkmoot_ports::evidence::copy_of;
+use folkmoot_ports::streamed::StreamedMessage;
 use folkmoot_wire::proto::{
-    Attachment, Cipher, Content, EntryHeader, Evidence, Kind, ReactionValue, SealedEntry,
+    Attachment, Cipher, Content, EntryHeader, Evidence, Kind, ReactionValue, SealedEntry, Streaming,
 };
-use folkmoot_wire::{GroupId, ObjectId, UserId};
+use folkmoot_wire::{Code, GroupId, ObjectId, UserId};
 use futures_util::StreamExt;
 use prost::Message as _;
 
 use crate::format::{File, Message, MessageKind, Poll, Response};
 use crate::report::Skipped;
-use crate::services::{Services, wait};
+use crate::services::{Services, patiently, wait};
 use crate::zip_output::ZipOutput;
 
 /// The id of a user; empty for an application.
@@ -48,6 +49,8 @@ pub(super) struct Exporter<'a, 'z> {
     pub(super) skipped: Skipped,
     /// The files that the archive has: an edit names those of its message again.
     copied: BTreeMap<ObjectId, File>,
+    /// The streamed messages whose records have their latest text.
+    whole: BTreeSet<(GroupId, u64)>,
 }
 
 impl<'a, 'z> Exporter<'a, 'z> {
@@ -57,6 +60,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
             zip,
             skipped: Skipped::default(),
             copied: BTreeMap::new(),
+            whole: BTreeSet::new(),
         }
     }
 
@@ -97,6 +101,39 @@ impl<'a, 'z> Exporter<'a, 'z> {
             mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
             ..self.content(group, content)?
         }))
+    }
+
+    /// As [`Self::message`], but a streamed message has its latest text, and the edits that wrote it have
+    /// no record. If an ordinary edit has followed, all versions stay.
+    pub(super) fn shown_message(
+        &mut self,
+        group: GroupId,
+        header: &EntryHeader,
+        entry: &SealedEntry,
+    ) -> anyhow::Result<Option<Message>> {
+        let mut entry = entry.clone();
+        match (header.streaming(), header.kind()) {
+            (Streaming::None, _) => {}
+            (_, Kind::Edit) if self.whole.contains(&(group, header.target)) => return Ok(None),
+            (_, Kind::Message) if !entry.is_erased() => {
+                let port = &*self.services.cluster_port;
+                let read = || StreamedMessage::read(port, group, header.seq, 0);
+                let mut latest = match wait(patiently(read)) {
+                    Err(fault) if fault.code == Code::TargetNotFound => return Ok(None),
+                    latest => latest?,
+                };
+                if latest.state != Streaming::None {
+                    if latest.content.attachments.is_empty() {
+                        let first = Content::decode(entry.body.clone()).unwrap_or_default();
+                        latest.content.attachments = first.attachments;
+                    }
+                    entry.body = latest.content.encode_to_vec().into();
+                    self.whole.insert((group, header.seq));
+                }
+            }
+            _ => {}
+        }
+        self.message(group, header, &entry)
     }
 
     /// As [`Self::message`] for a recalled message, whose files are copies in `record`.

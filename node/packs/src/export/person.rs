@@ -402,7 +402,7 @@ impl Writer<'_, '_> {
                 Kind::Edit => written.contains(&header.target),
                 _ => header.sender == own || others_from.is_some_and(|first| header.seq >= first),
             };
-            if is_wanted && let Some(message) = self.exporter.message(id, header, entry)? {
+            if is_wanted && let Some(message) = self.exporter.shown_message(id, header, entry)? {
                 let message = Message {
                     id: seq_text(header.seq),
                     edits: seq_text(header.target),

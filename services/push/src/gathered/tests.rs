@@ -112,3 +112,16 @@ fn messages_of_too_many_groups_count_as_dropped() {
     assert_eq!(gathered.dropped, 1);
     assert_eq!(seqs(gathered.take(start + GATHER)), [1, 2]);
 }
+
+#[test]
+fn the_end_of_a_streamed_message_notifies_about_the_message() {
+    let ended = EntryHeader {
+        seq: 9,
+        target: 5,
+        kind: Kind::Message as i32,
+        countable: true,
+        streaming: folkmoot_wire::proto::Streaming::Finished as i32,
+        ..EntryHeader::default()
+    };
+    assert_eq!(Message::of(&ended), Some(message(5, false)));
+}

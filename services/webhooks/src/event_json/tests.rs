@@ -119,3 +119,13 @@ fn another_entry_with_the_same_seq_has_another_id_and_old_entries_keep_theirs() 
     after_restore.header.hlc += 1;
     assert_ne!(lost.id(), after_restore.id());
 }
+
+#[test]
+fn a_streamed_message_has_its_own_seq_and_its_state() {
+    let mut ended = event(Kind::Message, &Content::default());
+    ended.header.target = 6;
+    ended.header.streaming = folkmoot_wire::proto::Streaming::Stopped as i32;
+    let data = &cloud_event(&ended)["data"];
+    assert_eq!((&data["seq"], data.get("target")), (&json!(6), None));
+    assert_eq!(data["streaming"], "stopped");
+}
