@@ -69,6 +69,11 @@ impl Attempt {
         }
     }
 
+    /// The same attempt for commands that a repetition does not repeat.
+    pub(crate) fn without_key(self) -> Self {
+        Self { key: None, ..self }
+    }
+
     /// The device of the application in the entries, which the ids of other clients do not meet.
     fn device(&self) -> u64 {
         number(blake3::hash(self.application.name.as_bytes()).as_bytes())

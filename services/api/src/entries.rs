@@ -72,6 +72,9 @@ pub(crate) struct Entry {
     encrypted: bool,
     edited: bool,
     recalled: bool,
+    /// Of a streamed message: `writing`, `finished`, `stopped` or `interrupted`. While it is being
+    /// written, `text` can be ten seconds behind.
+    streaming: Option<String>,
     /// When the timer of the message ends, in milliseconds since 1970. Then the list leaves it out.
     disappears_ms: Option<u64>,
     /// The message to which this one replies.
@@ -283,7 +286,10 @@ pub(crate) fn entry(
             .as_ref()
             .is_some_and(|(change, _)| change.kind() == kind)
     };
-    let (edited, recalled) = (changed_by(Kind::Edit), changed_by(Kind::Recall));
+    let latest = change.as_ref().map_or(header, |(change, _)| change);
+    let streaming = latest.streaming().name().map(str::to_owned);
+    let edited = changed_by(Kind::Edit) && streaming.is_none();
+    let recalled = changed_by(Kind::Recall);
     let some = |seq: u64| (seq > 0).then_some(seq);
     let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
     let kind = header.kind().as_str_name().to_lowercase();
@@ -318,6 +324,7 @@ pub(crate) fn entry(
         encrypted: header.cipher() != Cipher::None,
         edited,
         recalled,
+        streaming,
         disappears_ms: some(header.erase_at_ms),
         reply_to: some(header.reply_to),
         thread: some(header.thread),

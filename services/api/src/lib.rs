@@ -25,6 +25,7 @@ mod reactions;
 mod search;
 mod signals;
 mod slack;
+mod streamed;
 mod subs;
 mod tool_error;
 mod unread;
@@ -225,6 +226,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(files::read_routes());
     let posts = messages::routes()
         .merge(signals::routes())
+        .merge(streamed::routes())
         .merge(files::post_routes());
     document::new()
         .merge(scoped(Scope::Users, users))

@@ -52,7 +52,7 @@ pub(crate) struct Author {
     /// The user who acts, with the rights of this user. Missing: the application itself, with the
     /// rights of an owner. Needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
-    user: Option<String>,
+    pub(crate) user: Option<String>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -153,18 +153,8 @@ async fn post_message(
         return Err(Failure::new(Code::TooLarge, message));
     }
     let mentions = api.users(&attempt.application, &new.mentions).await?;
-    let mut append = api.author(&attempt.application, &author).await?;
-    match new.bot.as_deref().map(clean_name) {
-        Some(_) if author.user.is_some() => {
-            return Err(Failure::invalid("use either `bot` or `as`"));
-        }
-        Some(bot) if !(1..=limits::NICK_MAX).contains(&length(&bot)) => {
-            let message = format!("bot: must have 1 to {} characters", limits::NICK_MAX);
-            return Err(Failure::invalid(message));
-        }
-        Some(bot) => append.sender_name = bot,
-        None => {}
-    }
+    let append = api.author(&attempt.application, &author).await?;
+    let append = with_bot(append, new.bot.as_deref())?;
     let keep_ms = u64::from(new.keep_seconds.unwrap_or_default()) * 1_000;
     let append = Append {
         kind: expiry::kind_with_timer(Kind::Message as i32, keep_ms),
@@ -264,7 +254,23 @@ async fn edit_text(
     }
 }
 
-fn edit(author: Append, seq: u64, content: &Content) -> Append {
+/// Gives an append of the application the name of its bot.
+pub(crate) fn with_bot(mut author: Append, bot: Option<&str>) -> Result<Append, Failure> {
+    match bot.map(clean_name) {
+        Some(_) if !author.sender.is_empty() => {
+            return Err(Failure::invalid("use either `bot` or `as`"));
+        }
+        Some(bot) if !(1..=limits::NICK_MAX).contains(&length(&bot)) => {
+            let message = format!("bot: must have 1 to {} characters", limits::NICK_MAX);
+            return Err(Failure::invalid(message));
+        }
+        Some(bot) => author.sender_name = bot,
+        None => {}
+    }
+    Ok(author)
+}
+
+pub(crate) fn edit(author: Append, seq: u64, content: &Content) -> Append {
     Append {
         kind: Kind::Edit as i32,
         target: seq,
@@ -463,7 +469,11 @@ impl Api {
     }
 
     /// An append with the sender that the request asks for.
-    async fn author(&self, application: &Application, author: &Author) -> Result<Append, Failure> {
+    pub(crate) async fn author(
+        &self,
+        application: &Application,
+        author: &Author,
+    ) -> Result<Append, Failure> {
         let Some(text) = &author.user else {
             return Ok(Append::default());
         };

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
+use folkmoot_ports::streamed::StreamPort;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -35,6 +36,9 @@ pub trait LiveSignals: Send + Sync + 'static {
 
     /// Ends that early, if it began at this node.
     fn stop_typing(&self, group: GroupId, user: UserId);
+
+    /// What takes the pieces of streamed messages.
+    fn streams(&self) -> &dyn StreamPort;
 
     /// Moves a read cursor, which the home stores a moment later. `is_hidden`: others get no receipt.
     fn mark_read(

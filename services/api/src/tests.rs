@@ -44,6 +44,7 @@ fn types_in_the_document_have_different_names() {
         include_str!("moderation.rs"),
         include_str!("reactions.rs"),
         include_str!("search.rs"),
+        include_str!("streamed.rs"),
         include_str!("unread.rs"),
         include_str!("users.rs"),
     ];

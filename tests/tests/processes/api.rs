@@ -6,6 +6,7 @@ mod examples;
 mod files;
 mod groups;
 mod lists;
+mod streamed;
 mod users;
 
 use folkmoot_client::Trust;
@@ -157,6 +158,7 @@ fn an_application_takes_part_in_conversations() {
         conversation::a_streamed_answer_keeps_its_data_and_fills_no_page(shop).await;
         conversation::recalled_and_expired_messages_and_anonymous_voters_stay_hidden(node, shop)
             .await;
+        streamed::an_answer_is_interrupted_repeated_and_stopped(shop).await;
     });
 }
 

@@ -13,6 +13,7 @@ use folkmoot_edge::Edge;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
+use folkmoot_ports::streamed::StreamPort;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::BoxFuture;
@@ -38,6 +39,10 @@ impl LiveSignals for EdgeSignals {
 
     fn stop_typing(&self, group: GroupId, user: UserId) {
         self.0.stop_typing(group, user);
+    }
+
+    fn streams(&self) -> &dyn StreamPort {
+        &*self.0
     }
 
     fn mark_read(

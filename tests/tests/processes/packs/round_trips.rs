@@ -83,6 +83,9 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
             .seq;
         bobs.vote(poll, &[1]).await.expect("voted");
         bobs.react(first, "👍", true).await.expect("reacted");
+        let streamed = format!("/v1/groups/{group}/streamed-messages?as=sub:ann");
+        let streamed = answer(app.request(Method::POST, &streamed).body("at four")).await;
+        assert_eq!(streamed.0, 201, "{streamed:?}");
         let regret = bobs.send("a regret").await.expect("committed").seq;
         bobs.recall(regret).await.expect("recalled");
         bobs.leave().await.expect("left");
@@ -96,7 +99,7 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
         let moved = text(&report["groups"][0]["id"]);
         assert_eq!(
             (&report["groups"][0]["added"], &report["skipped"]),
-            (&json!(3), &json!({})),
+            (&json!(4), &json!({})),
             "{report}"
         );
         let there = App::new(&new, "shop", ALL);
