@@ -58,6 +58,7 @@ pub(crate) mod settings;
 pub(crate) mod signals;
 pub(crate) mod slow;
 pub(crate) mod stickers;
+pub(crate) mod streamed;
 pub(crate) mod sweeps;
 pub(crate) mod takedown;
 pub(crate) mod threads;

@@ -39,6 +39,7 @@ pub mod row_digests;
 pub mod search;
 pub mod signals;
 pub mod spans;
+pub mod streamed;
 pub mod team;
 pub mod watching;
 

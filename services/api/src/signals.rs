@@ -6,6 +6,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
+use folkmoot_ports::streamed::StreamPort;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::row::RowKey;
@@ -50,6 +51,9 @@ pub trait LiveSignals: Send + Sync + 'static {
 
     /// The number of sessions that have a group active.
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>>;
+
+    /// What takes the pieces of streamed messages.
+    fn streams(&self) -> &dyn StreamPort;
 
     /// Moves a read cursor, which the home stores a moment later. `is_hidden`: others get no receipt.
     fn mark_read(

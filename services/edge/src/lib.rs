@@ -10,6 +10,7 @@
 //! - `connection`: one client's stream, from `Hello` to `Closing`
 //! - `requests`: the request handlers
 //! - `session`: one client's open requests and ordered sends
+//! - `streamed`: the messages that are streamed through this edge
 //! - `calls`: the calls that this node forwards
 //! - `presence_sync`, `reauthorization`, `signals`: background tasks that use the shared state
 //! - `state`: data that all sessions share
@@ -44,6 +45,7 @@ mod shared_reads;
 mod signals;
 mod state;
 mod stats;
+mod streamed;
 #[cfg(test)]
 mod tests;
 mod timings;
@@ -58,13 +60,14 @@ use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
+use folkmoot_ports::streamed::{StreamPort, Writer};
 use folkmoot_ports::watching::TokenHolder;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::{
-    GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
+    Appended, GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use tokio::time::Instant;
@@ -360,6 +363,27 @@ impl Edge {
     #[must_use]
     pub fn delivery_times(&self) -> Durations {
         self.core.timings.read().1
+    }
+}
+
+#[async_trait::async_trait]
+impl StreamPort for Edge {
+    async fn append_piece(&self, by: Writer, offset: usize, text: &str) -> Result<Appended, Fault> {
+        let piece = streamed::Piece {
+            offset,
+            text,
+            subject: "",
+            quota: None,
+        };
+        streamed::append(&self.core, by, piece).await
+    }
+
+    fn leave_stream(&self, writer: Writer, has_ended: bool) {
+        streamed::leave(&self.core, writer, has_ended);
+    }
+
+    async fn stop_stream(&self, group: GroupId, seq: u64, by: Option<UserId>) -> Result<(), Fault> {
+        streamed::stop(&self.core, group, seq, by).await
     }
 }
 

@@ -47,6 +47,7 @@ mod send;
 mod settings;
 mod signals;
 mod stickers;
+mod streamed;
 pub(crate) mod table;
 mod threads;
 mod watching;

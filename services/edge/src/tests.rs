@@ -41,6 +41,7 @@ mod responses;
 mod rows;
 mod settings;
 mod signals;
+mod streamed;
 mod suspension;
 mod team;
 mod tentative;

@@ -6,6 +6,7 @@ mod examples;
 mod files;
 mod groups;
 mod lists;
+mod streamed;
 mod users;
 mod watching;
 
@@ -161,6 +162,7 @@ fn an_application_takes_part_in_conversations() {
         watching::the_next_request_finishes_the_group_of_a_key(shop).await;
         watching::the_token_of_a_visitor_opens_only_the_files_of_its_group(node, shop).await;
         watching::events_do_not_fill_the_first_page(shop).await;
+        streamed::an_answer_is_interrupted_repeated_and_stopped(shop).await;
     });
 }
 

@@ -13,6 +13,7 @@ use folkmoot_edge::Edge;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
+use folkmoot_ports::streamed::StreamPort;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -53,6 +54,10 @@ impl LiveSignals for EdgeSignals {
 
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>> {
         Box::pin(self.0.viewers(group))
+    }
+
+    fn streams(&self) -> &dyn StreamPort {
+        &*self.0
     }
 
     fn mark_read(
