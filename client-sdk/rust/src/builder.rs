@@ -29,6 +29,7 @@ use crate::keyring::{Keyring, Parts};
 use crate::keys::Keys;
 use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
+use crate::rooms::Rooms;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenFn, TokenProvider};
 use crate::unsent::Unsents;
@@ -79,6 +80,7 @@ pub struct ClientBuilder {
     is_in_front: bool,
     is_visit: bool,
     wants_faces: bool,
+    wants_signals: bool,
     /// The name of this device, if it has encrypted conversations.
     #[cfg(feature = "encryption")]
     encryption: Option<String>,
@@ -113,6 +115,7 @@ impl Default for ClientBuilder {
             is_in_front: true,
             is_visit: false,
             wants_faces: false,
+            wants_signals: false,
             #[cfg(feature = "encryption")]
             encryption: None,
             #[cfg(feature = "encryption")]
@@ -351,6 +354,14 @@ impl ClientBuilder {
         self
     }
 
+    /// Sets whether the edge pushes [signals](crate::Group::signals), the number of viewers, and the
+    /// pieces of streamed messages. Without them, a view shows such a text as the log gets it.
+    #[must_use]
+    pub fn signals(mut self, wants_signals: bool) -> Self {
+        self.wants_signals = wants_signals;
+        self
+    }
+
     /// Sets the time between two signs of life of an idle session: 1 to 30 seconds, by default 5.
     /// Client and edge notice a broken connection 10 seconds after a missing sign. On phones, use
     /// [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
@@ -446,6 +457,7 @@ impl ClientBuilder {
         let expiry = Arc::<Expiry>::default();
         let open = Arc::<OpenGroups>::default();
         let faces = Arc::<Faces>::default();
+        let rooms = Arc::new(Rooms::new(self.wants_signals));
         #[cfg(feature = "encryption")]
         let keyring = match self.encryption {
             Some(name) => {
@@ -487,6 +499,7 @@ impl ClientBuilder {
             own: own.clone(),
             open_groups: Arc::clone(&open),
             faces: Arc::clone(&faces),
+            rooms: Arc::clone(&rooms),
             archive: archive.clone(),
             keys: keys.clone(),
         };
@@ -535,6 +548,7 @@ impl ClientBuilder {
             expiry,
             open,
             faces,
+            rooms,
             archive,
             files,
             keys,

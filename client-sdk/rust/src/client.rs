@@ -23,6 +23,7 @@ use crate::keyring::Keyring;
 use crate::keys::Keys;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
+use crate::rooms::Rooms;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
 
@@ -55,6 +56,7 @@ pub(crate) struct Inner {
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) open: Arc<OpenGroups>,
     pub(crate) faces: Arc<Faces>,
+    pub(crate) rooms: Arc<Rooms>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) files: FileRequests,
     pub(crate) keys: Option<Arc<dyn Keys>>,
@@ -64,7 +66,7 @@ pub(crate) struct Inner {
     pub(crate) user: UserId,
     pub(crate) device: DeviceId,
     pub(crate) room: usize,
-    /// The calls that all streams of incoming messages may have open.
+    /// The calls that all streams of incoming messages and all writers of pieces may have open.
     pub(crate) stream_calls: Semaphore,
     /// Why the client has ended.
     pub(crate) ended: Arc<OnceLock<ClientError>>,
@@ -231,6 +233,10 @@ impl Client {
 
     pub(crate) fn faces(&self) -> &Faces {
         &self.inner.faces
+    }
+
+    pub(crate) fn rooms(&self) -> &Rooms {
+        &self.inner.rooms
     }
 
     pub(crate) fn unsents(&self) -> &Arc<Unsents> {

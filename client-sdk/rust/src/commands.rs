@@ -65,6 +65,12 @@ pub(crate) enum Command {
         users: BTreeSet<UserId>,
         reply: oneshot::Sender<Result<()>>,
     },
+    /// A signal that the engine adds to others of its name.
+    Count {
+        group: GroupId,
+        name: String,
+        count: u32,
+    },
     /// Answers when the local store has the records of all earlier commands.
     Store {
         reply: oneshot::Sender<()>,

@@ -16,6 +16,7 @@ pub(crate) mod polls;
 pub(crate) mod reactions;
 pub(crate) mod responses;
 pub mod session;
+pub(crate) mod stream_texts;
 pub mod streams;
 pub mod timeline;
 pub(crate) mod versions;

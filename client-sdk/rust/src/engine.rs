@@ -4,6 +4,7 @@
 
 mod away;
 mod calls;
+mod counts;
 mod due;
 mod encrypted;
 mod follows;
@@ -43,10 +44,12 @@ use crate::keys::{KeyNews, Keys};
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::receipt::Sent;
+use crate::rooms::Rooms;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
 use away::AwayReport;
 use calls::Calls;
+use counts::Counts;
 use encrypted::Encrypting;
 use follows::Follows;
 pub(crate) use hello::Greeting;
@@ -99,6 +102,7 @@ pub(crate) struct Shared {
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) open_groups: Arc<OpenGroups>,
     pub(crate) faces: Arc<Faces>,
+    pub(crate) rooms: Arc<Rooms>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,
 }
@@ -121,6 +125,7 @@ enum Open {
     Abandoned,
     Edges,
     Away,
+    Count,
 }
 
 /// Why a session has to end.
@@ -175,6 +180,7 @@ pub(crate) struct Engine {
     /// accepted the message.
     settled_early: BTreeMap<LocalId, Settled>,
     calls: Calls,
+    counts: Counts,
     follows: Follows,
     watches: Watches,
     marks: Marks,
@@ -195,6 +201,7 @@ pub(crate) struct Engine {
     expiry: Arc<Expiry>,
     open_groups: Arc<OpenGroups>,
     faces: Arc<Faces>,
+    rooms: Arc<Rooms>,
     archive: Option<Arc<dyn Archive>>,
     keys: Option<Arc<dyn Keys>>,
     encrypting: Encrypting,
@@ -223,6 +230,7 @@ impl Engine {
             expiry,
             open_groups,
             faces,
+            rooms,
             archive,
             keys,
         } = shared;
@@ -252,6 +260,7 @@ impl Engine {
             receipts: BTreeMap::new(),
             settled_early: BTreeMap::new(),
             calls: Calls::default(),
+            counts: Counts::default(),
             follows: Follows::default(),
             watches: Watches::default(),
             marks: Marks::default(),
@@ -271,6 +280,7 @@ impl Engine {
             expiry,
             open_groups,
             faces,
+            rooms,
             archive,
             keys,
             encrypting: Encrypting::default(),
@@ -335,6 +345,7 @@ impl Engine {
                 users,
                 reply,
             } => drop(reply.send(self.watch(group, users))),
+            Command::Count { group, name, count } => self.count(group, name, count),
             Command::Store { reply } => self.output.store_waiters.push(reply),
             Command::HasSession { reply } => drop(reply.send(self.greeting.is_some())),
             Command::SetInFront(is_in_front) => self.options.is_in_front = is_in_front,
@@ -383,6 +394,7 @@ impl Engine {
             times.extend([
                 self.outbox.wake_at(),
                 self.calls.retry_at(),
+                self.counts.wake_at(),
                 self.follows.retry_at(),
                 self.watches.retry_at(),
                 self.marks.wake_at(),
@@ -442,6 +454,7 @@ impl Engine {
             }
         }
         self.follows_disconnected();
+        self.counts.disconnected();
         self.watches.disconnected();
         self.marks.disconnected();
     }
@@ -469,6 +482,7 @@ impl Engine {
         }
         self.calls.shut(reason);
         self.follows.shut(reason);
+        self.rooms.shut();
     }
 
     fn pump(&mut self, now: Duration) {
@@ -479,6 +493,7 @@ impl Engine {
             self.pump_sends(now);
             self.pump_follows(now);
             self.pump_watches(now);
+            self.pump_counts(now);
         }
     }
 
@@ -499,7 +514,7 @@ impl Engine {
         let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
         match open {
             Open::Hello => return Err(End::new(ClientError::Fault(late))),
-            Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges => {}
+            Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Count => {}
             Open::Away => self.away = AwayReport::failed(now),
             Open::Send(local) => self.send_failed(local, late, now),
             Open::Call(id) => self.call_failed(id, late, now),

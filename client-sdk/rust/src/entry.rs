@@ -3,7 +3,9 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{Chain, EntryError, chain_from, holds};
-use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, ProfileBody, SealedEntry};
+use folkmoot_wire::proto::{
+    Cipher, Content, EntryHeader, Kind, ProfileBody, SealedEntry, Streaming,
+};
 use folkmoot_wire::{ClientMsgId, GroupId, MessageId, UserId};
 use prost::Message;
 
@@ -106,6 +108,16 @@ impl Entry {
     #[must_use]
     pub fn kind(&self) -> Kind {
         Kind::try_from(self.header.kind).unwrap_or(Kind::Unspecified)
+    }
+
+    /// The state that this message or edit gives a streamed message. An encrypted conversation has
+    /// none: a node could otherwise write into its messages.
+    #[must_use]
+    pub fn streaming(&self) -> Streaming {
+        match self.group.is_encrypted() || self.erased {
+            true => Streaming::None,
+            false => self.header.streaming(),
+        }
     }
 
     /// The sender. `None` for the system.

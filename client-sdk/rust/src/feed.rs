@@ -47,6 +47,8 @@ struct Shared {
     done: Option<Point>,
     /// The first entry that the reader shows, if it is a view.
     view_from: Option<u64>,
+    /// Whether the reader wants no entries that are far behind the newest one.
+    stays_at_end: bool,
 }
 
 /// The engine's end of the stream.
@@ -80,6 +82,10 @@ impl Feed {
 
     pub(crate) fn view_from(&self) -> Option<u64> {
         lock(&self.shared).view_from
+    }
+
+    pub(crate) fn stays_at_end(&self) -> bool {
+        lock(&self.shared).stays_at_end
     }
 }
 
@@ -142,6 +148,10 @@ impl Entries {
     /// Tells the engine that the reader is a view, and where it begins.
     pub(crate) fn set_view_from(&self, seq: u64) {
         lock(&self.shared).view_from = Some(seq);
+    }
+
+    pub(crate) fn stay_at_end(&self) {
+        lock(&self.shared).stays_at_end = true;
     }
 
     pub(crate) fn opened_by(mut self, keys: Option<Arc<dyn Keys>>, patience: Patience) -> Self {

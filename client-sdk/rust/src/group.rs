@@ -188,7 +188,7 @@ impl Group {
         Ok(entries)
     }
 
-    async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
+    pub(crate) async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
         let (reply, answer) = oneshot::channel();
         let group = self.id;
         let command = Command::Activate {
@@ -289,6 +289,9 @@ impl Group {
     /// When `seq` is ahead of the log, or no edge accepted it in time. In the
     /// second case, mark it again.
     pub async fn mark_read(&self, seq: u64) -> Result<()> {
+        if self.is_watching() {
+            return Ok(());
+        }
         let group = self.id.to_bytes();
         let request = Request::MarkRead(MarkRead { group, seq });
         match self.client.call(request).await? {
@@ -305,6 +308,9 @@ impl Group {
     /// # Errors
     /// When the client has ended. While marks wait in 64 other groups, as [`Group::mark_read`].
     pub async fn mark_seen(&self, seq: u64) -> Result<()> {
+        if self.is_watching() {
+            return Ok(());
+        }
         let (reply, is_kept) = oneshot::channel();
         let group = self.id;
         let command = Command::MarkSeen { group, seq, reply };

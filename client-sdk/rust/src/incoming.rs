@@ -7,6 +7,7 @@ mod message;
 mod positions;
 mod schedule;
 mod source;
+mod streamed_answer;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -27,6 +28,7 @@ use source::Source;
 use crate::client::Client;
 use crate::conversations::AT_ONCE;
 use crate::core::incoming::{Gap, IncomingStart, Position, Turn};
+use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
@@ -82,7 +84,8 @@ pub enum Arrival {
 }
 
 /// Each message of others at least once, and in the order of its group. A message can take a second
-/// longer than in a view. Imported and recalled messages are left out.
+/// longer than in a view. Imported and recalled messages are left out. A streamed message comes when
+/// it is finished or stopped, with its final text.
 ///
 /// ```no_run
 /// # async fn run(client: folkmoot_client::Client) -> folkmoot_client::Result<()> {
@@ -118,7 +121,8 @@ struct CurrentTurn {
     group: GroupId,
     gap: Option<Gap>,
     messages: VecDeque<Entry>,
-    own_ids: Arc<BTreeSet<ClientMsgId>>,
+    streamed: BTreeMap<u64, Message>,
+    own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
     saved: Position,
     /// After the message that the application has.
     given: Position,
@@ -258,9 +262,10 @@ impl Incoming {
             return Ok(None);
         };
         turn.given = turn.given.after(&entry);
+        let streamed = turn.streamed.remove(&entry.seq());
         Ok(Some(Arrival::Message(Box::new(IncomingMessage {
             group: self.source.client.group(turn.group),
-            message: entry.into(),
+            message: streamed.unwrap_or_else(|| entry.into()),
             own_ids: Arc::clone(&turn.own_ids),
             answers: Arc::default(),
         }))))
@@ -356,6 +361,7 @@ impl Incoming {
                     group,
                     gap: turn.gap,
                     messages: turn.messages.into(),
+                    streamed: turn.streamed,
                     own_ids: Arc::new(turn.own_ids),
                     saved: position,
                     given: position,

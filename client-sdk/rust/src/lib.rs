@@ -91,11 +91,14 @@ mod receipt;
 mod reports;
 mod responses;
 mod rings;
+mod rooms;
 mod scheduled;
 mod search;
 mod settings;
+mod signals;
 mod stickers;
 mod store;
+mod stream_writer;
 #[cfg(test)]
 mod tests;
 mod threads;
@@ -103,6 +106,7 @@ mod token;
 mod unreadable;
 mod unsent;
 mod view;
+mod watching;
 
 pub use app_data::AppData;
 pub use badge::badge;
@@ -154,12 +158,14 @@ pub use rings::{Ring, Rings};
 pub use scheduled::Scheduled;
 pub use search::{Hit, Search, SearchPage};
 pub use settings::{GroupSettings, Rules, Settings};
+pub use signals::{SignalBatch, SignalValue, Signals};
 #[cfg(feature = "sqlite")]
 pub use store::SqliteStore;
 pub use store::{
     Archive, FileStore, Identity, KeyStore, LocalStore, MemoryStore, Record, Saved, SavedMessage,
     StoreError,
 };
+pub use stream_writer::StreamWriter;
 pub use threads::Inbox;
 pub use token::TokenProvider;
 pub use unreadable::{SignedWith, Unreadable};
@@ -168,6 +174,7 @@ pub use view::View;
 
 pub use folkmoot_transport::{Carrier, Dial, Fingerprint, TransportError, Trust};
 pub use folkmoot_wire::limits::PHONE_KEEP_ALIVE;
+pub use folkmoot_wire::proto::Streaming;
 pub use folkmoot_wire::{
     ClientMsgId, Code, DeviceId, Fault, GroupId, MessageId, NodeId, UserId, proto,
 };

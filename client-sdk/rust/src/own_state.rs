@@ -141,6 +141,12 @@ impl Own {
         }
     }
 
+    /// For a visitor, who keeps nothing. Call this before the first use.
+    pub(crate) fn stay_empty(&self) {
+        self.is_used.store(true, Ordering::Release);
+        self.stage.send_replace(Stage::Asked);
+    }
+
     pub(crate) fn lock(&self) -> MutexGuard<'_, Owned> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }

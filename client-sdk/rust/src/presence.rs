@@ -55,6 +55,9 @@ impl Group {
     }
 
     async fn tell_typing(&self, stopped: bool) -> Result<()> {
+        if self.is_watching() {
+            return Ok(());
+        }
         let group = self.id.to_bytes();
         let request = Request::Typing(Typing { group, stopped });
         match self.client.call(request).await? {

@@ -132,6 +132,10 @@ pub struct GroupSettings {
     pub threads_apart: bool,
     /// Whether members pin messages, and not only admins.
     pub members_pin: bool,
+    /// Whether users can [watch](crate::Client::watch_group) the group while it is open.
+    pub watchable: bool,
+    /// Whether members send [values](Group::send_value) also if there are more than 200 of them.
+    pub members_send_values: bool,
     /// The members who may start a call.
     pub callers: Callers,
     /// What the application has turned off in this group.
@@ -247,6 +251,18 @@ impl Settings {
         self
     }
 
+    /// Decides whether users and visitors can read the group without joining it, while it is open.
+    pub fn watchable(mut self, watchable: bool) -> Self {
+        self.change.watchable = Some(watchable);
+        self
+    }
+
+    /// Decides whether members send [values](Group::send_value) also if there are more than 200 of them.
+    pub fn members_send_values(mut self, allowed: bool) -> Self {
+        self.change.members_send_values = Some(allowed);
+        self
+    }
+
     /// Decides who may start a call.
     pub fn callers(mut self, callers: Callers) -> Self {
         self.change.set_callers(callers);
@@ -304,6 +320,8 @@ impl Group {
             callers: value.callers(),
             threads_apart: value.threads_apart,
             members_pin: value.members_pin,
+            watchable: value.watchable,
+            members_send_values: value.members_send_values,
             name: match profile.name.is_empty() {
                 true => value.name,
                 false => profile.name,

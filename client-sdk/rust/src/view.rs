@@ -1,5 +1,6 @@
 //! A group's messages, kept up to date.
 
+mod growing;
 mod reopening;
 
 use std::collections::VecDeque;
@@ -14,7 +15,7 @@ use tokio::sync::watch;
 
 use crate::core::messages::{Change, Message, Messages};
 use crate::core::responses::Asked;
-use crate::core::timeline::Point;
+use crate::core::timeline::{Point, Start};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry;
@@ -24,6 +25,7 @@ use crate::keys::{Patience, Showing};
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
+use growing::Growing;
 use reopening::Reopening;
 
 /// Entries with which a new view begins.
@@ -60,6 +62,7 @@ pub struct View {
     /// Whether the first entry is the first one that this user can see.
     complete: bool,
     responses: ResponseFeed,
+    growing: Growing,
     /// Reports what the user keeps about groups.
     own: watch::Receiver<()>,
     notices: Vec<Notice>,
@@ -104,6 +107,10 @@ impl Group {
             view.fill(pager, Source::Store).await?;
             view.drop_expired();
             return Ok(view);
+        }
+        if self.client.rooms().may_watch(self.id) {
+            // Only the activation makes this session a watcher, who may read the history.
+            self.start(Start::Recent(0), None).await?;
         }
         // A new device must not show what the user has deleted.
         self.client.own().asked().await;
@@ -151,6 +158,7 @@ impl Group {
             unsent: self.client.unsents().view(self.id),
             // Before the first request, so that no change is lost.
             responses: ResponseFeed::new(&self.client, self.id),
+            growing: Growing::new(self),
             own: self.client.own().changes(),
             notices: self.client.own().notices(&self.id),
             kept: self.client.expiry().changes(),
@@ -204,6 +212,25 @@ impl View {
         &self.notices
     }
 
+    /// For the chat beside a live stream. From now on, the view keeps at most this many messages,
+    /// from 10 to 5,000. If it falls more than 50 entries behind, it does not fetch them, and
+    /// [begins again](Change::Restarted) with the newest.
+    pub fn stay_at_end(&mut self, max_messages: usize) {
+        self.entries.stay_at_end();
+        let first = self.messages.first();
+        self.messages
+            .set_limit(max_messages.clamp(10, MESSAGES_MAX));
+        self.note_dropped(first);
+    }
+
+    /// Notes that the view, which began at `first`, may have forgotten its oldest messages.
+    fn note_dropped(&mut self, first: u64) {
+        if self.messages.first() > first {
+            self.complete = false;
+            self.entries.set_view_from(self.messages.first());
+        }
+    }
+
     /// Waits for the next change and applies it. `None` if the group was
     /// deactivated, this user lost access, another reader took over, or the
     /// client was closed. If you drop the future, no change is lost.
@@ -249,6 +276,10 @@ impl View {
                     }
                     continue;
                 }
+                news = self.growing.next() => {
+                    self.changes.extend(self.growing.take(&news, &mut self.messages));
+                    continue;
+                }
                 news = self.responses.next() => {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
@@ -289,7 +320,10 @@ impl View {
             let can_expire = self.next_expiry_ms.is_some()
                 || entry.disappears_at_ms().is_some()
                 || self.group.client.expiry().of(&self.group.id).keep_ms > 0;
+            let first = self.messages.first();
             let mut changes = self.messages.append(entry);
+            self.note_dropped(first);
+            self.growing.follow(&changes, &mut self.messages);
             if self.reopening.is_some() {
                 self.note_shown(self.messages.get(seq));
             }
@@ -396,6 +430,7 @@ impl View {
             }
         }
         self.entries.set_view_from(self.messages.first());
+        self.growing.catch_up(&self.messages);
         if self.reopening.is_some() {
             self.note_shown(self.messages.all());
             let entries = self.messages.unreadable().cloned().collect();

@@ -36,6 +36,8 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         Request::CreateWebhook(r) => (&r.group, "webhooks"),
         Request::WriteNote(r) => (&r.group, "notes"),
         Request::AddSticker(r) => (&r.group, "stickers"),
+        Request::SendSignal(r) => (&r.group, "signals"),
+        Request::AppendPiece(r) => (&r.group, "streamed messages"),
         Request::Schedule(Schedule { group, message })
         | Request::EditScheduled(EditScheduled { group, message }) => {
             message
@@ -51,6 +53,9 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         | Request::JoinCall(_)
         | Request::LeaveCall(_)
         | Request::GetCall(_)
+        | Request::GetStreamText(_)
+        | Request::StopStream(_)
+        | Request::FindGroup(_)
         | Request::Activate(_)
         | Request::Deactivate(_)
         | Request::History(_)
@@ -175,7 +180,7 @@ fn check_file(file: Option<&Attachment>) -> Result<(), Fault> {
     Ok(())
 }
 
-fn refuse_if_encrypted(group: &[u8], what: &str) -> Result<(), Fault> {
+pub(crate) fn refuse_if_encrypted(group: &[u8], what: &str) -> Result<(), Fault> {
     if GroupId::from_slice(group).is_ok_and(|group| group.is_encrypted()) {
         let detail = format!("an encrypted conversation has no {what}: nothing was sent");
         return Err(Fault::new(Code::Forbidden, detail));

@@ -4,14 +4,14 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{Chain, chain_from};
-use folkmoot_wire::proto::{Head, Kind, LogSlice};
+use folkmoot_wire::proto::{Head, Kind, LogSlice, Streaming};
 use folkmoot_wire::{ClientMsgId, GroupId, UserId};
 
-use super::messages::verify;
+use super::messages::{Message, verify};
 use crate::entry::Entry;
 
 /// Where a stream begins in a group for which it has no position.
@@ -132,9 +132,12 @@ pub(crate) struct Reader {
 #[derive(Debug, Default)]
 pub(crate) struct Turn {
     pub(crate) gap: Option<Gap>,
+    /// For a streamed message, the edit that ends it.
     pub(crate) messages: Vec<Entry>,
-    /// The ids of the user's own entries in the page.
-    pub(crate) own_ids: BTreeSet<ClientMsgId>,
+    /// The streamed messages, by the seqs of these edits.
+    pub(crate) streamed: BTreeMap<u64, Message>,
+    /// The seqs of the user's own entries in the page, by their ids.
+    pub(crate) own_ids: BTreeMap<ClientMsgId, u64>,
     /// The position once the messages are finished.
     pub(crate) end: Position,
     /// The newest seq of the log.
@@ -181,9 +184,14 @@ impl Reader {
         let before = chain_from(&page.chain_before).map_err(|error| error.to_string())?;
         for entry in verify(self.group, page, before)? {
             turn.end = position.after(&entry);
-            if entry.sender() == Some(self.user) {
-                turn.own_ids.extend(entry.client_msg_id());
-            } else if entry.header.hlc > position.hlc && is_new_message(&entry) {
+            let is_own = entry.sender() == Some(self.user);
+            if is_own {
+                turn.own_ids
+                    .extend(entry.client_msg_id().map(|id| (id, entry.seq())));
+            }
+            // The user can have stopped the message of another.
+            let may_be_of_other = !is_own || entry.streaming() == Streaming::Stopped;
+            if may_be_of_other && entry.header.hlc > position.hlc && is_new_message(&entry) {
                 turn.messages.push(entry);
             }
         }
@@ -204,7 +212,13 @@ fn is_undone(position: &Position, page: &LogSlice, head: &Head) -> bool {
 
 fn is_new_message(entry: &Entry) -> bool {
     let is_imported = entry.header.said_ms > 0;
-    matches!(entry.kind(), Kind::Message | Kind::Action) && !entry.erased && !is_imported
+    let is_whole = match entry.streaming() {
+        Streaming::None => matches!(entry.kind(), Kind::Message | Kind::Action),
+        Streaming::Finished | Streaming::Stopped => true,
+        // An interrupted message can still be continued.
+        Streaming::Writing | Streaming::Interrupted => false,
+    };
+    is_whole && !entry.erased && !is_imported
 }
 
 /// The id of an answer, which is the same in each run of a bot. The hash is FNV-1a.

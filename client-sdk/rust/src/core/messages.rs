@@ -11,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
 use folkmoot_wire::hiding::{cleared_to, is_hidden};
-use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice};
+use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice, Streaming};
 use folkmoot_wire::{GroupId, UserId, link_preview, without};
 
 use crate::app_data::{self, AppData};
@@ -58,8 +58,10 @@ pub struct Message {
     pub forwarded: u32,
     /// The name of its first author, as the sender claims it.
     pub forwarded_from: Option<String>,
-    /// The seq of the latest edit.
+    /// The seq of the latest edit. The edits that write a streamed message do not count.
     pub edited: Option<u64>,
+    /// The state of a streamed message. While it is being written, `text` is the text so far.
+    pub streaming: Streaming,
     /// Whether the message was recalled.
     pub recalled: bool,
     /// The reactions, in the order of their first use.
@@ -101,6 +103,7 @@ impl Message {
             forwarded: content.forwarded,
             forwarded_from: Some(content.forwarded_from).filter(|name| !name.is_empty()),
             edited: None,
+            streaming: entry.streaming(),
             recalled: entry.erased,
             reactions: Vec::new(),
             replies: 0,
@@ -151,6 +154,7 @@ impl Message {
         }
         if by.kind() == Kind::Recall {
             self.recalled = true;
+            self.streaming = Streaming::None;
             self.text = None;
             self.unreadable = None;
             self.content_kind = None;
@@ -187,7 +191,10 @@ impl Message {
         if by.group.is_encrypted() {
             versions::add_edit(&mut self.versions, Version::of(by));
         }
-        self.edited = Some(by.seq());
+        self.streaming = by.streaming();
+        if self.streaming == Streaming::None {
+            self.edited = Some(by.seq());
+        }
         Some(Change::Edited(self.seq()))
     }
 }
@@ -219,6 +226,9 @@ pub enum Change {
     Notices,
     /// An unreadable message can be read now, or has another reason.
     Opened(u64),
+    /// Pieces have changed the text of a message that is being written. Only for a client with
+    /// [`signals`](crate::ClientBuilder::signals).
+    Streamed(u64),
 }
 
 /// Why a page of the log was not added.
@@ -273,6 +283,11 @@ impl Messages {
         let is_new = self.hidden != hidden;
         self.hidden = hidden;
         is_new
+    }
+
+    pub(crate) fn set_limit(&mut self, limit: usize) {
+        self.limit = limit;
+        self.drop_oldest();
     }
 
     /// The messages that the user has not deleted, the oldest one first.

@@ -26,6 +26,8 @@ const FUTILE_FETCHES: u32 = 3;
 /// A reader of recent entries that misses more than this continues with the
 /// newest ones.
 const CATCH_UP_ENTRIES: u64 = 1_000;
+/// A reader that stays at the end fetches at most this many entries before it.
+const NEWEST_ENTRIES: u64 = 50;
 
 /// A position in a log, after the entry `seq`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -199,6 +201,7 @@ impl Timeline {
             seq,
             chain: chain.into(),
             opening: None,
+            watch: false,
         }
     }
 
@@ -330,6 +333,16 @@ impl Timeline {
     /// Handles a gap: the session was too slow, or the edge lost its position.
     pub fn gap(&mut self, head: &Head) {
         self.note_head(head);
+    }
+
+    /// Gives up all missing entries but the newest.
+    pub(crate) fn skip_to_newest(&mut self) {
+        let seq = self.known.saturating_sub(NEWEST_ENTRIES);
+        if !self.fetching && self.position.is_some_and(|position| position.seq < seq) {
+            self.position = Some(Point { seq, chain: None });
+            self.base = self.position;
+            self.follows = false;
+        }
     }
 
     /// The next page to fetch. Call [`Timeline::fetched`] with the answer, or

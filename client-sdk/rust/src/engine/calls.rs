@@ -160,6 +160,11 @@ impl Engine {
                         .with(group, |open| open.take_settings(id, settings));
                 }
             }
+            (Request::JoinBy(join), Body::Joined(_)) => {
+                if let Ok(group) = GroupId::from_slice(&join.group) {
+                    self.joined(group);
+                }
+            }
             _ => self.prepared.answered(request, body),
         }
     }

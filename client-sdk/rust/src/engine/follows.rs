@@ -17,7 +17,7 @@ use super::due::Due;
 use super::{Engine, Open};
 use crate::core::open_group::OpenGroup;
 use crate::core::session::Session;
-use crate::core::timeline::{Note, Output, Point, Start, Timeline};
+use crate::core::timeline::{Fetch, Note, Output, Point, Start, Timeline};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
@@ -70,6 +70,13 @@ impl Follow {
         }
         resume
     }
+
+    fn fetch(&mut self) -> Option<Fetch> {
+        if self.feed.as_ref().is_some_and(Feed::stays_at_end) {
+            self.timeline.skip_to_newest();
+        }
+        self.timeline.fetch()
+    }
 }
 
 /// The active groups.
@@ -80,6 +87,10 @@ pub(super) struct Follows {
 }
 
 impl Follows {
+    pub(super) fn has(&self, group: &GroupId) -> bool {
+        self.groups.contains_key(group)
+    }
+
     pub(super) fn is_active(&self, group: &GroupId) -> bool {
         let follow = self.groups.get(group);
         follow.is_some_and(|follow| follow.timeline.is_active())
@@ -222,12 +233,29 @@ impl Engine {
 
     pub(super) fn access_lost(&mut self, group: GroupId, fault: Fault) {
         self.drop_follow(group, &ClientError::Fault(fault.clone()));
+        self.rooms.end_readers(group);
         self.emit(Event::AccessLost { group, fault });
+    }
+
+    /// Activates a watched group again, because the user has become a member. An activation that is
+    /// under way may still be that of a watcher.
+    pub(super) fn joined(&mut self, group: GroupId) {
+        if let Some(follow) = self.follows.groups.get_mut(&group)
+            && self.rooms.may_watch(group)
+            && follow.activation.as_ref().is_none_or(|last| last.watching)
+        {
+            (follow.asked, follow.awaits_hello) = (false, false);
+            follow.timeline.disconnected();
+            self.follows.due.now(group);
+            self.rooms.set_watching(group, false);
+            self.abandon_requests(group);
+        }
     }
 
     fn drop_follow(&mut self, group: GroupId, reason: &ClientError) -> bool {
         self.abandon_requests(group);
         self.watches.forget(&group);
+        self.rooms.deactivated(group);
         self.expiry.set(group, Kept::default());
         self.open_groups.replace(group, |_| None);
         self.follows.due.forget(&group);
@@ -273,6 +301,7 @@ impl Engine {
         follow.asked = false;
         follow.not_before = None;
         follow.activation = Some(answer.clone());
+        self.rooms.set_watching(group, answer.watching);
         let open = |before| OpenGroup::new(group, identity.user, answer, before);
         self.open_groups.replace(group, open);
         if follow.view_from().is_some() {
@@ -513,13 +542,16 @@ impl Engine {
             if !follow.timeline.is_active() || follow.timeline.waits() {
                 follow.asked = true;
                 follow.awaits_hello = false;
-                let groups = vec![follow.resume(group, &self.open_groups)];
+                let groups = vec![
+                    self.rooms
+                        .with_watch(follow.resume(group, &self.open_groups)),
+                ];
                 self.request(
                     Request::Activate(Activate { groups }),
                     Open::Activate(group),
                     now,
                 );
-            } else if let Some(fetch) = follow.timeline.fetch() {
+            } else if let Some(fetch) = follow.fetch() {
                 let history = History {
                     group: group.to_bytes(),
                     after: fetch.after,

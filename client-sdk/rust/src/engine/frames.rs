@@ -69,6 +69,8 @@ impl Engine {
             }
             // An older edge knows neither `FindEdges` nor `SetAway`.
             (Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Away, _) => {}
+            // A count may be lost.
+            (Open::Count, _) => {}
             (Open::Send(local), Body::Sent(sent)) => self.sent(local, &sent, now)?,
             (Open::Send(local), Body::Error(error)) => {
                 self.send_failed(local, fault_of(&error), now);
@@ -162,6 +164,10 @@ impl Engine {
                 self.emit(Event::RowsChanged { group, rows });
             }
             Body::Faces(push) => self.faces.take(push.people),
+            Body::Signals(push) => {
+                let group = group(&push.group)?;
+                self.rooms.take(group, push, self.follows.has(&group));
+            }
             Body::ResponsesChanged(push) => {
                 // An error means that nobody has a view.
                 let _ = self.responses.send(ResponseNews::Pushed(push));

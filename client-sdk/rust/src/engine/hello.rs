@@ -32,6 +32,8 @@ impl Engine {
         let features = features.filter(|feature| has_keys || **feature != version::ENCRYPTED);
         let wants_faces = self.options.wants_faces;
         let features = features.filter(|feature| wants_faces || **feature != version::FACES);
+        let wants_signals = self.rooms.wants_signals;
+        let features = features.filter(|feature| wants_signals || **feature != version::SIGNALS);
         self.away = AwayReport::sent(self.is_away());
         let has_contacts = self.contacts.receiver_count() > 0;
         let contacts = self.prepared.contacts.ask().filter(|_| has_contacts);
@@ -45,7 +47,10 @@ impl Engine {
             changed_since: self.changed_since.clone(),
             active: self
                 .follows
-                .resume(limits::ACTIVE_GROUPS_MAX, &self.open_groups),
+                .resume(limits::ACTIVE_GROUPS_MAX, &self.open_groups)
+                .into_iter()
+                .map(|resume| self.rooms.with_watch(resume))
+                .collect(),
             away: self.is_away(),
             visit: self.options.is_visit,
             own: self.prepared.own.ask().map(|since| GetOwn {
@@ -76,6 +81,14 @@ impl Engine {
             user,
         };
         match self.identity {
+            // A visitor is another user in each session, and no store belongs to one.
+            Some(ours)
+                if welcome.visitor && self.rooms.is_visitor() && ours.cluster == cluster.0 => {}
+            None if welcome.visitor => {
+                self.identity = Some(identity);
+                self.rooms.set_visitor();
+                self.own.stay_empty();
+            }
             Some(ours) if ours != identity => {
                 return Err(End::new(ClientError::WrongStore {
                     expected: ours.user,

@@ -5,7 +5,7 @@ use std::time::Duration;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    EntryHeader, SealedEntry, Send as SendRequest, Sent as SentReply, Settled, Tentative,
+    EntryHeader, Kind, SealedEntry, Send as SendRequest, Sent as SentReply, Settled, Tentative,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
 use prost::Message;
@@ -197,6 +197,9 @@ impl Engine {
         let local = item.local;
         if item.group.is_encrypted() {
             self.encrypted_settled(item);
+        }
+        if result.is_ok() && item.send.kind() == Kind::Join {
+            self.joined(item.group);
         }
         self.settled_early.remove(&local);
         let seq = result.as_ref().ok().map(|sent| sent.seq);

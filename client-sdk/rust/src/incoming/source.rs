@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GroupSummary, ListGroups};
+use folkmoot_wire::proto::{GroupSummary, Kind, ListGroups};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::timeout;
 
@@ -14,10 +14,12 @@ use super::positions::Positions;
 use super::schedule::{Fetch, Listed};
 use crate::client::Client;
 use crate::core::incoming::{IncomingStart, Position, Reader, Turn};
+use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, unexpected_answer};
-use crate::group::Range;
+use crate::group::{Group, Range};
 use crate::keys::{Patience, Showing};
+use crate::responses::only;
 use crate::unreadable::Unreadable;
 
 /// Entries of one turn.
@@ -145,7 +147,26 @@ impl Source {
             return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
         }
         group.note_shown(turn.messages.iter().map(Showing::InStream));
+        self.find_streamed(&group, &mut turn).await?;
         Ok((position, turn))
+    }
+
+    /// Finds the messages that the edits of a turn end. Leaves out the user's own, and recalled ones.
+    async fn find_streamed(&self, group: &Group, turn: &mut Turn) -> Result<()> {
+        for entry in std::mem::take(&mut turn.messages) {
+            if entry.kind() == Kind::Edit {
+                let found = group.look_up_unopened(only(entry.header.target));
+                let first = self.call(found).await?.entries.pop();
+                let is_new = |it: &Entry| !it.erased && it.sender() != Some(self.client.user());
+                let Some(mut message) = first.filter(is_new).map(Message::new) else {
+                    continue;
+                };
+                message.change(&entry);
+                turn.streamed.insert(entry.seq(), message);
+            }
+            turn.messages.push(entry);
+        }
+        Ok(())
     }
 
     async fn first_position(&self, reader: &Reader) -> Result<Position> {

@@ -93,6 +93,7 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         expiry: Arc::default(),
         open_groups: Arc::default(),
         faces: Arc::default(),
+        rooms: Arc::default(),
         contacts: broadcast::Sender::new(1),
         own: Arc::new(Own::new(None, broadcast::Sender::new(1), None)),
         keys: None,

@@ -3,6 +3,7 @@
 
 mod edges;
 mod lifecycle;
+mod live;
 mod support;
 mod view;
 

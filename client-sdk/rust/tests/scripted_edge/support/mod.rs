@@ -1,6 +1,7 @@
 //! A small edge for tests: one group, a log in memory, and a script of faults.
 //! It runs on the simulated network and in virtual time.
 
+mod live;
 mod serve;
 pub mod store;
 
@@ -104,6 +105,7 @@ pub struct State {
     pub round_trips: Vec<RoundTrip>,
     /// The reactions to the messages of the log.
     pub responses: Vec<MessageResponses>,
+    pub live: live::Live,
 }
 
 #[derive(Clone)]
@@ -233,7 +235,10 @@ impl Edge {
             seq,
             hlc: seq << 16,
             kind: send.kind,
-            sender: user().to_bytes(),
+            sender: state.live.sender.unwrap_or_else(user).to_bytes(),
+            target: send.target,
+            reply_to: send.reply_to,
+            streaming: send.streaming,
             nick: "ann".into(),
             client_msg_id: send.client_msg_id.clone(),
             ..EntryHeader::default()
@@ -303,11 +308,13 @@ impl Edge {
             resume.seq > 0 && resume.seq <= head.seq && resume.chain == self.chain(resume.seq);
         let live_from = if resumed { resume.seq } else { head.seq };
         *live = Some(live_from);
+        let watching = resume.watch && self.state().live.is_outsider;
         Activated {
             group: group().to_bytes(),
             head: Some(head),
             resumed,
             live_from,
+            watching,
             ..Activated::default()
         }
     }
@@ -439,9 +446,11 @@ impl Edge {
         if let Some(code) = refusal {
             return Body::Error(Error::from(Fault::from(code)));
         }
+        let visitor = self.state().live.visitor;
         Body::Welcome(Welcome {
             version: 1,
-            user: user().to_bytes(),
+            user: visitor.unwrap_or_else(user).to_bytes(),
+            visitor: visitor.is_some(),
             node: node.into(),
             region: "here".into(),
             stamp: session << 16,

@@ -46,6 +46,7 @@ impl Edge {
                 frame = incoming.recv() => {
                     let Some(frame) = frame else { return };
                     let ClientFrame { id, request } = ClientFrame::decode(frame).expect("a frame");
+                    self.state().live.requests.extend(request.clone());
                     let body = match request.expect("a known request") {
                         Request::Hello(hello) => Some(self.welcome(node, &hello, &mut live)),
                         Request::Ping(_) => Some(Body::Pong(Pong::default())),
@@ -85,7 +86,7 @@ impl Edge {
                             Some(None) => None,
                             None => return connection.close(Code::Internal as u32, "cut"),
                         },
-                        _ => None,
+                        other => self.live_answer(other),
                     };
                     let first = self.state().first.take();
                     if let Some(first) = first {

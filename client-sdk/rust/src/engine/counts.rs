@@ -1,0 +1,75 @@
+//! The counts that wait for their turn. However often the user taps, the edge gets a few sums.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use folkmoot_wire::GroupId;
+use folkmoot_wire::limits::live::{SIGNAL_COUNT_MAX, SIGNAL_INTERVAL};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::{SendSignal, send_signal};
+
+use super::{Engine, Open};
+
+/// The sums in one interval. This leaves some of `SIGNALS_PER_SECOND` for values.
+const SUMS_AT_ONCE: usize = 4;
+/// The sums that can wait. Counts with further names are dropped.
+const SUMS_MAX: usize = 64;
+
+#[derive(Debug)]
+struct Sum {
+    group: GroupId,
+    name: String,
+    count: u32,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Counts {
+    /// The oldest one first.
+    sums: VecDeque<Sum>,
+    not_before: Duration,
+}
+
+impl Counts {
+    pub(super) fn wake_at(&self) -> Option<Duration> {
+        self.sums.front().map(|_| self.not_before)
+    }
+
+    /// A count is about its moment, so none waits for the next session.
+    pub(super) fn disconnected(&mut self) {
+        self.sums.clear();
+    }
+}
+
+impl Engine {
+    pub(super) fn count(&mut self, group: GroupId, name: String, count: u32) {
+        if !self.follows.is_active(&group) {
+            return;
+        }
+        let sums = &mut self.counts.sums;
+        let is_same = |sum: &Sum| sum.group == group && sum.name == name;
+        match sums.iter().position(is_same) {
+            Some(at) => sums[at].count = (sums[at].count + count).min(SIGNAL_COUNT_MAX),
+            None if sums.len() < SUMS_MAX => sums.push_back(Sum { group, name, count }),
+            None => {}
+        }
+    }
+
+    pub(super) fn pump_counts(&mut self, now: Duration) {
+        if self.counts.wake_at().is_none_or(|at| at > now) {
+            return;
+        }
+        self.counts.not_before = now + SIGNAL_INTERVAL;
+        for _ in 0..SUMS_AT_ONCE {
+            if let Some(sum) = self.counts.sums.pop_front()
+                && self.follows.is_active(&sum.group)
+            {
+                let request = Request::SendSignal(SendSignal {
+                    group: sum.group.to_bytes(),
+                    name: sum.name,
+                    signal: Some(send_signal::Signal::Count(sum.count)),
+                });
+                self.request(request, Open::Count, now);
+            }
+        }
+    }
+}

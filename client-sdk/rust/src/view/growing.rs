@@ -1,0 +1,115 @@
+//! Receives the pieces of the messages that are being written, and asks for those that are missing.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetStreamText, Signals, StreamPiece};
+use tokio::sync::broadcast::error::RecvError;
+use tokio::task::JoinSet;
+
+use crate::core::messages::{Change, Messages};
+use crate::core::stream_texts::StreamTexts;
+use crate::group::Group;
+use crate::rooms::Pushes;
+
+/// The pause after a request that brought no text. All viewers lack it at the same time.
+const RETRY: Duration = Duration::from_secs(1);
+
+pub(super) enum PieceNews {
+    Pushed(Arc<Signals>),
+    /// The text so far of the message with this seq.
+    Answered(u64, Option<StreamPiece>),
+}
+
+#[derive(Debug)]
+pub(super) struct Growing {
+    group: Group,
+    texts: StreamTexts,
+    /// `None`: the client gets no signals.
+    pushes: Option<Pushes>,
+    answers: JoinSet<(u64, Option<StreamPiece>)>,
+}
+
+impl Growing {
+    pub(super) fn new(group: &Group) -> Self {
+        Self {
+            pushes: group.client.rooms().pushes(group.id),
+            group: group.clone(),
+            texts: StreamTexts::default(),
+            answers: JoinSet::new(),
+        }
+    }
+
+    /// Waits for news. If you drop the future, none are lost.
+    pub(super) async fn next(&mut self) -> PieceNews {
+        let Some(pushes) = &mut self.pushes else {
+            return std::future::pending().await;
+        };
+        loop {
+            tokio::select! {
+                biased;
+                Some(Ok((seq, text))) = self.answers.join_next() => return PieceNews::Answered(seq, text),
+                push = pushes.recv() => match push {
+                    Ok(push) if !push.pieces.is_empty() => return PieceNews::Pushed(push),
+                    // The next piece shows a gap.
+                    Ok(_) | Err(RecvError::Lagged(_)) => {}
+                    Err(RecvError::Closed) => return std::future::pending().await,
+                },
+            }
+        }
+    }
+
+    /// Returns what users notice.
+    pub(super) fn take(&mut self, news: &PieceNews, messages: &mut Messages) -> Vec<Change> {
+        let pieces = match news {
+            PieceNews::Pushed(push) => push.pieces.as_slice(),
+            PieceNews::Answered(seq, text) => {
+                self.texts.answered(*seq);
+                text.as_slice()
+            }
+        };
+        let mut changes = Vec::new();
+        for piece in pieces {
+            if self.texts.take(piece, messages) {
+                changes.push(Change::Streamed(piece.seq));
+            }
+        }
+        self.ask();
+        changes
+    }
+
+    /// Call this after each entry, with what it has changed.
+    pub(super) fn follow(&mut self, changes: &[Change], messages: &mut Messages) {
+        if self.pushes.is_some() {
+            self.texts.follow(changes, messages);
+            self.ask();
+        }
+    }
+
+    /// Call this after the view has got older messages.
+    pub(super) fn catch_up(&mut self, messages: &Messages) {
+        if self.pushes.is_some() {
+            self.texts.note_late(messages.all());
+            self.ask();
+        }
+    }
+
+    fn ask(&mut self) {
+        for seq in self.texts.begin_requests() {
+            let client = self.group.client.clone();
+            let group = self.group.id.to_bytes();
+            self.answers.spawn(async move {
+                let request = Request::GetStreamText(GetStreamText { group, seq });
+                if let Ok(Body::StreamText(text)) = client.call(request).await
+                    && !text.text.is_empty()
+                {
+                    return (seq, Some(text));
+                }
+                tokio::time::sleep(RETRY).await;
+                (seq, None)
+            });
+        }
+    }
+}
