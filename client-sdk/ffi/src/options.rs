@@ -85,6 +85,7 @@ impl Settings {
             .cluster(self.cluster.as_str())
             .name(format!("folkmoot-{}/{version}", self.layer))
             .store(store)
+            .signals(true)
             // The status says why there is no session yet.
             .connect_deadline(Duration::MAX);
         if let Some(fingerprint) = &self.trust_fingerprint {

@@ -1,10 +1,11 @@
 //! The life of a client. It has a session while the application is in front, or
 //! while a call needs one. Otherwise it is paused.
 
+use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
 
-use folkmoot_client::{Client, ClientError, Event, Events, UserId};
+use folkmoot_client::{Client, ClientError, Event, Events, GroupId, UserId};
 use futures_util::future::{Fuse, FusedFuture, FutureExt};
 use tokio::sync::{Mutex, broadcast, watch};
 
@@ -40,6 +41,8 @@ pub(crate) struct Session {
     pub(crate) refusals: broadcast::Sender<RefusalRow>,
     /// A fair lock, which keeps messages in the order of their calls.
     pub(crate) send_order: Mutex<()>,
+    /// The groups whose timelines stay at the end, with their numbers of messages.
+    pub(crate) staying_at_end: parking_lot::Mutex<BTreeMap<GroupId, u32>>,
     /// `None` until the client knows its user. After its end, the reason.
     client: watch::Sender<Option<Result<Client>>>,
     wishes: watch::Sender<Wishes>,
@@ -74,6 +77,7 @@ impl Session {
             }),
             refusals: broadcast::Sender::new(REFUSALS_MAX),
             send_order: Mutex::default(),
+            staying_at_end: parking_lot::Mutex::default(),
             client: watch::Sender::new(None),
         }
     }

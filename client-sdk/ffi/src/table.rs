@@ -21,6 +21,7 @@ mod extras;
 mod files;
 mod groups;
 mod invitations;
+mod live;
 mod members;
 mod messages;
 mod notes;
@@ -47,6 +48,7 @@ fn all() -> impl Iterator<Item = &'static Line> {
         notes::LINES,
         encryption::LINES,
         calls::LINES,
+        live::LINES,
     ];
     parts.into_iter().flatten()
 }

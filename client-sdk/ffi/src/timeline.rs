@@ -62,6 +62,10 @@ pub(crate) async fn follow(
     };
     let mut may_have_older = true;
     loop {
+        let max_messages = session.staying_at_end.lock().get(&group.id()).copied();
+        if let Some(max_messages) = max_messages {
+            view.stay_at_end(max_messages as usize);
+        }
         let messages: Vec<Message> = view.messages().cloned().collect();
         let snapshot = Snapshot {
             has_older: may_have_older && messages.first().is_none_or(|first| first.seq() > 1),

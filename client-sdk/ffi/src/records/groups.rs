@@ -90,6 +90,10 @@ records! {
         #[default(false)] is_frozen: bool = it.frozen,
         /// Who may start a call, among those who may post.
         #[default("everybody")] callers: Callers,
+        /// Whether others can read the group without joining it, while it is open.
+        #[default(false)] is_watchable: bool = it.watchable,
+        /// Whether members can `send_value` also if there are more than 200 of them.
+        #[default(false)] members_send_values: bool,
     }
     Member(it: Member) {
         user: String = required(user_id(&it.user)),

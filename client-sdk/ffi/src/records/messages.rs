@@ -6,7 +6,8 @@ use folkmoot_client::proto::{
 };
 use folkmoot_client::{
     AppData, CallSummary, GroupId, Hit, Inbox, Message, MessagePage, Notice, Poll, PollOption,
-    Reaction, RedPacket, Replies, Scheduled, SearchPage, SignedWith, Unreadable, Unsent, UserId,
+    Reaction, RedPacket, Replies, Scheduled, SearchPage, SignedWith, Streaming, Unreadable, Unsent,
+    UserId,
 };
 
 use super::{group_id, plain_name, required, unless_empty, user_id};
@@ -19,6 +20,7 @@ words! {
         NoKeys = "no_keys", KeyPending = "key_pending", BeforeKeys = "before_keys", BadKey = "bad_key",
         Forged = "forged", Damaged = "damaged", NotEncrypted = "not_encrypted",
     }
+    Streaming { Writing = "writing", Finished = "finished", Stopped = "stopped", Interrupted = "interrupted" }
     SignedWith { Current = "current", Former = "former", Unconfirmed = "unconfirmed", NonReader = "non_reader" }
 }
 
@@ -67,6 +69,8 @@ records! {
         #[default(None)] signed_with: Option<SignedWith>,
         /// The call that this message has begun. Only timelines have its state.
         #[default(None)] call: Option<CallSummary>,
+        /// The state of a streamed message. While it is being written, timelines have its text so far.
+        #[default(None)] streaming: Option<Streaming> = (it.streaming != Streaming::None).then_some(it.streaming),
     }
     /// A file of a group.
     Attachment(it: Attachment) {

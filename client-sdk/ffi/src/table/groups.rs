@@ -50,14 +50,17 @@ lines! { shared;
         configure(
             topic: Option<String> = None, #[swift = "isOpen"] open: Option<bool> = None,
             member_cap: Option<u32> = None, members_pin: Option<bool> = None,
-            callers: Option<Callers> = None,
+            callers: Option<Callers> = None, #[swift = "isWatchable"] watchable: Option<bool> = None,
+            members_send_values: Option<bool> = None,
         ) = {
             let change = Settings::new()
                 .with(topic, Settings::topic)
                 .with(open, Settings::open)
                 .with(member_cap, Settings::member_cap)
                 .with(members_pin, Settings::members_pin)
-                .with(callers, Settings::callers);
+                .with(callers, Settings::callers)
+                .with(watchable, Settings::watchable)
+                .with(members_send_values, Settings::members_send_values);
             group.set(change).await?
         };
         /// Sets the announcement. What others have changed `since` these settings remains.
