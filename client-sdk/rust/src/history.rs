@@ -1,10 +1,10 @@
 //! Earlier messages of a group that is not active.
 
 use folkmoot_wire::limits;
-use folkmoot_wire::paging::{Pager, is_in_timeline};
-use folkmoot_wire::proto::{GetMessages, Kind};
+use folkmoot_wire::paging::Pager;
+use folkmoot_wire::proto::GetMessages;
 
-use crate::core::messages::Message;
+use crate::core::messages::{Message, fills_page};
 use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
 
@@ -47,8 +47,7 @@ impl Group {
                 let header = sealed.decode_header();
                 let header = header.map_err(|error| ClientError::Protocol(error.to_string()))?;
                 before = Some(header.seq).filter(|seq| *seq > 1);
-                let has_text = matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice);
-                if has_text && is_in_timeline(&header) && !sealed.is_erased() {
+                if fills_page(&header) && !sealed.is_erased() {
                     seqs.push(header.seq);
                 }
                 if seqs.len() == limit as usize {

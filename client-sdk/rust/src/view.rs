@@ -7,12 +7,12 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use folkmoot_wire::entry::chain_from;
-use folkmoot_wire::paging::{Pager, is_in_timeline};
+use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
-use crate::core::messages::{Change, Message, Messages};
+use crate::core::messages::{Change, Message, Messages, fills_page};
 use crate::core::responses::Asked;
 use crate::core::timeline::Point;
 use crate::entry::Entry;
@@ -284,6 +284,10 @@ impl View {
                 reopening.again();
             }
             if let Some(archive) = self.group.client.archive() {
+                // The skipped entries may have recalled any stored message.
+                if !entry.follows {
+                    archive.forget(self.group.id);
+                }
                 archive.keep(vec![entry.clone()]);
             }
             let can_expire = self.next_expiry_ms.is_some()
@@ -349,8 +353,8 @@ impl View {
             .ask(self.messages.first(), last, self.messages.moment);
     }
 
-    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls
-    /// and replies do not count. Returns whether there may be more.
+    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls,
+    /// events and replies do not count. Returns whether there may be more.
     ///
     /// # Errors
     /// When no edge answered in time, or the page does not fit.
@@ -461,6 +465,6 @@ impl Source {
 }
 
 fn count(pager: &mut Pager, entries: &[Entry]) {
-    let messages = entries.iter().filter(|entry| is_in_timeline(&entry.header));
+    let messages = entries.iter().filter(|entry| fills_page(&entry.header));
     pager.fetched(entries.len(), messages.count());
 }

@@ -237,7 +237,8 @@ fn a_view_of_a_large_group_answers_messages_only_with_read_marks() {
     let flags = ["--shards=1", "--adds-daily=10000"];
     let node = &Node::start(&folder.path().join("node"), &flags, &[]);
     runtime().block_on(async {
-        let id = crowded_group(node).await.id();
+        let hall = crowded_group(node).await;
+        let id = hall.id();
         let mut writers = Vec::new();
         for number in 0..WRITERS {
             let name = format!("writer{number}");
@@ -249,6 +250,10 @@ fn a_view_of_a_large_group_answers_messages_only_with_read_marks() {
         })
         .await;
         earlier.close().await;
+        // Joins do not fill the first page.
+        for _ in 0..50 {
+            hall.send("earlier").await.expect("sent");
+        }
         let (last, last_name) = writers.last().expect("a writer");
         last.send(last_name).await.expect("sent");
 

@@ -11,7 +11,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
 use folkmoot_wire::hiding::{cleared_to, is_hidden};
-use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice};
+use folkmoot_wire::paging::is_in_timeline;
+use folkmoot_wire::proto::{Attachment, EntryHeader, HiddenRange, Kind, LinkPreview, LogSlice};
 use folkmoot_wire::{GroupId, UserId, link_preview, without};
 
 use crate::app_data::{self, AppData};
@@ -420,7 +421,9 @@ impl Messages {
                 let target = entry.header.target;
                 let place = self.place(target);
                 let change = place.and_then(|at| self.messages[at].change(&entry));
-                self.changes.entry(target).or_default().push(entry);
+                let changes = self.changes.entry(target).or_default();
+                changes.retain(|earlier| !supersedes(&entry, earlier));
+                changes.push(entry);
                 change
             }
             // Kinds of a newer version, and those for programs.
@@ -520,6 +523,23 @@ impl Messages {
             !changes.is_empty()
         });
     }
+}
+
+/// Whether an entry counts for the size of a page. Events such as leaves do not, so that many of them
+/// do not push all messages off the first page.
+pub(crate) fn fills_page(header: &EntryHeader) -> bool {
+    matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && is_in_timeline(header)
+}
+
+/// Whether an edit leaves nothing of an earlier one. The limit of a view counts messages, so their
+/// edits must not pile up. In an encrypted conversation, each version adds to the message.
+fn supersedes(edit: &Entry, earlier: &Entry) -> bool {
+    let has_files = |entry: &Entry| entry.content().is_some_and(|it| !it.attachments.is_empty());
+    (edit.kind(), earlier.kind()) == (Kind::Edit, Kind::Edit)
+        && !edit.erased
+        && !edit.group.is_encrypted()
+        && edit.header.streaming == earlier.header.streaming
+        && (!has_files(earlier) || has_files(edit))
 }
 
 /// Decodes the entries of a page, which continue the chain `before`.

@@ -19,7 +19,8 @@ pub trait Archive: Send + Sync {
     fn keep(&self, entries: Vec<Entry>);
 
     /// Deletes the entries of a group and the reactions to them, because the
-    /// edge has another history. Returns at once. By default, deletes nothing.
+    /// edge has another history, or a view has skipped entries that may recall
+    /// them. Returns at once. By default, deletes nothing.
     fn forget(&self, _group: GroupId) {}
 
     /// Deletes the entries of a group up to `floor`, and from now on those that

@@ -1,6 +1,6 @@
 //! Runs the cases that need neither a log nor an edge.
 
-use folkmoot_wire::paging::{Pager, is_in_timeline};
+use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{
     Attachment, Content, EntryHeader, GroupSummary, Head, Kind, LastMessage, OwnState, OwnValue,
 };
@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::fields::{Fields, without_empty};
 use crate::conversations::{Conversation, Summaries, in_order, with_last_messages};
+use crate::core::messages::fills_page;
 use crate::core::own::Owned;
 use crate::{NewPoll, Post, badge};
 
@@ -37,10 +38,7 @@ pub(super) fn run_pages(mut case: Fields) {
             thread: run.get("thread"),
             ..EntryHeader::default()
         };
-        log.extend(std::iter::repeat_n(
-            is_in_timeline(&header),
-            run.get("count"),
-        ));
+        log.extend(std::iter::repeat_n(fills_page(&header), run.get("count")));
     }
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         let older = step.optional("older");

@@ -1,5 +1,5 @@
 use bytes::Bytes;
-use folkmoot_wire::proto::{Content, EntryHeader, Kind};
+use folkmoot_wire::proto::{Attachment, Content, EntryHeader, Kind};
 
 use super::{Change, Messages};
 use crate::tests::log::{Log, group, text};
@@ -77,4 +77,40 @@ fn a_view_begins_again_when_entries_are_missing() {
     assert_eq!(view.all().len(), 1);
     view.prepend(&log.page(1, 7)).expect("a true page");
     assert_eq!(view.all().len(), 8);
+}
+
+#[test]
+fn edits_neither_push_their_message_out_nor_pile_up() {
+    let entry = |kind: Kind, target, content: Content| {
+        let header = EntryHeader {
+            kind: kind as i32,
+            target,
+            ..EntryHeader::default()
+        };
+        (header, content, false)
+    };
+    let with_file = Content {
+        attachments: vec![Attachment::default()],
+        ..text("a file")
+    };
+    let mut entries = vec![
+        entry(Kind::Message, 0, text("…")),
+        entry(Kind::Edit, 1, with_file),
+    ];
+    entries.extend((3..=100).map(|n| entry(Kind::Edit, 1, text(&n.to_string()))));
+    let log = Log::new(entries);
+    // The message arrives before its edits, or after them on an older page.
+    for first in [1, 2] {
+        let mut view = Messages::new(group(), log.point(first - 1), 8);
+        for entry in log.entries(first, 100) {
+            view.append(entry);
+        }
+        if first > 1 {
+            view.prepend(&log.page(1, 1)).expect("a true page");
+        }
+        let message = view.get(1).expect("the message");
+        assert_eq!(message.text.as_deref(), Some("100"));
+        assert_eq!(message.attachments.len(), 1);
+        assert_eq!(view.changes[&1].len(), 2);
+    }
 }
