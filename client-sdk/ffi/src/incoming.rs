@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use folkmoot_client::{
-    Arrival, Client, ClientError, Code, Gap, Group, GroupId, Incoming, IncomingMessage,
+    Answered, Arrival, Client, ClientError, Code, Gap, Group, GroupId, Incoming, IncomingMessage,
     IncomingOptions, IncomingStart, Message, PositionFiles, UserId,
 };
 use futures_util::stream::try_unfold;
@@ -34,6 +34,8 @@ records! {
     /// `incoming` could not continue at its position in a group: messages have expired before it
     /// read them, or an operator has restored a backup.
     Gap(it: (GroupId, Gap)) { group: GroupId = it.0, reason: Gap = it.1 }
+    /// The answer of a bot. If it is `repeated`, it was sent before, perhaps with other words.
+    BotAnswer(it: Answered) { seq: u64, repeated: bool }
 }
 
 impl Typed for IncomingMessage {

@@ -19,7 +19,8 @@ use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
-pub use message::IncomingMessage;
+use message::Overdue;
+pub use message::{Answered, IncomingMessage};
 pub use positions::{PositionFiles, Positions};
 use schedule::{Listed, Schedule};
 use source::Source;
@@ -106,6 +107,8 @@ pub struct Incoming {
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
     current: Option<CurrentTurn>,
+    /// For each group that is set aside, the wait for its overdue answer.
+    aside: JoinSet<GroupId>,
     /// At most one request for the list, with the groups that it must have if the user is in them.
     listing: JoinSet<(Vec<GroupId>, Result<Vec<Listed>>)>,
     /// Groups with news that the schedule lacks: when to ask for each, and the attempts left.
@@ -118,7 +121,9 @@ struct CurrentTurn {
     group: GroupId,
     gap: Option<Gap>,
     messages: VecDeque<Entry>,
-    own_ids: Arc<BTreeSet<ClientMsgId>>,
+    own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
+    /// That of the message that the application has.
+    overdue: Arc<Overdue>,
     saved: Position,
     /// After the message that the application has.
     given: Position,
@@ -174,6 +179,7 @@ impl Incoming {
             schedule: Schedule::default(),
             fetches: JoinSet::new(),
             current: None,
+            aside: JoinSet::new(),
             listing: JoinSet::new(),
             unlisted: BTreeMap::new(),
             list_all_at: Instant::now() + LIST_EVERY,
@@ -227,6 +233,7 @@ impl Incoming {
                     let (group, turn) = output(task)?;
                     self.fetched(group, turn)?;
                 }
+                Some(task) = self.aside.join_next() => self.schedule.resume(output(task)?),
                 () = sleep_until(wake_at) => {}
             }
         }
@@ -236,6 +243,14 @@ impl Incoming {
         let Some(turn) = &mut self.current else {
             return Ok(None);
         };
+        if let Some(receipt) = turn.overdue.replace(None) {
+            // The application has not finished its message, which therefore comes again.
+            let group = turn.group;
+            self.schedule.set_aside(group, turn.saved);
+            self.aside.spawn(receipt.map(move |_| group));
+            self.current = None;
+            return Ok(None);
+        }
         if !self.schedule.has(turn.group) {
             turn.messages.clear();
             turn.end = turn.given;
@@ -258,11 +273,13 @@ impl Incoming {
             return Ok(None);
         };
         turn.given = turn.given.after(&entry);
+        turn.overdue = Arc::default();
         Ok(Some(Arrival::Message(Box::new(IncomingMessage {
             group: self.source.client.group(turn.group),
             message: entry.into(),
             own_ids: Arc::clone(&turn.own_ids),
             answers: Arc::default(),
+            overdue: Arc::clone(&turn.overdue),
         }))))
     }
 
@@ -357,6 +374,7 @@ impl Incoming {
                     gap: turn.gap,
                     messages: turn.messages.into(),
                     own_ids: Arc::new(turn.own_ids),
+                    overdue: Arc::default(),
                     saved: position,
                     given: position,
                     end: turn.end,

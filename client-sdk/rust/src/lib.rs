@@ -130,7 +130,9 @@ pub use feed::Entries;
 pub use files::{Download, Upload};
 pub use group::{Group, NewGroup, Range};
 pub use history::MessagePage;
-pub use incoming::{Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions};
+pub use incoming::{
+    Answered, Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions,
+};
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
 #[cfg(feature = "encryption")]
 pub use keyring::values::{

@@ -71,6 +71,11 @@ fn a_bot_in_another_region_gets_the_first_question_and_answers_it_once() {
         for text in ["wait", "in Bergen"] {
             assert_eq!(second.answer(text).await, Ok(None));
         }
+        // The home refuses other words, and names the entry of the earlier ones.
+        let made = first.answer_or_earlier(Some("#2"), "in Oslo").await;
+        let found = second.answer_or_earlier(Some("#2"), "in Bergen").await;
+        assert_eq!(found, made);
+        assert!(found.is_ok_and(|found| found.repeated && found.seq > 0));
         let other_device = connect(&cluster.nodes[0], "bot", Carrier::Quic).await;
         let third = expect(&mut open(&other_device).await, "where is it?").await;
         assert_eq!(third.answer("wait").await, Ok(None));

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_client::proto::{Attachment, LinkPreview};
-use folkmoot_client::{Client, Group, GroupId, IncomingMessage, Post, Scheduled, UserId};
+use folkmoot_client::{Answered, Client, Group, GroupId, IncomingMessage, Post, Scheduled, UserId};
 
 use super::Optionally;
 use crate::datum::{Json, Kept, Time};
@@ -35,7 +35,8 @@ lines! { shared;
         /// If the message comes again after a crash, the same answer is not sent again: the result
         /// is then absent instead of the seq. Several answers are told apart by `key`, or else by
         /// their order. The seq is 0 if the cluster has accepted the answer while the home of the
-        /// group is unreachable.
+        /// group is unreachable. If no node takes it for 15 seconds, this fails with a temporary
+        /// error, and `incoming` gives the message again later.
         answer(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],
@@ -48,6 +49,17 @@ lines! { shared;
                 None => incoming_message.answer(post).await?,
             };
             sent.map(|sent| sent.seq)
+        };
+        /// Like `answer`, but also returns the seq of an answer that was sent before, so that you can
+        /// edit it after a crash.
+        answer_or_earlier(
+            #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
+            reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],
+            key: Option<String> = None,
+        ) -> Answered = {
+            let draft = Draft { text, kind, data, reply_to, mentions, files, ..Draft::default() };
+            let post = draft.into_post(&shared, incoming_message.group.id()).await?;
+            incoming_message.answer_or_earlier(key.as_deref(), post).await?
         };
     }
 

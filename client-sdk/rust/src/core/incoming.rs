@@ -4,7 +4,7 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{Chain, chain_from};
@@ -133,8 +133,8 @@ pub(crate) struct Reader {
 pub(crate) struct Turn {
     pub(crate) gap: Option<Gap>,
     pub(crate) messages: Vec<Entry>,
-    /// The ids of the user's own entries in the page.
-    pub(crate) own_ids: BTreeSet<ClientMsgId>,
+    /// The ids and seqs of the user's own entries in the page.
+    pub(crate) own_ids: BTreeMap<ClientMsgId, u64>,
     /// The position once the messages are finished.
     pub(crate) end: Position,
     /// The newest seq of the log.
@@ -182,7 +182,8 @@ impl Reader {
         for entry in verify(self.group, page, before)? {
             turn.end = position.after(&entry);
             if entry.sender() == Some(self.user) {
-                turn.own_ids.extend(entry.client_msg_id());
+                let id = entry.client_msg_id();
+                turn.own_ids.extend(id.map(|id| (id, entry.seq())));
             } else if entry.header.hlc > position.hlc && is_new_message(&entry) {
                 turn.messages.push(entry);
             }

@@ -1,11 +1,13 @@
 //! A message of a stream, and its answers.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use folkmoot_wire::proto::Send;
-use folkmoot_wire::{ClientMsgId, Code};
+use folkmoot_wire::{ClientMsgId, Code, Fault};
+use tokio::time::sleep;
 
 use crate::core::incoming::answer_id;
 use crate::core::messages::Message;
@@ -13,7 +15,11 @@ use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::message::SendOptions;
-use crate::receipt::Sent;
+use crate::receipt::{Receipt, Sent};
+
+/// The seconds with a session for which an answer may hold up the other groups of a stream. They
+/// allow for a second attempt.
+const PATIENCE_SECONDS: u32 = 15;
 
 /// A message of another sender.
 #[derive(Debug, Clone)]
@@ -22,11 +28,52 @@ pub struct IncomingMessage {
     pub group: Group,
     /// The message as it was first sent.
     pub message: Message,
-    /// The ids of this user's entries near the message. The home knows an id again only from the
-    /// same device, and only for a week.
-    pub(super) own_ids: Arc<BTreeSet<ClientMsgId>>,
+    /// The ids and seqs of this user's entries near the message. The home knows an id again only from
+    /// the same device, and only for a week.
+    pub(super) own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
     /// The number of answers without a key.
     pub(super) answers: Arc<AtomicU32>,
+    pub(super) overdue: Arc<Overdue>,
+}
+
+/// The receipt of an answer that has taken too long, on its way to the stream.
+#[derive(Debug, Default)]
+pub(super) struct Overdue(Mutex<Option<Receipt>>);
+
+impl Overdue {
+    pub(super) fn replace(&self, receipt: Option<Receipt>) -> Option<Receipt> {
+        let mut held = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        std::mem::replace(&mut *held, receipt)
+    }
+}
+
+/// The result of [`IncomingMessage::answer_or_earlier`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Answered {
+    /// The position of the answer in the log. 0 if only the region of the edge has it so far.
+    pub seq: u64,
+    /// Whether it was sent before, perhaps with other words. Nothing was added then.
+    pub repeated: bool,
+    /// Unless it is repeated.
+    sent: Option<Sent>,
+}
+
+impl Answered {
+    fn of(sent: Sent) -> Self {
+        Self {
+            seq: sent.seq,
+            repeated: sent.duplicate,
+            sent: (!sent.duplicate).then_some(sent),
+        }
+    }
+
+    fn earlier(seq: u64) -> Self {
+        Self {
+            seq,
+            repeated: true,
+            sent: None,
+        }
+    }
 }
 
 impl IncomingMessage {
@@ -36,33 +83,52 @@ impl IncomingMessage {
     /// This holds for a week after the message.
     ///
     /// While the home of the group is unreachable, this returns once the region of the edge keeps the
-    /// answer; the seq is 0 then. A region without a copy of the group cannot, and this waits for the
-    /// home. If you drop the future after a timeout, the answer is still sent. In both cases,
-    /// [`Event::Settled`] reports a later refusal.
+    /// answer; the seq is 0 then. If you drop the future after a timeout, the answer is still sent. In
+    /// both cases, [`Event::Settled`] reports a later refusal.
     ///
     /// # Errors
-    /// As [`Group::send`].
+    /// As [`Group::send`]. A temporary error if the client is connected and no node takes the answer
+    /// for 15 seconds. The client then keeps sending it. The stream goes on with the other groups, and
+    /// gives this message again when the answer has a result.
     pub async fn answer(&self, answer: impl Into<SendOptions>) -> Result<Option<Sent>> {
-        let number = self.answers.fetch_add(1, Ordering::Relaxed) + 1;
-        self.answer_with_key(&format!("#{number}"), answer).await
+        Ok(self.answer_or_earlier(None, answer).await?.sent)
     }
 
     /// Like [`IncomingMessage::answer`], once for each key. Use it if the order of your answers can
     /// differ from run to run. A refusal stays with its key: try again with another one.
     ///
     /// # Errors
-    /// As [`Group::send`].
+    /// As [`IncomingMessage::answer`].
     pub async fn answer_with_key(
         &self,
         key: &str,
         answer: impl Into<SendOptions>,
     ) -> Result<Option<Sent>> {
+        Ok(self.answer_or_earlier(Some(key), answer).await?.sent)
+    }
+
+    /// Like [`IncomingMessage::answer`], or with a key like [`IncomingMessage::answer_with_key`]. The
+    /// result also has the seq of an answer that was sent before, so that you can edit it after a restart.
+    ///
+    /// # Errors
+    /// As [`IncomingMessage::answer`].
+    pub async fn answer_or_earlier(
+        &self,
+        key: Option<&str>,
+        answer: impl Into<SendOptions>,
+    ) -> Result<Answered> {
+        let send = answer.into().request(self.group.id);
+        self.send_answer(key, send).await
+    }
+
+    pub(crate) async fn send_answer(&self, key: Option<&str>, mut send: Send) -> Result<Answered> {
+        let by_order = || format!("#{}", self.answers.fetch_add(1, Ordering::Relaxed) + 1);
+        let key = key.map_or_else(by_order, str::to_owned);
         let question = &self.message.entry;
-        let id = answer_id(question.hlc(), &question.header.id, key);
-        if self.own_ids.contains(&id) {
-            return Ok(None);
+        let id = answer_id(question.hlc(), &question.header.id, &key);
+        if let Some(seq) = self.own_ids.get(&id) {
+            return Ok(Answered::earlier(*seq));
         }
-        let mut send = answer.into().request(self.group.id);
         if send.thread == 0 {
             send.thread = question.header.thread;
         }
@@ -71,24 +137,44 @@ impl IncomingMessage {
             ..send.clone()
         };
         let events = self.group.client.events();
+        let mut receipt = self.group.queue(with_id).await?;
         let result = tokio::select! {
             biased;
-            result = self.group.queue(with_id).await? => result,
+            result = &mut receipt => result,
             Some(sent) = accepted(events, id) => Ok(sent),
+            () = self.lose_patience() => {
+                self.overdue.replace(Some(receipt));
+                let detail = "the answer stays in the outbox, and the message comes again";
+                return Err(Fault::new(Code::Unavailable, detail).into());
+            }
         };
         match result {
-            Ok(sent) => Ok(Some(sent).filter(|sent| !sent.duplicate)),
-            // The earlier answer had other words. If it was refused, older nodes name no entry.
-            Err(ClientError::Fault(fault))
-                if fault.code == Code::Conflict && fault.detail.contains("entry ") =>
-            {
-                Ok(None)
-            }
+            Ok(sent) => Ok(Answered::of(sent)),
             Err(error) if error.code() == Some(Code::Expired) => {
-                self.group.queue(send).await?.await.map(Some)
+                self.group.queue(send).await?.await.map(Answered::of)
             }
-            Err(error) => Err(error),
+            Err(error) => earlier_seq(&error).map(Answered::earlier).ok_or(error),
         }
+    }
+
+    /// Time without a session does not count: no other group could go on then.
+    async fn lose_patience(&self) {
+        for _ in 0..PATIENCE_SECONDS {
+            self.group.client.files().wait_for_edge().await;
+            sleep(Duration::from_secs(1)).await;
+        }
+    }
+}
+
+/// The seq of an earlier answer with other words. If that was refused, older nodes name no entry.
+fn earlier_seq(error: &ClientError) -> Option<u64> {
+    match error {
+        ClientError::Fault(fault) if fault.code == Code::Conflict => {
+            let (_, rest) = fault.detail.rsplit_once("entry ")?;
+            let mut numbers = rest.split(|c: char| !c.is_ascii_digit());
+            numbers.next()?.parse().ok()
+        }
+        _ => None,
     }
 }
 

@@ -49,6 +49,8 @@ enum State {
     Due,
     DoubtfulFrom(Instant),
     InTurn,
+    /// An answer waits for the home.
+    Aside,
 }
 
 #[derive(Debug, Default)]
@@ -119,7 +121,7 @@ impl Schedule {
         let is_read =
             (followed.position.zip(head)).is_some_and(|(position, head)| position.is_at(&head));
         match followed.state {
-            State::Due | State::InTurn => return,
+            State::Due | State::InTurn | State::Aside => return,
             State::Idle if is_read => return,
             State::Idle => {}
             State::DoubtfulFrom(at) => drop(self.doubtful.remove(&(at, group))),
@@ -185,6 +187,23 @@ impl Schedule {
             followed.failures = followed.failures.saturating_add(1);
             let pause = RETRY.bound(followed.failures);
             self.retry_at(group, now + pause);
+        }
+    }
+
+    /// Ends a turn at `end`. The group has no further one until [`Schedule::resume`].
+    pub(super) fn set_aside(&mut self, group: GroupId, end: Position) {
+        self.turns.remove(&group);
+        if let Some(followed) = self.groups.get_mut(&group) {
+            (followed.state, followed.position) = (State::Aside, Some(end));
+        }
+    }
+
+    pub(super) fn resume(&mut self, group: GroupId) {
+        if let Some(followed) = self.groups.get_mut(&group)
+            && followed.state == State::Aside
+        {
+            followed.state = State::Idle;
+            self.changed(group, None);
         }
     }
 

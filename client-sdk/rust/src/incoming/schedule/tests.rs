@@ -104,3 +104,19 @@ fn a_region_that_fails_with_many_due_groups_makes_room() {
     let next = turns(&mut schedule, now);
     assert_eq!((next[0], next.len()), (healthy, FETCHES));
 }
+
+#[test]
+fn groups_that_are_set_aside_hold_no_other_up_and_continue_where_they_were() {
+    let (mut schedule, now) = (Schedule::default(), Instant::now());
+    for number in 0..=FETCHES as u8 {
+        schedule.add(listed(number, Some(5)), now);
+    }
+    for group in turns(&mut schedule, now) {
+        schedule.set_aside(group, at(2));
+    }
+    schedule.changed(group(0), Some(at(6)));
+    assert_eq!(turns(&mut schedule, now), [group(FETCHES as u8)]);
+    schedule.resume(group(0));
+    let fetch = schedule.next_fetch(now).expect("a turn");
+    assert_eq!((fetch.group, fetch.position), (group(0), Some(at(2))));
+}
