@@ -21,6 +21,7 @@ use crate::client::Client;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
+use crate::faces::FaceChanges;
 use crate::open_groups::RowChange;
 
 /// Groups that the edge accepts in one request.
@@ -138,6 +139,7 @@ pub struct Conversations {
     changed: broadcast::Receiver<RowChange>,
     /// Reports what the user keeps about groups.
     own: watch::Receiver<()>,
+    faces: FaceChanges,
     /// The groups to ask for.
     stale: BTreeSet<GroupId>,
     /// Whether to ask for the whole list.
@@ -164,6 +166,7 @@ impl Client {
             events: self.events(),
             changed: self.changed_groups().subscribe(),
             own: self.own().changes(),
+            faces: self.faces().changes(self.events()),
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
@@ -232,6 +235,14 @@ impl Conversations {
                         return Some(());
                     }
                 }
+                Some(faces) = self.faces.next() => {
+                    // A direct group has the name of the other user.
+                    let renamed = self.list.iter().filter(|one| {
+                        let face = one.peer.and_then(|peer| faces.get(&peer));
+                        face.is_some_and(|face| face.name != one.name)
+                    });
+                    self.stale.extend(renamed.map(|one| one.group));
+                }
                 () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
                     // After a return, one request answers for the open groups too.
@@ -280,14 +291,15 @@ impl Conversations {
 
     /// Computes the row of a group, or else asks for it soon. Returns whether the list has changed.
     fn follow(&mut self, group: GroupId) -> bool {
-        let computed = self
-            .groups
-            .get(&group)
-            .and_then(|row| self.computed(group, row));
-        let Some(row) = computed else {
+        let known = self.groups.get(&group);
+        let computed = known.and_then(|row| self.computed(group, row));
+        if computed.is_none() {
             self.stale.insert(group);
+        }
+        let Some(row) = computed.or_else(|| known.cloned()) else {
             return false;
         };
+        let row = self.with_stored_mark(group, row);
         if self.groups.get(&group) == Some(&row) {
             return false;
         }
@@ -305,6 +317,17 @@ impl Conversations {
             open.update(&mut row).then_some(row)
         });
         computed.flatten()
+    }
+
+    /// A row after the read mark that waits for a connection. Only entries after the mark can be
+    /// unread, and the edge tells later how many of them are.
+    fn with_stored_mark(&self, group: GroupId, mut row: GroupSummary) -> GroupSummary {
+        if let (Some(seq), Some(head)) = (self.client.unsents().mark(group), &row.head) {
+            let newest = row.last.as_ref().map_or(head.seq, |last| last.seq);
+            row.unread = row.unread.min(newest.saturating_sub(seq));
+            row.mentions = row.mentions.min(head.seq.saturating_sub(seq));
+        }
+        row
     }
 
     /// Asks the edge for what may have changed.
@@ -375,6 +398,7 @@ impl Conversations {
         for (group, row) in with_last_messages(groups, before) {
             // The edge lacks a mark that waits.
             let row = self.computed(group, &row).unwrap_or(row);
+            let row = self.with_stored_mark(group, row);
             self.groups.insert(group, row);
         }
         self.show();

@@ -2,6 +2,7 @@
 //! application, frames of the edge and the time. It returns frames, records and
 //! results.
 
+mod actions;
 mod away;
 mod calls;
 mod due;
@@ -45,6 +46,7 @@ use crate::own_state::Own;
 use crate::receipt::Sent;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
+use actions::Actions;
 use away::AwayReport;
 use calls::Calls;
 use encrypted::Encrypting;
@@ -109,6 +111,7 @@ enum Open {
     Hello,
     Ping,
     Send(LocalId),
+    Action(LocalId),
     Call(u64),
     Activate(GroupId),
     Deactivate,
@@ -174,6 +177,7 @@ pub(crate) struct Engine {
     /// Results of messages that arrived before the edge confirmed that it
     /// accepted the message.
     settled_early: BTreeMap<LocalId, Settled>,
+    actions: Actions,
     calls: Calls,
     follows: Follows,
     watches: Watches,
@@ -226,19 +230,12 @@ impl Engine {
             archive,
             keys,
         } = shared;
-        let mut outbox = Outbox::new(options.outbox);
-        for (local, message) in saved.outbox {
-            unsents.queued(message.group, local, &message.send);
-            if let Some(id) = message.id {
-                unsents.assigned(message.group, local, id);
-            }
-            outbox.restore(local, message.group, message.id, message.send);
-        }
+        let (outbox, actions) = (Outbox::new(options.outbox), Actions::new(options.outbox));
         let mut output = Output::default();
         if saved.device != Some(device) {
             output.records.push(Record::Device(device));
         }
-        Self {
+        let mut engine = Self {
             options,
             rng,
             device,
@@ -251,6 +248,7 @@ impl Engine {
             outbox,
             receipts: BTreeMap::new(),
             settled_early: BTreeMap::new(),
+            actions,
             calls: Calls::default(),
             follows: Follows::default(),
             watches: Watches::default(),
@@ -275,7 +273,11 @@ impl Engine {
             keys,
             encrypting: Encrypting::default(),
             output,
+        };
+        for (local, message) in saved.outbox {
+            engine.restore(local, message);
         }
+        engine
     }
 
     /// The user and cluster of this client, if known.
@@ -286,6 +288,11 @@ impl Engine {
     /// The data of the edge, during a session.
     pub(crate) fn greeting(&self) -> Option<&Greeting> {
         self.greeting.as_ref()
+    }
+
+    /// The time of the cluster during a session, in milliseconds since 1970.
+    pub(crate) fn cluster_ms(&self) -> u64 {
+        self.expiry.now_ms()
     }
 
     pub(crate) fn rng(&mut self) -> &mut dyn RngCore {
@@ -353,6 +360,7 @@ impl Engine {
     /// Handles the passage of time. An error means that the session has to end.
     pub(crate) fn tick(&mut self, now: Duration) -> std::result::Result<(), End> {
         self.expire_calls(now);
+        self.actions.expire_callers(now);
         let Some(session) = &mut self.session else {
             return Ok(());
         };
@@ -378,10 +386,11 @@ impl Engine {
     /// The latest time for the next call of [`Engine::tick`].
     pub(crate) fn wake_at(&self, now: Duration) -> Option<Duration> {
         let session = self.session.as_ref().map(|session| session.wake_at(now));
-        let mut times = vec![session, self.calls.deadline()];
+        let mut times = vec![session, self.calls.deadline(), self.actions.deadline()];
         if self.greeting.is_some() {
             times.extend([
                 self.outbox.wake_at(),
+                self.actions.queue.wake_at(),
                 self.calls.retry_at(),
                 self.follows.retry_at(),
                 self.watches.retry_at(),
@@ -403,7 +412,8 @@ impl Engine {
     pub(crate) fn is_idle(&self) -> bool {
         let session = self.session.as_ref().filter(|_| self.greeting.is_some());
         let is_answered = session.is_none_or(|session| session.open() == 0);
-        is_answered && self.outbox.is_empty() && self.calls.is_empty()
+        let is_sent = self.outbox.is_empty() && self.actions.queue.is_empty();
+        is_answered && is_sent && self.calls.is_empty()
     }
 
     /// Whether the edge may be dead, so that the client should try others.
@@ -436,6 +446,7 @@ impl Engine {
         self.tell_keys(KeyNews::Disconnected);
         self.output.frames.clear();
         self.outbox.disconnected();
+        self.actions.queue.disconnected();
         for open in self.session.take().into_iter().flat_map(Session::end) {
             if let Open::Call(id) = open {
                 self.calls.again(id, now);
@@ -448,6 +459,8 @@ impl Engine {
 
     /// Creates the last frame of a session that this client ends.
     pub(crate) fn goodbye(&mut self, now: Duration) {
+        // Their answers no longer arrive.
+        self.store_marks();
         if self.greeting.is_some() {
             self.send_marks(now);
             self.request(Request::Goodbye(Goodbye {}), Open::Deactivate, now);
@@ -467,16 +480,20 @@ impl Engine {
         for (_, reply) in std::mem::take(&mut self.receipts) {
             let _ = reply.send(Err(reason.clone()));
         }
+        self.actions.shut(reason);
         self.calls.shut(reason);
         self.follows.shut(reason);
     }
 
     fn pump(&mut self, now: Duration) {
-        if self.greeting.is_some() {
+        if self.greeting.is_none() {
+            self.store_marks();
+        } else {
             self.pump_marks(now);
             self.pump_away(now);
             self.pump_calls(now);
             self.pump_sends(now);
+            self.pump_actions(now);
             self.pump_follows(now);
             self.pump_watches(now);
         }
@@ -502,6 +519,7 @@ impl Engine {
             Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges => {}
             Open::Away => self.away = AwayReport::failed(now),
             Open::Send(local) => self.send_failed(local, late, now),
+            Open::Action(local) => self.action_failed(local, late, now),
             Open::Call(id) => self.call_failed(id, late, now),
             Open::Activate(group) => self.activation_failed(group, late, now),
             Open::Fetch(group) => self.fetch_failed(group, &late, now),

@@ -42,7 +42,7 @@ pub struct Presence {
     reason = "released programs match these variants"
 )]
 pub enum Event {
-    /// A session began.
+    /// A session began. One with a renewed token follows the last one without [`Event::Disconnected`].
     Connected {
         /// The edge, as passed to the builder or as the cluster names it.
         edge: String,
@@ -144,7 +144,7 @@ pub enum Event {
         settled: Vec<Settled>,
     },
     /// A message from before a restart was committed or refused, or one whose receipt was dropped was
-    /// refused.
+    /// refused. Also a refused reaction for which no call waits.
     Settled {
         /// The group.
         group: GroupId,

@@ -283,11 +283,11 @@ impl Group {
     }
 
     /// Marks all entries up to and including `seq` as read. If the edge has no
-    /// capacity, the client tries again until the deadline for calls.
+    /// capacity, the client tries again until the deadline for calls. Without a
+    /// connection, the mark also counts and waits as with [`Group::mark_seen`].
     ///
     /// # Errors
-    /// When `seq` is ahead of the log, or no edge accepted it in time. In the
-    /// second case, mark it again.
+    /// When `seq` is ahead of the log, or no edge accepted it in time.
     pub async fn mark_read(&self, seq: u64) -> Result<()> {
         let group = self.id.to_bytes();
         let request = Request::MarkRead(MarkRead { group, seq });
@@ -300,7 +300,7 @@ impl Group {
     /// Like [`Group::mark_read`], for a screen that calls it for each message. It does not wait for
     /// the edge, which gets one mark for each of its pauses in a large group, and the last one before
     /// the user turns away, the group is deactivated, or the client pauses or closes. Without a
-    /// connection, the mark waits in memory.
+    /// connection, the list of conversations shows the mark at once, and it waits in the stored outbox.
     ///
     /// # Errors
     /// When the client has ended. While marks wait in 64 other groups, as [`Group::mark_read`].

@@ -18,7 +18,11 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::polls::{self, NewPoll};
 use crate::receipt::Sent;
+use crate::responses::Found;
 use crate::unreadable::SignedWith;
+
+/// An edit without a connection looks for its message among this many stored entries.
+const STORED_ENTRIES: usize = 1_000;
 
 /// A new message. It needs a text, a file or a poll.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -186,7 +190,8 @@ impl Group {
     }
 
     /// Changes only the text of this user's own message: kind, data and files stay. It reads the
-    /// message first, so it needs a connection. Await one edit before you begin the next.
+    /// message first. Without a connection it uses the local store, or else waits for a connection.
+    /// Await one edit before you begin the next.
     ///
     /// # Errors
     /// As [`Group::edit`], and when this user cannot see the message.
@@ -202,9 +207,39 @@ impl Group {
         self.edit_text_once(seq, &text).await
     }
 
+    /// The message of an edit. If the stored one is outdated, the home answers with `conflict`.
+    async fn target_of_edit(&self, seq: u64) -> Result<Found> {
+        let is_offline = || !self.client.files().has_edge() && !self.client.has_ended();
+        loop {
+            if is_offline() {
+                if let Some(found) = self.stored_target(seq).await {
+                    return Ok(found);
+                }
+                self.client.files().wait_for_edge().await;
+            }
+            match self.target(seq).await {
+                Err(error) if error.is_temporary() && is_offline() => {}
+                result => return result,
+            }
+        }
+    }
+
+    async fn stored_target(&self, seq: u64) -> Option<Found> {
+        let archive = self.client.archive()?;
+        let mut changes = archive.page(self.id, None, STORED_ENTRIES).await;
+        let message = changes.iter().find(|entry| entry.seq() == seq)?.clone();
+        changes
+            .retain(|by| by.header.target == seq && matches!(by.kind(), Kind::Edit | Kind::Recall));
+        Some(Found {
+            entries: vec![message],
+            changes,
+            more: false,
+        })
+    }
+
     async fn edit_text_once(&self, seq: u64, text: &str) -> Result<Sent> {
         let mut post = Post::text(text);
-        let found = self.target(seq).await?;
+        let found = self.target_of_edit(seq).await?;
         // The edit signs what it repeats.
         let is_own = |entry: &Entry| {
             entry.sender() == Some(self.client.user())

@@ -40,10 +40,12 @@ pub(crate) struct Found {
 
 impl Group {
     /// Adds a reaction to a message, or removes it with `on` false. A user can
-    /// have up to 5 reactions to a message.
+    /// have up to 5 reactions to a message. The change goes through the stored
+    /// outbox. In an encrypted conversation, it needs a connection to get there.
     ///
     /// # Errors
-    /// When this user is not allowed to, or no edge answered in time.
+    /// When this user is not allowed to, or no edge answered in time. The client
+    /// then still sends it, and [`Event::Settled`](crate::Event::Settled) reports a refusal.
     pub async fn react(&self, seq: u64, emoji: impl Into<String>, on: bool) -> Result<()> {
         let emoji = emoji.into();
         let request = |emoji| {

@@ -51,7 +51,8 @@ pub enum Record {
         local: LocalId,
         /// The group.
         group: GroupId,
-        /// The request, without an id.
+        /// The request, without an id. Keep all of it: a reaction or a read mark has a kind that
+        /// the schema lacks.
         send: Box<SendRequest>,
     },
     /// A message got its id, just before it is sent for the first time.

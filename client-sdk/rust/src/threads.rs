@@ -51,7 +51,8 @@ impl Group {
     /// devices. `root` 0: all threads of the group.
     ///
     /// # Errors
-    /// When the group has no such entry yet, or no edge answered in time.
+    /// When the group has no such entry yet, or no edge answered in time. In the second case, the
+    /// mark stays in the stored outbox.
     pub async fn mark_thread_read(&self, root: u64, seq: u64) -> Result<()> {
         self.mark_thread(root, seq, None).await
     }

@@ -1,4 +1,4 @@
-//! The messages of this client that have no place in the log yet, for views.
+//! What waits in the outbox: messages for views, and read marks for the list of conversations.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -39,6 +39,8 @@ struct State {
     groups: BTreeMap<GroupId, BTreeMap<LocalId, Unsent>>,
     /// The number of views of each group.
     views: BTreeMap<GroupId, usize>,
+    /// The seqs of the stored read marks.
+    marks: BTreeMap<GroupId, u64>,
 }
 
 impl State {
@@ -98,6 +100,18 @@ impl Unsents {
         }
         drop(state);
         self.changes.send_replace(());
+    }
+
+    /// The seq of the read mark that waits for a group.
+    pub(crate) fn mark(&self, group: GroupId) -> Option<u64> {
+        self.lock().marks.get(&group).copied()
+    }
+
+    pub(crate) fn set_mark(&self, group: GroupId, seq: Option<u64>) {
+        match seq {
+            Some(seq) => self.lock().marks.insert(group, seq),
+            None => self.lock().marks.remove(&group),
+        };
     }
 
     /// Begins a view of a group.

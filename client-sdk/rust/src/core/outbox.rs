@@ -188,6 +188,13 @@ impl Outbox {
         self.insert(local, group, id, send);
     }
 
+    /// Takes the next number, at least `least`, for something else that the local store keeps.
+    pub(crate) fn reserve_from(&mut self, least: LocalId) -> LocalId {
+        let local = self.next_local.max(least);
+        self.next_local = local + 1;
+        local
+    }
+
     fn insert(&mut self, local: LocalId, group: GroupId, id: Option<ClientMsgId>, send: Send) {
         self.next_local = self.next_local.max(local + 1);
         self.groups.insert(local, group);

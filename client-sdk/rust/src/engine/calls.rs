@@ -11,7 +11,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
 use tokio::sync::oneshot;
 
-use super::{Engine, Open};
+use super::{Engine, Open, actions};
 use crate::error::{ClientError, Result};
 
 /// The maximum number of open calls. Together with the messages in flight, this
@@ -50,6 +50,15 @@ impl Calls {
         self.waiting.first().map(|&(at, _)| at)
     }
 
+    /// The groups and seqs of the read marks among them.
+    pub(super) fn marks(&self) -> Vec<(GroupId, u64)> {
+        let mark = |call: &Call| match &call.request {
+            Request::MarkRead(mark) => Some((GroupId::from_slice(&mark.group).ok()?, mark.seq)),
+            _ => None,
+        };
+        self.open.values().filter_map(mark).collect()
+    }
+
     /// Sends the call again at `at`.
     pub(super) fn again(&mut self, id: u64, at: Duration) {
         if self.open.contains_key(&id) {
@@ -78,6 +87,9 @@ impl Engine {
         reply: oneshot::Sender<Result<Body>>,
         now: Duration,
     ) {
+        if let Some(group) = actions::group_of(&request) {
+            return self.act(group, request, reply, now);
+        }
         self.prepared.called(&request);
         let calls = &mut self.calls;
         if calls.open.len() >= CALLS_MAX {

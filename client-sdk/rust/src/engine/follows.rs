@@ -474,7 +474,7 @@ impl Engine {
                         archive.keep_contacts(Contacts::default());
                     }
                     self.own.read_again();
-                    self.marks.forget(group);
+                    self.forget_mark(group);
                     self.emit(Event::HistoryReset { group });
                 }
                 Note::Gone { after, to } => self.emit(Event::HistoryGone { group, after, to }),

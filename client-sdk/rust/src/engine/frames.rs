@@ -73,6 +73,10 @@ impl Engine {
             (Open::Send(local), Body::Error(error)) => {
                 self.send_failed(local, fault_of(&error), now);
             }
+            (Open::Action(local), Body::Error(error)) => {
+                self.action_failed(local, fault_of(&error), now);
+            }
+            (Open::Action(local), body) => self.action_answered(local, body),
             (Open::Call(id), Body::Error(error)) => {
                 self.call_failed(id, fault_of(&error), now);
             }

@@ -1,5 +1,6 @@
 //! The read marks of screens. In a large group, the edge passes on one mark for each pause, so the
-//! engine keeps the later ones until then.
+//! engine keeps the later ones until then. Without a session, marks wait in the stored outbox. With
+//! one they do not, because a busy group would cost a write to the disk for each message.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,8 +9,10 @@ use folkmoot_wire::proto::MarkRead;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::{Fault, GroupId};
 
-use super::{Engine, Open};
+use super::{Engine, Open, actions};
+use crate::core::outbox::LocalId;
 use crate::open_groups::RowChange;
+use crate::store::Record;
 
 /// Groups whose marks can wait. The marks of further ones are calls.
 const GROUPS_MAX: usize = 64;
@@ -25,9 +28,16 @@ struct Mark {
     /// Whether the answer for `sent` is still to come.
     is_open: bool,
     not_before: Duration,
+    /// The number and the seq of its item in the stored outbox.
+    stored: Option<(LocalId, u64)>,
 }
 
 impl Mark {
+    /// Whether the end of the client could lose it.
+    fn is_only_in_memory(&self) -> bool {
+        (self.seq > self.sent || self.is_open) && self.stored.is_none_or(|(_, seq)| seq < self.seq)
+    }
+
     /// When it may be sent. `None`: it was sent, or waits for an answer.
     fn due_at(&self) -> Option<Duration> {
         (self.seq > self.sent && !self.is_open).then_some(self.not_before)
@@ -48,10 +58,6 @@ impl Marks {
 
     pub(super) fn seq(&self, group: GroupId) -> Option<u64> {
         self.0.get(&group).map(|mark| mark.seq)
-    }
-
-    pub(super) fn forget(&mut self, group: GroupId) {
-        self.0.remove(&group);
     }
 
     /// The next session gets the unanswered marks at once.
@@ -80,6 +86,41 @@ impl Engine {
             self.report_change(group);
         }
         true
+    }
+
+    /// Stores the marks that no edge has confirmed, also those of calls.
+    pub(super) fn store_marks(&mut self) {
+        for (group, seq) in self.calls.marks() {
+            self.mark_seen(group, seq);
+        }
+        let marks = self.marks.0.iter();
+        let unstored = marks.filter(|(_, mark)| mark.is_only_in_memory());
+        let unstored: Vec<_> = unstored.map(|(group, mark)| (*group, mark.seq)).collect();
+        for (group, seq) in unstored {
+            let local = self.store_request(group, actions::wrap(group, mark_read(group, seq)));
+            self.restore_mark(group, local, seq);
+        }
+    }
+
+    /// Takes a mark of the stored outbox, where it replaces the earlier one of its group.
+    pub(super) fn restore_mark(&mut self, group: GroupId, local: LocalId, seq: u64) {
+        let mark = self.marks.0.entry(group).or_default();
+        mark.seq = mark.seq.max(seq);
+        if let Some((local, _)) = mark.stored.replace((local, seq)) {
+            self.output.records.push(Record::Settled { local });
+        }
+        self.unsents.set_mark(group, Some(seq));
+        self.report_change(group);
+    }
+
+    /// Drops a mark that no edge must get.
+    pub(super) fn forget_mark(&mut self, group: GroupId) {
+        if let Some((local, _)) = self.marks.0.remove(&group).and_then(|mark| mark.stored) {
+            self.output.records.push(Record::Refused { local });
+            self.unsents.set_mark(group, None);
+            // An error means that nobody has a list of conversations.
+            let _ = self.changed.send(RowChange::Other(group));
+        }
     }
 
     /// Moves the cursor of an open group. Returns false if only the edge can count what is unread.
@@ -126,11 +167,7 @@ impl Engine {
         {
             let seq = mark.seq;
             (mark.sent, mark.is_open) = (seq, true);
-            let request = Request::MarkRead(MarkRead {
-                group: group.to_bytes(),
-                seq,
-            });
-            self.request(request, Open::Mark(group, seq), now);
+            self.request(mark_read(group, seq), Open::Mark(group, seq), now);
         }
     }
 
@@ -140,6 +177,10 @@ impl Engine {
             && mark.sent == seq
         {
             (mark.is_open, mark.not_before) = (false, not_before);
+            if let Some((local, _)) = mark.stored.take_if(|(_, stored)| *stored <= seq) {
+                self.output.records.push(Record::Settled { local });
+                self.unsents.set_mark(group, None);
+            }
         }
         self.report_read(group, seq);
     }
@@ -153,7 +194,12 @@ impl Engine {
             (mark.sent, mark.is_open) = (0, false);
             mark.not_before = now + RETRY_AFTER.max(Duration::from_millis(fault.retry_after_ms));
         } else {
-            self.marks.forget(group);
+            self.forget_mark(group);
         }
     }
+}
+
+fn mark_read(group: GroupId, seq: u64) -> Request {
+    let group = group.to_bytes();
+    Request::MarkRead(MarkRead { group, seq })
 }

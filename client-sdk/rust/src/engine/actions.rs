@@ -1,0 +1,192 @@
+//! What a user does that makes no entry: reactions, and marks of threads. The stored outbox keeps
+//! them beside the messages. They wait in a queue of their own, because a region accepts messages
+//! while their home is unreachable, and an action before them would hold them up.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{ClientFrame, Kind, Send as SendRequest};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use prost::Message;
+use tokio::sync::oneshot;
+
+use super::{Engine, Open};
+use crate::core::outbox::{Full, Item, LocalId, Outbox, OutboxOptions, Verdict};
+use crate::error::{ClientError, Result};
+use crate::event::Event;
+use crate::store::{Record, SavedMessage};
+
+/// The kind of a stored `Send` whose body is a `ClientFrame` with another request. In this form,
+/// every implementation of the local store can keep it. If an earlier SDK sends it, the edge refuses it.
+const WRAPPED: i32 = -1;
+/// Actions in flight, of all groups. With messages and calls, this is less than
+/// `limits::SESSION_REQUESTS`.
+const IN_FLIGHT: usize = 16;
+
+type Reply = oneshot::Sender<Result<Body>>;
+
+#[derive(Debug)]
+pub(super) struct Actions {
+    pub(super) queue: Outbox,
+    /// Who waits for an answer, and until when. The first one has the earliest deadline.
+    callers: BTreeMap<LocalId, (Reply, Duration)>,
+}
+
+impl Actions {
+    pub(super) fn new(options: OutboxOptions) -> Self {
+        Self {
+            queue: Outbox::new(OutboxOptions {
+                window: 1,
+                in_flight: IN_FLIGHT,
+                ..options
+            }),
+            callers: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn deadline(&self) -> Option<Duration> {
+        self.callers.values().next().map(|(_, deadline)| *deadline)
+    }
+
+    /// Ends the wait of callers. Their actions stay.
+    pub(super) fn expire_callers(&mut self, now: Duration) {
+        while self.deadline().is_some_and(|at| at <= now)
+            && let Some((_, (reply, _))) = self.callers.pop_first()
+        {
+            let detail = "it stays in the outbox, and the client sends it as soon as it can";
+            let _ = reply.send(Err(Fault::new(Code::Deadline, detail).into()));
+        }
+    }
+
+    pub(super) fn shut(&mut self, reason: &ClientError) {
+        for (reply, _) in std::mem::take(&mut self.callers).into_values() {
+            let _ = reply.send(Err(reason.clone()));
+        }
+    }
+}
+
+/// The group of a request that is an action.
+pub(super) fn group_of(request: &Request) -> Option<GroupId> {
+    match request {
+        Request::ReactTo(react) => GroupId::from_slice(&react.group).ok(),
+        Request::MarkThread(mark) => GroupId::from_slice(&mark.group).ok(),
+        _ => None,
+    }
+}
+
+/// The form in which the local store keeps a request.
+pub(super) fn wrap(group: GroupId, request: Request) -> SendRequest {
+    let frame = ClientFrame {
+        id: 0,
+        request: Some(request),
+    };
+    SendRequest {
+        group: group.to_bytes(),
+        kind: WRAPPED,
+        body: frame.encode_to_vec().into(),
+        ..SendRequest::default()
+    }
+}
+
+/// The request that [`wrap`] has got. `None` for a message.
+fn wrapped(send: &SendRequest) -> Option<Request> {
+    let body = (send.kind == WRAPPED).then(|| send.body.clone())?;
+    ClientFrame::decode(body).ok()?.request
+}
+
+impl Engine {
+    /// Continues with an item of the stored outbox. Call this in the order of `local`.
+    pub(super) fn restore(&mut self, local: LocalId, saved: SavedMessage) {
+        let SavedMessage { group, id, send } = saved;
+        self.outbox.reserve_from(local);
+        match wrapped(&send) {
+            Some(Request::MarkRead(mark)) => self.restore_mark(group, local, mark.seq),
+            Some(_) => self.actions.queue.restore(local, group, None, send),
+            None => {
+                self.unsents.queued(group, local, &send);
+                if let Some(id) = id {
+                    self.unsents.assigned(group, local, id);
+                }
+                self.outbox.restore(local, group, id, send);
+            }
+        }
+    }
+
+    /// Adds a wrapped request to the stored outbox.
+    pub(super) fn store_request(&mut self, group: GroupId, send: SendRequest) -> LocalId {
+        let (local, send) = (self.outbox.reserve_from(0), Box::new(send));
+        let record = Record::Queued { local, group, send };
+        self.output.records.push(record);
+        local
+    }
+
+    pub(super) fn act(&mut self, group: GroupId, request: Request, reply: Reply, now: Duration) {
+        let (send, limit) = (wrap(group, request), self.options.outbox.capacity);
+        // The edge would end every session that gets such a frame.
+        if send.body.len() > limits::BODY_MAX {
+            let detail = format!("an emoji can have at most {} bytes", limits::EMOJI_MAX);
+            let _ = reply.send(Err(Fault::new(Code::TooLarge, detail).into()));
+        } else if self.actions.queue.len() >= limit {
+            let _ = reply.send(Err(Full { limit }.into()));
+        } else {
+            let local = self.store_request(group, send.clone());
+            self.actions.queue.restore(local, group, None, send);
+            let deadline = now + self.options.call_deadline;
+            self.actions.callers.insert(local, (reply, deadline));
+        }
+    }
+
+    pub(super) fn pump_actions(&mut self, now: Duration) {
+        while let Some(attempt) = self.actions.queue.next(now, self.stamp, &mut *self.rng) {
+            let (local, group) = (attempt.local, self.actions.queue.turn());
+            // The home refuses the actions of a user who is no member yet.
+            let is_earlier_join = |item: &Item| {
+                let is_own_join = item.send.kind() == Kind::Join && item.send.subject.is_empty();
+                is_own_join && Some(item.group) == group && item.local < local
+            };
+            let follows_join = self.outbox.items().any(is_earlier_join);
+            match wrapped(&attempt.send).filter(|_| !follows_join) {
+                Some(request) => self.request(request, Open::Action(local), now),
+                None => self.action_failed(local, Code::Unavailable.into(), now),
+            }
+        }
+    }
+
+    pub(super) fn action_answered(&mut self, local: LocalId, body: Body) {
+        if self.actions.queue.committed(local).is_some() {
+            self.output.records.push(Record::Settled { local });
+            if let Some((reply, _)) = self.actions.callers.remove(&local) {
+                let _ = reply.send(Ok(body));
+            }
+        }
+    }
+
+    pub(super) fn action_failed(&mut self, local: LocalId, fault: Fault, now: Duration) {
+        let queue = &mut self.actions.queue;
+        // At a daily limit, the action would take effect hours later.
+        let refused = if Duration::from_millis(fault.retry_after_ms) > self.options.call_deadline {
+            queue.committed(local)
+        } else if let Verdict::Settled(item) = queue.failed(local, &fault, now, &mut *self.rng) {
+            Some(*item)
+        } else {
+            None
+        };
+        let Some(item) = refused else {
+            return;
+        };
+        self.output.records.push(Record::Refused { local });
+        let caller = self.actions.callers.remove(&local);
+        let is_told =
+            caller.is_some_and(|(reply, _)| reply.send(Err(fault.clone().into())).is_ok());
+        // Users miss a reaction, but not a mark.
+        if !is_told && matches!(wrapped(&item.send), Some(Request::ReactTo(_))) {
+            self.output.events.push(Event::Settled {
+                group: item.group,
+                local,
+                result: Err(fault),
+            });
+        }
+    }
+}
