@@ -30,7 +30,7 @@ use crate::keys::Keys;
 use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
 use crate::store::{LocalStore, MemoryStore};
-use crate::token::{StaticToken, TokenFn, TokenProvider};
+use crate::token::{StaticToken, TokenError, TokenFn, TokenProvider};
 use crate::unsent::Unsents;
 
 /// The port of the edges if the application names none.
@@ -175,14 +175,26 @@ impl ClientBuilder {
         self
     }
 
-    /// Gets a new token for each session from this function.
+    /// Gets a new token from this function for each session, and shortly before a token expires. After
+    /// an error, the client asks again later.
     #[must_use]
     pub fn token_with<F, R>(mut self, provide: F) -> Self
     where
         F: Fn() -> R + Send + Sync + 'static,
         R: Future<Output = std::result::Result<String, String>> + Send,
     {
-        self.token = Some(Arc::new(TokenFn(provide)));
+        self.token = Some(Arc::new(TokenFn::new(provide)));
+        self
+    }
+
+    /// Like [`ClientBuilder::token_with`], with a function that can also refuse for good.
+    #[must_use]
+    pub fn token_source<F, R>(mut self, provide: F) -> Self
+    where
+        F: Fn() -> R + Send + Sync + 'static,
+        R: Future<Output = std::result::Result<String, TokenError>> + Send,
+    {
+        self.token = Some(Arc::new(TokenFn::new(provide)));
         self
     }
 

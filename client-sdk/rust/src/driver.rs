@@ -8,12 +8,13 @@ pub(crate) mod edge_list;
 mod last_edge;
 mod nearest_edge;
 mod pause;
+mod renewal;
 mod streams;
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use folkmoot_wire::UserId;
+use folkmoot_wire::{Code, Fault, UserId};
 use futures_util::future::BoxFuture;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
@@ -34,6 +35,7 @@ use edge_list::EdgeList;
 use last_edge::LastEdge;
 use nearest_edge::NearestEdge;
 use pause::Pausing;
+use renewal::Renewal;
 
 /// Commands to handle in a row before the network gets a turn.
 const COMMANDS_AT_ONCE: usize = 64;
@@ -81,6 +83,7 @@ struct Run {
     state: State,
     failover: EdgeFailover,
     nearest: NearestEdge,
+    renewal: Renewal,
     pausing: Option<Pausing>,
     /// The next attempt to connect begins with this edge.
     last_edge: Option<LastEdge>,
@@ -101,6 +104,7 @@ impl Driver {
             state: State::Waiting(start),
             failover: EdgeFailover::default(),
             nearest: NearestEdge::default(),
+            renewal: Renewal::default(),
             pausing: None,
             last_edge: None,
             failures: 0,
@@ -203,6 +207,7 @@ impl Run {
                 self.nearest_found(found);
                 Step::Go
             }
+            found = self.renewal.advance() => self.renewed(found),
             command = driver.commands.recv() => match command {
                 Some(command) => self.command(command),
                 None => Step::Close(None),
@@ -306,6 +311,7 @@ impl Run {
         }
         if !was_greeted && self.driver.engine.greeting().is_some() {
             self.welcomed();
+            self.plan_renewal();
         }
         Step::Go
     }
@@ -381,6 +387,7 @@ impl Run {
         self.driver.engine.disconnected(now);
         self.driver.edge.send_replace(None);
         self.nearest.disconnected();
+        self.renewal = Renewal::default();
     }
 
     /// Replaces the session by one with another edge.
@@ -396,8 +403,11 @@ impl Run {
 
     /// Handles the end of a session or of an attempt. Returns the reason if it
     /// is final.
-    fn lost(&mut self, end: End) -> Option<ClientError> {
+    fn lost(&mut self, mut end: End) -> Option<ClientError> {
+        let refusal = self.final_refusal(&end.reason);
+        let is_refused = refusal.is_some();
         self.leave(&end.reason);
+        end.reason = refusal.unwrap_or(end.reason);
         self.last_edge = None;
         self.refusals += usize::from(end.reason.is_about_the_token());
         // If the first session is refused permanently, the application must fix
@@ -405,7 +415,8 @@ impl Run {
         // edges are updated.
         let is_final = match end.reason {
             ClientError::WrongStore { .. } | ClientError::Store(_) => true,
-            _ if self.is_token_outdated(&end.reason) => false,
+            _ if is_refused => true,
+            _ if self.may_get_better_token(&end.reason) => false,
             _ => self.is_token_useless() || (!self.greeted && !end.reason.is_temporary()),
         };
         if is_final {
@@ -432,12 +443,25 @@ impl Run {
         None
     }
 
-    /// Whether a known user has an expired token and can get a new one. An
-    /// application that starts again often begins with the token of its last run.
-    fn is_token_outdated(&self, reason: &ClientError) -> bool {
-        reason.code() == Some(folkmoot_wire::Code::TokenExpired)
-            && self.driver.token.renews()
-            && self.driver.engine.identity().is_some()
+    /// The reason for the end of the client, if the provider has failed for good.
+    fn final_refusal(&self, reason: &ClientError) -> Option<ClientError> {
+        match reason {
+            ClientError::Token(why) if !self.driver.token.renews() => {
+                let detail = format!("the application has refused it: {why}");
+                Some(Fault::new(Code::TokenMissing, detail).into())
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether the next token of a known user may work. An application that starts again often
+    /// begins with the token of its last run, or passes on the error page of its server.
+    fn may_get_better_token(&self, reason: &ClientError) -> bool {
+        let may_pass = matches!(
+            reason.code(),
+            Some(Code::TokenExpired | Code::TokenMalformed | Code::TokenMissing)
+        );
+        may_pass && self.driver.token.renews() && self.driver.engine.identity().is_some()
     }
 
     /// Whether there will be no other token, and every edge has refused this

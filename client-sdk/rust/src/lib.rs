@@ -163,7 +163,7 @@ pub use store::{
     StoreError,
 };
 pub use threads::Inbox;
-pub use token::TokenProvider;
+pub use token::{TokenError, TokenProvider};
 pub use unreadable::{SignedWith, Unreadable};
 pub use unsent::Unsent;
 pub use view::View;

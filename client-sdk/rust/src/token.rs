@@ -1,8 +1,34 @@
 //! Provides the tokens for sessions.
 
 use std::future::Future;
+use std::sync::OnceLock;
+use std::time::Duration;
 
 use async_trait::async_trait;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use tokio::time::timeout;
+
+/// How long a function can take for a token. A server that hangs must not stop the client for good.
+const TOKEN_WAIT: Duration = Duration::from_mins(1);
+
+/// Why the function of [`ClientBuilder::token_source`](crate::ClientBuilder::token_source) has no token.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum TokenError {
+    /// The client asks again later, as after a failed request or a status of 5xx.
+    #[error("{0}")]
+    Unavailable(String),
+    /// The user gets no further token, as after a status of 403. The client ends with `token_missing`
+    /// and this reason, and keeps its outbox.
+    #[error("{0}")]
+    Refused(String),
+}
+
+impl From<String> for TokenError {
+    fn from(reason: String) -> Self {
+        Self::Unavailable(reason)
+    }
+}
 
 /// Provides a token (a JWT) for each new session. The client calls it for every
 /// connection attempt, so tokens can be short-lived.
@@ -37,15 +63,49 @@ impl TokenProvider for StaticToken {
 }
 
 /// Provides tokens from a function.
-pub(crate) struct TokenFn<F>(pub(crate) F);
+pub(crate) struct TokenFn<F> {
+    provide: F,
+    /// The final refusal, after which the function is not called again.
+    refusal: OnceLock<String>,
+}
+
+impl<F> TokenFn<F> {
+    pub(crate) fn new(provide: F) -> Self {
+        Self {
+            provide,
+            refusal: OnceLock::new(),
+        }
+    }
+}
 
 #[async_trait]
-impl<F, R> TokenProvider for TokenFn<F>
+impl<F, R, E> TokenProvider for TokenFn<F>
 where
     F: Fn() -> R + Send + Sync,
-    R: Future<Output = Result<String, String>> + Send,
+    R: Future<Output = Result<String, E>> + Send,
+    E: Into<TokenError> + Send + 'static,
 {
     async fn token(&self) -> Result<String, String> {
-        (self.0)().await
+        if let Some(reason) = self.refusal.get() {
+            return Err(reason.clone());
+        }
+        let Ok(result) = timeout(TOKEN_WAIT, (self.provide)()).await else {
+            return Err(format!("it gave no token within {TOKEN_WAIT:?}"));
+        };
+        result.map_err(|error| match Into::<TokenError>::into(error) {
+            TokenError::Unavailable(reason) => reason,
+            TokenError::Refused(reason) => self.refusal.get_or_init(|| reason).clone(),
+        })
     }
+
+    fn renews(&self) -> bool {
+        self.refusal.get().is_none()
+    }
+}
+
+/// The claim `exp` of a JWT, in milliseconds since 1970. Only edges check it.
+pub(crate) fn expires_at_ms(token: &str) -> Option<u64> {
+    let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&claims).ok()?;
+    Some((claims.get("exp")?.as_f64()? * 1_000.0) as u64)
 }

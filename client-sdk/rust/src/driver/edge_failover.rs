@@ -13,6 +13,7 @@ use tracing::warn;
 
 use super::dial::Dialed;
 use super::edge_connection::EdgeConnection;
+use super::renewal::Renewal;
 use super::{Dialing, Run, State};
 use crate::error::{ClientError, Result};
 
@@ -141,6 +142,7 @@ impl Run {
     pub(super) fn begin_session(&mut self, dialed: Dialed, token: String) {
         let now = self.now();
         self.last_edge = None;
+        self.renewal = Renewal::of(&token);
         self.driver.engine.connected(token, now);
         self.state = State::Connected(Box::new(EdgeConnection::new(dialed)));
     }

@@ -1,0 +1,95 @@
+//! An edge ends a session when its token expires. The client gets the next token and a second
+//! connection before that, and changes sessions without reporting an outage.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use rand::Rng;
+use tokio::time::sleep;
+use tracing::debug;
+
+use super::dial::Dialed;
+use super::{Dialing, Run, State, Step};
+use crate::engine::End;
+use crate::error::{ClientError, Result};
+use crate::token::expires_at_ms;
+
+/// The first attempt is at most this long before the end of a token.
+const LEAD: Duration = Duration::from_mins(1);
+/// The least time before an attempt. Edges accept a token for some time after its end.
+const PAUSE: Duration = Duration::from_secs(5);
+
+#[derive(Default)]
+pub(super) struct Renewal {
+    /// When the token of the session expires, in milliseconds since 1970.
+    expires_at_ms: Option<u64>,
+    dialing: Option<Dialing>,
+}
+
+impl Renewal {
+    pub(super) fn of(token: &str) -> Self {
+        Self {
+            expires_at_ms: expires_at_ms(token),
+            dialing: None,
+        }
+    }
+
+    /// Waits for the result of the next attempt; forever if there is none. Can be cancelled at any time.
+    pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
+        match &mut self.dialing {
+            Some(dialing) => dialing.await,
+            None => std::future::pending().await,
+        }
+    }
+}
+
+impl Run {
+    /// Plans the next attempt. Call this during a session.
+    pub(super) fn plan_renewal(&mut self) {
+        let provider = Arc::clone(&self.driver.token);
+        let Some(end_ms) = self.renewal.expires_at_ms.filter(|_| provider.renews()) else {
+            return;
+        };
+        let left = Duration::from_millis(end_ms.saturating_sub(self.driver.engine.cluster_ms()));
+        // Clients that got their tokens together must not all ask at once.
+        let lead = (left / 2).min(LEAD);
+        let lead = self.driver.engine.rng().random_range(lead / 2..=lead);
+        let (dialers, edges) = (Arc::clone(&self.driver.dialers), [self.edge().to_owned()]);
+        self.renewal.dialing = Some(Box::pin(async move {
+            sleep(left.saturating_sub(lead).max(PAUSE)).await;
+            let token = provider.token().await.map_err(ClientError::Token)?;
+            // Neither a cached token nor an error page is worth the session.
+            if expires_at_ms(&token).is_none_or(|ms| ms <= end_ms) {
+                return Err(ClientError::Token("it gave no later token".into()));
+            }
+            Ok((dialers.dial(&edges).await?, token))
+        }));
+    }
+
+    /// Handles the result of an attempt.
+    pub(super) fn renewed(&mut self, found: Result<(Dialed, String)>) -> Step {
+        self.renewal.dialing = None;
+        match found {
+            Ok((dialed, token)) => {
+                if let State::Connected(connection) = &self.state {
+                    connection.close(0, "goodbye");
+                }
+                let now = self.now();
+                self.driver.engine.disconnected(now);
+                self.nearest.disconnected();
+                self.begin_session(dialed, token);
+            }
+            Err(reason) if self.final_refusal(&reason).is_some() => {
+                return Step::Lost(End {
+                    retry_after_ms: 0,
+                    reason,
+                });
+            }
+            Err(reason) => {
+                debug!(%reason, "the session keeps its token for now");
+                self.plan_renewal();
+            }
+        }
+        Step::Go
+    }
+}
