@@ -1,9 +1,12 @@
 //! The SDK with a scripted edge, on the simulated network and in virtual time.
 //! Faults must not lose, duplicate or reorder messages.
 
+mod bots;
 mod edges;
 mod lifecycle;
+mod offline;
 mod support;
+mod tokens;
 mod view;
 
 use std::sync::atomic::{AtomicU32, Ordering};

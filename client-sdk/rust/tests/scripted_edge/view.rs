@@ -1,12 +1,14 @@
-//! What a view asks the edge for.
+//! What a view and the list ask the edge for, and what the store keeps of it.
 
 use std::time::Duration;
 
-use folkmoot_client::Change;
-use folkmoot_client::proto::{MessageReactions, MessageResponses, ReactionCount};
+use folkmoot_client::proto::server_frame::Body;
+use folkmoot_client::proto::{MessageReactions, MessageResponses, People, Person, ReactionCount};
+use folkmoot_client::{Change, Message};
 use tokio::time::timeout;
 
-use crate::support::{Edge, group};
+use crate::support::store::ArchiveStore;
+use crate::support::{Edge, Push, group, peer};
 use crate::{LATENCY, connect};
 
 #[tokio::test(start_paused = true)]
@@ -61,4 +63,45 @@ async fn a_view_opens_without_the_archive_and_reads_it_on_request() {
     assert!(view.get(3).is_some() && view.get(2).is_none());
     assert!(!view.load_older(10).await.expect("the archive"));
     assert!(view.get(1).is_some());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_view_that_skips_entries_deletes_the_stored_ones_before_them() {
+    let edge = Edge::start(LATENCY);
+    let store = ArchiveStore::default();
+    let builder = edge.builder(&store.memory).store(store.clone());
+    let client = builder.connect().await.expect("a session");
+    edge.say("may be recalled");
+    let mut view = client.group(group()).view().await.expect("a view");
+    assert_eq!(store.seqs(), [1]);
+
+    client.pause().await;
+    edge.state().pushes = [Push::Nothing; 1_100].into();
+    for _ in 0..1_100 {
+        edge.say("later");
+    }
+    client.resume().await;
+    while view.get(1_101).is_none() {
+        view.next().await.expect("the view goes on");
+    }
+    let shown: Vec<u64> = view.messages().map(Message::seq).collect();
+    assert!(shown[0] > 2);
+    assert_eq!(store.seqs(), shown);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_list_shows_the_new_name_of_the_other_user_of_a_direct_group() {
+    let edge = Edge::start(LATENCY);
+    let client = connect(&edge).await;
+    let mut conversations = client.conversations().await.expect("the list");
+    edge.state().name = "Bo".into();
+    let people = vec![Person {
+        user: peer().to_bytes(),
+        name: "Bo".into(),
+        ..Person::default()
+    }];
+    edge.tell(Body::Faces(People { people }));
+    let change = timeout(Duration::from_secs(60), conversations.next()).await;
+    assert_eq!(change, Ok(Some(())));
+    assert_eq!(conversations.list()[0].name, "Bo");
 }

@@ -39,6 +39,11 @@ pub fn user() -> UserId {
     UserId::new(RegionId(1), Slot(2), [2; 11])
 }
 
+/// The other user of the group.
+pub fn peer() -> UserId {
+    UserId::new(RegionId(1), Slot(2), [3; 11])
+}
+
 /// What happens to one message.
 #[derive(Debug, Clone, Copy)]
 pub enum Fate {
@@ -104,6 +109,14 @@ pub struct State {
     pub round_trips: Vec<RoundTrip>,
     /// The reactions to the messages of the log.
     pub responses: Vec<MessageResponses>,
+    /// The length of the log at each reaction that the edge took.
+    pub reactions: Vec<usize>,
+    /// The answer to all reactions, if it is an error.
+    pub reaction_refusal: Option<Code>,
+    /// The seqs of the read marks, in the order of arrival.
+    pub marks: Vec<u64>,
+    /// The name of the group in the list.
+    pub name: String,
 }
 
 #[derive(Clone)]
@@ -229,11 +242,15 @@ impl Edge {
             Some(last) => last.chain[..].try_into().expect("32 bytes"),
             None => genesis(&CLUSTER, &group()),
         };
+        let sender = match send.client_msg_id.is_empty() {
+            true => peer(),
+            false => user(),
+        };
         let header = EntryHeader {
             seq,
             hlc: seq << 16,
             kind: send.kind,
-            sender: user().to_bytes(),
+            sender: sender.to_bytes(),
             nick: "ann".into(),
             client_msg_id: send.client_msg_id.clone(),
             ..EntryHeader::default()
@@ -275,10 +292,17 @@ impl Edge {
 
     fn conversations(&self) -> Groups {
         self.state().lists += 1;
+        let (head, name) = (self.head(), self.state().name.clone());
+        let read = self.state().marks.last().copied().unwrap_or(0);
+        let seq = head.seq;
         let summary = GroupSummary {
             group: group().to_bytes(),
-            head: Some(self.head()),
+            name,
+            peer: peer().to_bytes(),
+            unread: seq.saturating_sub(read),
+            head: Some(head),
             last: self.texts().last().map(|text| LastMessage {
+                seq,
                 text: text.clone(),
                 ..LastMessage::default()
             }),

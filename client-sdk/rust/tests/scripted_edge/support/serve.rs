@@ -22,6 +22,16 @@ impl Edge {
         }
     }
 
+    fn react(&self) -> Body {
+        let mut state = self.state();
+        if let Some(code) = state.reaction_refusal {
+            return Body::Error(Fault::from(code).into());
+        }
+        let length = state.log.len();
+        state.reactions.push(length);
+        Body::Ok(proto::Ok {})
+    }
+
     pub(super) async fn serve(self, node: u8, connection: Arc<dyn Connection>) {
         let Ok(Some(stream)) = connection.accept().await else {
             return;
@@ -58,6 +68,15 @@ impl Edge {
                             None
                         }
                         Request::SetAway(request) => Some(self.set_away(request.away)),
+                        Request::ReactTo(_) => Some(self.react()),
+                        Request::MarkRead(mark) => {
+                            self.state().marks.push(mark.seq);
+                            Some(Body::Ok(proto::Ok {}))
+                        }
+                        Request::GetMessages(get) => {
+                            let entries = vec![self.state().log[get.seqs[0] as usize - 1].clone()];
+                            Some(Body::Messages(proto::Messages { entries, ..proto::Messages::default() }))
+                        }
                         Request::History(history) => Some(self.history(&history)),
                         Request::ListGroups(_) => Some(Body::Groups(self.conversations())),
                         Request::GetResponses(request) => {
