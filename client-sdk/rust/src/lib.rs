@@ -134,7 +134,9 @@ pub use feed::Entries;
 pub use files::{Download, Upload};
 pub use group::{Group, NewGroup, Range};
 pub use history::MessagePage;
-pub use incoming::{Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions};
+pub use incoming::{
+    Answered, Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions,
+};
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
 #[cfg(feature = "encryption")]
 pub use keyring::values::{
@@ -167,7 +169,7 @@ pub use store::{
 };
 pub use stream_writer::StreamWriter;
 pub use threads::Inbox;
-pub use token::TokenProvider;
+pub use token::{TokenError, TokenProvider};
 pub use unreadable::{SignedWith, Unreadable};
 pub use unsent::Unsent;
 pub use view::View;

@@ -136,7 +136,7 @@ pub(crate) struct Turn {
     pub(crate) messages: Vec<Entry>,
     /// The streamed messages, by the seqs of these edits.
     pub(crate) streamed: BTreeMap<u64, Message>,
-    /// The seqs of the user's own entries in the page, by their ids.
+    /// The ids and seqs of the user's own entries in the page.
     pub(crate) own_ids: BTreeMap<ClientMsgId, u64>,
     /// The position once the messages are finished.
     pub(crate) end: Position,

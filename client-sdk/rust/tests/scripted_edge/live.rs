@@ -13,7 +13,7 @@ use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::{GroupId, RegionId, Slot};
 use tokio::time::{sleep, timeout};
 
-use crate::support::{Edge, Fate, Push, group, user};
+use crate::support::{Edge, Fate, Push, group, peer, user};
 use crate::{LATENCY, connect};
 
 /// Virtual time passes only when the client has nothing left to do.
@@ -52,7 +52,7 @@ fn push_piece(edge: &Edge, offset: u32, text: &str) {
         revision: 1,
         offset,
         text: text.into(),
-        sender: user().to_bytes(),
+        sender: peer().to_bytes(),
     };
     edge.tell(Body::Signals(proto::Signals {
         group: group().to_bytes(),
@@ -302,9 +302,8 @@ async fn a_writer_learns_of_a_refusal_and_of_a_stop() {
 #[tokio::test(start_paused = true)]
 async fn a_bot_continues_the_answer_that_it_has_dropped() {
     let edge = Edge::start(LATENCY);
-    edge.state().live.sender = Some(other(1));
     edge.say("why?");
-    edge.state().live.sender = None;
+    edge.state().live.sender = Some(user());
     let client = connect(&edge).await;
     let question = next_message(&mut incoming(&client).await).await;
     let first = question.expect("a question").stream(Post::default()).await;
@@ -326,8 +325,9 @@ async fn a_bot_continues_the_answer_that_it_has_dropped() {
 #[tokio::test(start_paused = true)]
 async fn incoming_gives_a_streamed_message_once_with_its_final_text() {
     let edge = Edge::start(LATENCY);
+    edge.state().live.sender = Some(user());
     edge.write(0, Streaming::Writing, "own");
-    edge.state().live.sender = Some(other(1));
+    edge.state().live.sender = None;
     edge.write(1, Streaming::Stopped, "own, stopped");
     edge.write(0, Streaming::Writing, "…");
     edge.write(3, Streaming::Writing, "a");

@@ -11,7 +11,7 @@ use folkmoot_client::proto::{
 use folkmoot_client::{Code, Fault, Streaming, UserId};
 use prost::Message;
 
-use super::{Edge, group, user};
+use super::{Edge, group, peer};
 
 #[derive(Default)]
 pub struct Live {
@@ -21,7 +21,7 @@ pub struct Live {
     pub visitor: Option<UserId>,
     /// Whether the user is no member.
     pub is_outsider: bool,
-    /// The sender of the next entries, instead of the user.
+    /// The sender of the next entries, instead of the usual one.
     pub sender: Option<UserId>,
     /// The text and the state of the one streamed message.
     pub text: String,
@@ -84,7 +84,7 @@ impl Edge {
                 revision: 1,
                 offset: 0,
                 text: live.text.clone(),
-                sender: user().to_bytes(),
+                sender: peer().to_bytes(),
             }),
             Request::GetMessages(get) => {
                 let seq = get.seqs[0];
