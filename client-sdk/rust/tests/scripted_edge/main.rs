@@ -1,9 +1,13 @@
 //! The SDK with a scripted edge, on the simulated network and in virtual time.
 //! Faults must not lose, duplicate or reorder messages.
 
+mod bots;
 mod edges;
 mod lifecycle;
+mod live;
+mod offline;
 mod support;
+mod tokens;
 mod view;
 
 use std::sync::atomic::{AtomicU32, Ordering};
