@@ -5,6 +5,7 @@
 
 mod message;
 mod positions;
+mod postponement;
 mod schedule;
 mod source;
 
@@ -19,9 +20,9 @@ use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
-use message::Overdue;
 pub use message::{Answered, IncomingMessage};
 pub use positions::{PositionFiles, Positions};
+use postponement::{Overdue, Postponement, committed};
 use schedule::{Listed, Schedule};
 use source::Source;
 
@@ -33,6 +34,7 @@ use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::open_groups::RowChange;
+use crate::receipt::Sent;
 
 /// The pause after the list could not be read, or lacked a group with news.
 const LIST_RETRY: Duration = Duration::from_millis(500);
@@ -107,8 +109,10 @@ pub struct Incoming {
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
     current: Option<CurrentTurn>,
-    /// For each group that is set aside, the wait for its overdue answer.
-    aside: JoinSet<GroupId>,
+    /// For each group that is set aside, the wait for its overdue answers.
+    aside: JoinSet<(GroupId, Vec<Sent>)>,
+    /// Their results, until the application has finished the postponed message.
+    late: BTreeMap<GroupId, Vec<Sent>>,
     /// At most one request for the list, with the groups that it must have if the user is in them.
     listing: JoinSet<(Vec<GroupId>, Result<Vec<Listed>>)>,
     /// Groups with news that the schedule lacks: when to ask for each, and the attempts left.
@@ -123,7 +127,7 @@ struct CurrentTurn {
     messages: VecDeque<Entry>,
     own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
     /// That of the message that the application has.
-    overdue: Arc<Overdue>,
+    overdue: Option<Overdue>,
     saved: Position,
     /// After the message that the application has.
     given: Position,
@@ -180,6 +184,7 @@ impl Incoming {
             fetches: JoinSet::new(),
             current: None,
             aside: JoinSet::new(),
+            late: BTreeMap::new(),
             listing: JoinSet::new(),
             unlisted: BTreeMap::new(),
             list_all_at: Instant::now() + LIST_EVERY,
@@ -233,7 +238,12 @@ impl Incoming {
                     let (group, turn) = output(task)?;
                     self.fetched(group, turn)?;
                 }
-                Some(task) = self.aside.join_next() => self.schedule.resume(output(task)?),
+                Some(task) = self.aside.join_next() => {
+                    let (group, late) = output(task)?;
+                    self.late.entry(group).or_default().extend(late);
+                    self.late.retain(|group, _| self.schedule.has(*group));
+                    self.schedule.resume(group);
+                }
                 () = sleep_until(wake_at) => {}
             }
         }
@@ -243,13 +253,15 @@ impl Incoming {
         let Some(turn) = &mut self.current else {
             return Ok(None);
         };
-        if let Some(receipt) = turn.overdue.replace(None) {
-            // The application has not finished its message, which therefore comes again.
-            let group = turn.group;
-            self.schedule.set_aside(group, turn.saved);
-            self.aside.spawn(receipt.map(move |_| group));
-            self.current = None;
-            return Ok(None);
+        if let Some(overdue) = turn.overdue.take() {
+            let (group, receipts) = (turn.group, overdue.into_receipts());
+            if !receipts.is_empty() {
+                self.schedule.set_aside(group, turn.saved);
+                (self.aside).spawn(async move { (group, committed(receipts).await) });
+                self.current = None;
+                return Ok(None);
+            }
+            self.late.remove(&group);
         }
         if !self.schedule.has(turn.group) {
             turn.messages.clear();
@@ -273,13 +285,16 @@ impl Incoming {
             return Ok(None);
         };
         turn.given = turn.given.after(&entry);
-        turn.overdue = Arc::default();
+        let late = self.late.get(&turn.group).cloned().unwrap_or_default();
+        let (postponement, overdue) = Postponement::new(late);
+        // The stream of one group has nothing else to give.
+        turn.overdue = self.source.only.is_none().then_some(overdue);
         Ok(Some(Arrival::Message(Box::new(IncomingMessage {
             group: self.source.client.group(turn.group),
             message: entry.into(),
             own_ids: Arc::clone(&turn.own_ids),
             answers: Arc::default(),
-            overdue: Arc::clone(&turn.overdue),
+            postponement: Arc::new(postponement),
         }))))
     }
 
@@ -374,7 +389,7 @@ impl Incoming {
                     gap: turn.gap,
                     messages: turn.messages.into(),
                     own_ids: Arc::new(turn.own_ids),
-                    overdue: Arc::default(),
+                    overdue: None,
                     saved: position,
                     given: position,
                     end: turn.end,

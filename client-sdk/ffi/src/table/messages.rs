@@ -35,8 +35,8 @@ lines! { shared;
         /// If the message comes again after a crash, the same answer is not sent again: the result
         /// is then absent instead of the seq. Several answers are told apart by `key`, or else by
         /// their order. The seq is 0 if the cluster has accepted the answer while the home of the
-        /// group is unreachable. If no node takes it for 15 seconds, this fails with a temporary
-        /// error, and `incoming` gives the message again later.
+        /// group is unreachable. It is also 0 if no node takes it for 15 seconds while `incoming` of
+        /// all groups waits: the message then comes again later, and the same answer returns its seq.
         answer(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],

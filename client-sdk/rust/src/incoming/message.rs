@@ -1,14 +1,16 @@
 //! A message of a stream, and its answers.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::Send;
-use folkmoot_wire::{ClientMsgId, Code, Fault};
+use folkmoot_wire::{ClientMsgId, Code};
 use tokio::time::sleep;
 
+use super::postponement::Postponement;
 use crate::core::incoming::answer_id;
 use crate::core::messages::Message;
 use crate::error::{ClientError, Result};
@@ -33,28 +35,17 @@ pub struct IncomingMessage {
     pub(super) own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
     /// The number of answers without a key.
     pub(super) answers: Arc<AtomicU32>,
-    pub(super) overdue: Arc<Overdue>,
-}
-
-/// The receipt of an answer that has taken too long, on its way to the stream.
-#[derive(Debug, Default)]
-pub(super) struct Overdue(Mutex<Option<Receipt>>);
-
-impl Overdue {
-    pub(super) fn replace(&self, receipt: Option<Receipt>) -> Option<Receipt> {
-        let mut held = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        std::mem::replace(&mut *held, receipt)
-    }
+    pub(super) postponement: Arc<Postponement>,
 }
 
 /// The result of [`IncomingMessage::answer_or_earlier`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Answered {
-    /// The position of the answer in the log. 0 if only the region of the edge has it so far.
+    /// The position of the answer in the log. 0 while it waits for the home of the group.
     pub seq: u64,
     /// Whether it was sent before, perhaps with other words. Nothing was added then.
     pub repeated: bool,
-    /// Unless it is repeated.
+    /// The result of [`IncomingMessage::answer`].
     sent: Option<Sent>,
 }
 
@@ -83,13 +74,12 @@ impl IncomingMessage {
     /// This holds for a week after the message.
     ///
     /// While the home of the group is unreachable, this returns once the region of the edge keeps the
-    /// answer; the seq is 0 then. If you drop the future after a timeout, the answer is still sent. In
-    /// both cases, [`Event::Settled`] reports a later refusal.
+    /// answer; the seq is 0 then. It is also 0 if the message is [postponed](Self::is_postponed). If you
+    /// drop the future after a timeout, the answer is still sent. [`Event::Settled`] reports a refusal
+    /// for which nobody waits.
     ///
     /// # Errors
-    /// As [`Group::send`]. A temporary error if the client is connected and no node takes the answer
-    /// for 15 seconds. The client then keeps sending it. The stream goes on with the other groups, and
-    /// gives this message again when the answer has a result.
+    /// As [`Group::send`].
     pub async fn answer(&self, answer: impl Into<SendOptions>) -> Result<Option<Sent>> {
         Ok(self.answer_or_earlier(None, answer).await?.sent)
     }
@@ -121,13 +111,33 @@ impl IncomingMessage {
         self.send_answer(key, send).await
     }
 
+    /// Whether an answer has held up the stream of all groups for 15 seconds with a connection. The
+    /// client keeps sending that answer, and further ones return at once and send nothing. The stream
+    /// goes on with the other groups, and gives this message again when the answer has a result. The
+    /// same answer then returns its seq.
+    #[must_use]
+    pub fn is_postponed(&self) -> bool {
+        self.postponement.has_begun()
+    }
+
     pub(crate) async fn send_answer(&self, key: Option<&str>, mut send: Send) -> Result<Answered> {
         let by_order = || format!("#{}", self.answers.fetch_add(1, Ordering::Relaxed) + 1);
         let key = key.map_or_else(by_order, str::to_owned);
         let question = &self.message.entry;
         let id = answer_id(question.hlc(), &question.header.id, &key);
+        if let Some(mut sent) = self.postponement.late(id) {
+            sent.duplicate = false;
+            return Ok(Answered {
+                sent: Some(sent),
+                ..Answered::earlier(sent.seq)
+            });
+        }
         if let Some(seq) = self.own_ids.get(&id) {
             return Ok(Answered::earlier(*seq));
+        }
+        let waiting = without_entry(id, question.hlc());
+        if self.is_postponed() {
+            return Ok(Answered::of(waiting));
         }
         if send.thread == 0 {
             send.thread = question.header.thread;
@@ -137,16 +147,11 @@ impl IncomingMessage {
             ..send.clone()
         };
         let events = self.group.client.events();
-        let mut receipt = self.group.queue(with_id).await?;
+        let receipt = self.group.queue(with_id).await?;
         let result = tokio::select! {
             biased;
-            result = &mut receipt => result,
+            result = self.wait_or_postpone(receipt, waiting) => result,
             Some(sent) = accepted(events, id) => Ok(sent),
-            () = self.lose_patience() => {
-                self.overdue.replace(Some(receipt));
-                let detail = "the answer stays in the outbox, and the message comes again";
-                return Err(Fault::new(Code::Unavailable, detail).into());
-            }
         };
         match result {
             Ok(sent) => Ok(Answered::of(sent)),
@@ -154,6 +159,19 @@ impl IncomingMessage {
                 self.group.queue(send).await?.await.map(Answered::of)
             }
             Err(error) => earlier_seq(&error).map(Answered::earlier).ok_or(error),
+        }
+    }
+
+    /// An error instead of `waiting` would end the programs that pass on every error.
+    async fn wait_or_postpone(&self, mut receipt: Receipt, waiting: Sent) -> Result<Sent> {
+        tokio::select! {
+            biased;
+            result = &mut receipt => return result,
+            () = self.lose_patience() => {}
+        }
+        match self.postponement.begin(receipt) {
+            Ok(()) => Ok(waiting),
+            Err(receipt) => receipt.await,
         }
     }
 
@@ -178,6 +196,16 @@ fn earlier_seq(error: &ClientError) -> Option<u64> {
     }
 }
 
+fn without_entry(client_msg_id: ClientMsgId, hlc: Hlc) -> Sent {
+    Sent {
+        seq: 0,
+        hlc,
+        id: None,
+        client_msg_id,
+        duplicate: false,
+    }
+}
+
 /// Waits until the region of the edge keeps the message with this id.
 async fn accepted(mut events: Events, id: ClientMsgId) -> Option<Sent> {
     loop {
@@ -186,13 +214,7 @@ async fn accepted(mut events: Events, id: ClientMsgId) -> Option<Sent> {
         } = events.next().await?
             && client_msg_id == id
         {
-            return Some(Sent {
-                seq: 0,
-                hlc,
-                id: None,
-                client_msg_id,
-                duplicate: false,
-            });
+            return Some(without_entry(id, hlc));
         }
     }
 }

@@ -9,6 +9,8 @@ use tokio::time::timeout;
 
 use super::*;
 
+const LONG: Duration = Duration::from_secs(90);
+
 async fn open(client: &Client, folder: &Path) -> Incoming {
     let options = IncomingOptions::new(PositionFiles::new(folder)).start(IncomingStart::History);
     client.incoming(options).await.expect("a stream")
@@ -25,6 +27,11 @@ async fn answer(question: &IncomingMessage) -> (u64, bool) {
     let answered = question.answer_or_earlier(None, "answer").await;
     let answered = answered.expect("answered");
     (answered.seq, answered.repeated)
+}
+
+async fn seqs_of_two_answers(question: &IncomingMessage) -> [Option<u64>; 2] {
+    let answers = [question.answer("one").await, question.answer("two").await];
+    answers.map(|sent| sent.expect("no error").map(|sent| sent.seq))
 }
 
 #[tokio::test(start_paused = true)]
@@ -51,14 +58,28 @@ async fn a_question_whose_answer_no_node_takes_comes_again_when_one_has() {
     let mut incoming = open(&client, folder.path()).await;
     edge.state().fates = [Fate::Refuse(Code::Unavailable); 1_000].into();
     let question = expect(&mut incoming, "first").await;
-    let error = question.answer("answer").await.expect_err("overdue");
-    assert!(error.is_temporary());
-    let next = timeout(Duration::from_secs(90), incoming.next()).await;
+    assert_eq!(seqs_of_two_answers(&question).await, [Some(0), Some(0)]);
+    assert!(question.is_postponed());
+    let next = timeout(LONG, incoming.next()).await;
     assert!(next.is_err(), "the group is set aside: {next:?}");
 
     edge.state().fates.clear();
     let question = expect(&mut incoming, "first").await;
-    assert_eq!(answer(&question).await, (3, true));
+    assert_eq!(seqs_of_two_answers(&question).await, [Some(3), Some(4)]);
     expect(&mut incoming, "second").await;
-    assert_eq!(edge.texts(), ["first", "second", "answer"]);
+    assert_eq!(edge.texts(), ["first", "second", "one", "two"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_answer_that_holds_up_no_stream_waits() {
+    let (edge, folder) = (Edge::start(LATENCY), tempfile::tempdir().expect("a folder"));
+    edge.say("first");
+    edge.say("second");
+    let client = connect(&edge).await;
+    let mut incoming = open(&client, folder.path()).await;
+    edge.state().fates = [Fate::Refuse(Code::Unavailable); 1_000].into();
+    let question = expect(&mut incoming, "first").await;
+    expect(&mut incoming, "second").await;
+    assert!(timeout(LONG, question.answer("one")).await.is_err());
+    assert!(!question.is_postponed());
 }
