@@ -103,6 +103,11 @@ impl Session {
         self.status.borrow().phase == Phase::Online
     }
 
+    /// Whether the connection is lost, or the last attempt has failed.
+    pub(crate) fn is_offline(&self) -> bool {
+        self.status.borrow().phase == Phase::Waiting
+    }
+
     /// Unknown until the first session on this device.
     pub(crate) fn user(&self) -> Option<UserId> {
         self.status.borrow().user.as_ref()?.parse().ok()

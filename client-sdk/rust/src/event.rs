@@ -144,7 +144,7 @@ pub enum Event {
         settled: Vec<Settled>,
     },
     /// A message from before a restart was committed or refused, or one whose receipt was dropped was
-    /// refused. Also a refused reaction for which no call waits.
+    /// refused. Also a refused reaction or vote for which no call waits.
     Settled {
         /// The group.
         group: GroupId,

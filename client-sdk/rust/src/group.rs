@@ -283,11 +283,11 @@ impl Group {
     }
 
     /// Marks all entries up to and including `seq` as read. If the edge has no
-    /// capacity, the client tries again until the deadline for calls. Without a
-    /// connection, the mark also counts and waits as with [`Group::mark_seen`].
+    /// capacity, the client tries again until the deadline for calls.
     ///
     /// # Errors
-    /// When `seq` is ahead of the log, or no edge accepted it in time.
+    /// When `seq` is ahead of the log, or no edge accepted it in time. In the
+    /// second case, mark it again, or use [`Group::mark_seen`], which keeps it.
     pub async fn mark_read(&self, seq: u64) -> Result<()> {
         let group = self.id.to_bytes();
         let request = Request::MarkRead(MarkRead { group, seq });

@@ -59,11 +59,11 @@ pub(crate) fn in_words(poll: &proto::Poll) -> String {
 
 impl Group {
     /// Votes in the poll of a message, and replaces the earlier vote of this user. `choices` are
-    /// positions of options, from 0 on. Without any, the vote is withdrawn.
+    /// positions of options, from 0 on. Without any, the vote is withdrawn. It goes through the stored
+    /// outbox like a [reaction](Group::react).
     ///
     /// # Errors
-    /// When the message has no such option, the poll is closed, this user is not allowed to vote,
-    /// or no edge answered in time.
+    /// When the message has no such option, the poll is closed, or as [`Group::react`].
     pub async fn vote(&self, seq: u64, choices: &[u32]) -> Result<()> {
         let request = |choices| {
             Request::VoteIn(VoteIn {

@@ -40,12 +40,15 @@ pub(crate) struct Found {
 
 impl Group {
     /// Adds a reaction to a message, or removes it with `on` false. A user can
-    /// have up to 5 reactions to a message. The change goes through the stored
-    /// outbox. In an encrypted conversation, it needs a connection to get there.
+    /// have up to 5 reactions to a message.
+    ///
+    /// The change goes through the stored outbox. If no edge has taken it by the
+    /// deadline for calls, this returns `Ok`: the client keeps sending it, and
+    /// [`Event::Settled`](crate::Event::Settled) reports a refusal.
     ///
     /// # Errors
-    /// When this user is not allowed to, or no edge answered in time. The client
-    /// then still sends it, and [`Event::Settled`](crate::Event::Settled) reports a refusal.
+    /// When this user is not allowed to, or the client is closed. In an encrypted
+    /// conversation also without a connection, because it reads the message first.
     pub async fn react(&self, seq: u64, emoji: impl Into<String>, on: bool) -> Result<()> {
         let emoji = emoji.into();
         let request = |emoji| {

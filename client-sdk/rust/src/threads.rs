@@ -48,11 +48,11 @@ impl Client {
 /// the followers of its thread. Users follow a thread once they write or are mentioned in it.
 impl Group {
     /// Says that this user has read the thread that begins with `root` up to the entry `seq`, on all
-    /// devices. `root` 0: all threads of the group.
+    /// devices. `root` 0: all threads of the group. This and [`Group::follow_thread`] go through the
+    /// stored outbox like a [reaction](Group::react).
     ///
     /// # Errors
-    /// When the group has no such entry yet, or no edge answered in time. In the second case, the
-    /// mark stays in the stored outbox.
+    /// When the group has no such entry yet.
     pub async fn mark_thread_read(&self, root: u64, seq: u64) -> Result<()> {
         self.mark_thread(root, seq, None).await
     }

@@ -56,8 +56,9 @@ lines! { shared;
         follow_thread(root: u64, on: bool = true) = group.follow_thread(root, on).await?;
         /// Marks a thread as read up to a reply. `root` 0: all threads.
         mark_thread_read(root: u64, seq: u64) = group.mark_thread_read(root, seq).await?;
-        /// Marks all messages up to this one as read.
-        mark_read(seq: u64) = group.mark_read(seq).await?;
+        /// Marks all messages up to this one as read. Without a connection, the list of conversations
+        /// shows that at once, and the client sends it later.
+        mark_read(seq: u64) = mark_read(&group, seq, shared.session.is_offline()).await?;
         /// How many members have read each of up to 100 messages.
         receipts(seqs: Vec<u64>) -> Receipts = group.receipts(&seqs).await?;
         /// The members who have read a message. Only in groups of up to 200 members.
@@ -122,4 +123,15 @@ async fn read_positions(group: Group) -> folkmoot_client::Result<BTreeMap<UserId
         positions.entry(user).or_default().delivered = seq;
     }
     Ok(positions)
+}
+
+/// The stored outbox keeps a mark that no edge takes now.
+async fn mark_read(group: &Group, seq: u64, is_offline: bool) -> folkmoot_client::Result<()> {
+    if !is_offline {
+        match group.mark_read(seq).await {
+            Err(error) if error.is_temporary() => {}
+            result => return result,
+        }
+    }
+    group.mark_seen(seq).await
 }

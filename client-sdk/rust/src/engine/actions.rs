@@ -1,13 +1,13 @@
-//! What a user does that makes no entry: reactions, and marks of threads. The stored outbox keeps
-//! them beside the messages. They wait in a queue of their own, because a region accepts messages
-//! while their home is unreachable, and an action before them would hold them up.
+//! What a user does that makes no entry: reactions, votes, and marks of threads. The stored outbox
+//! keeps them beside the messages. They wait in a queue of their own, because a region accepts
+//! messages while their home is unreachable, and an action before them would hold them up.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{ClientFrame, Kind, Send as SendRequest};
+use folkmoot_wire::proto::{self, ClientFrame, Kind, Send as SendRequest};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use prost::Message;
 use tokio::sync::oneshot;
@@ -50,13 +50,12 @@ impl Actions {
         self.callers.values().next().map(|(_, deadline)| *deadline)
     }
 
-    /// Ends the wait of callers. Their actions stay.
+    /// Ends the wait of callers. They get no error, because their actions will still take effect.
     pub(super) fn expire_callers(&mut self, now: Duration) {
         while self.deadline().is_some_and(|at| at <= now)
             && let Some((_, (reply, _))) = self.callers.pop_first()
         {
-            let detail = "it stays in the outbox, and the client sends it as soon as it can";
-            let _ = reply.send(Err(Fault::new(Code::Deadline, detail).into()));
+            let _ = reply.send(Ok(Body::Ok(proto::Ok {})));
         }
     }
 
@@ -71,6 +70,7 @@ impl Actions {
 pub(super) fn group_of(request: &Request) -> Option<GroupId> {
     match request {
         Request::ReactTo(react) => GroupId::from_slice(&react.group).ok(),
+        Request::VoteIn(vote) => GroupId::from_slice(&vote.group).ok(),
         Request::MarkThread(mark) => GroupId::from_slice(&mark.group).ok(),
         _ => None,
     }
@@ -126,7 +126,7 @@ impl Engine {
         let (send, limit) = (wrap(group, request), self.options.outbox.capacity);
         // The edge would end every session that gets such a frame.
         if send.body.len() > limits::BODY_MAX {
-            let detail = format!("an emoji can have at most {} bytes", limits::EMOJI_MAX);
+            let detail = "the emoji or the list of choices is too long";
             let _ = reply.send(Err(Fault::new(Code::TooLarge, detail).into()));
         } else if self.actions.queue.len() >= limit {
             let _ = reply.send(Err(Full { limit }.into()));
@@ -149,7 +149,11 @@ impl Engine {
             let follows_join = self.outbox.items().any(is_earlier_join);
             match wrapped(&attempt.send).filter(|_| !follows_join) {
                 Some(request) => self.request(request, Open::Action(local), now),
-                None => self.action_failed(local, Code::Unavailable.into(), now),
+                // Without a delay, this loop would not end.
+                None => {
+                    let later = Fault::from(Code::Unavailable).retry_after(1);
+                    self.action_failed(local, later, now);
+                }
             }
         }
     }
@@ -180,8 +184,8 @@ impl Engine {
         let caller = self.actions.callers.remove(&local);
         let is_told =
             caller.is_some_and(|(reply, _)| reply.send(Err(fault.clone().into())).is_ok());
-        // Users miss a reaction, but not a mark.
-        if !is_told && matches!(wrapped(&item.send), Some(Request::ReactTo(_))) {
+        // Users miss a reaction or a vote, but not a mark.
+        if !is_told && !matches!(wrapped(&item.send), Some(Request::MarkThread(_))) {
             self.output.events.push(Event::Settled {
                 group: item.group,
                 local,

@@ -50,15 +50,6 @@ impl Calls {
         self.waiting.first().map(|&(at, _)| at)
     }
 
-    /// The groups and seqs of the read marks among them.
-    pub(super) fn marks(&self) -> Vec<(GroupId, u64)> {
-        let mark = |call: &Call| match &call.request {
-            Request::MarkRead(mark) => Some((GroupId::from_slice(&mark.group).ok()?, mark.seq)),
-            _ => None,
-        };
-        self.open.values().filter_map(mark).collect()
-    }
-
     /// Sends the call again at `at`.
     pub(super) fn again(&mut self, id: u64, at: Duration) {
         if self.open.contains_key(&id) {

@@ -88,11 +88,8 @@ impl Engine {
         true
     }
 
-    /// Stores the marks that no edge has confirmed, also those of calls.
+    /// Stores the marks that no edge has confirmed.
     pub(super) fn store_marks(&mut self) {
-        for (group, seq) in self.calls.marks() {
-            self.mark_seen(group, seq);
-        }
         let marks = self.marks.0.iter();
         let unstored = marks.filter(|(_, mark)| mark.is_only_in_memory());
         let unstored: Vec<_> = unstored.map(|(group, mark)| (*group, mark.seq)).collect();

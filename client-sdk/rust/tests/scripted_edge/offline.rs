@@ -37,7 +37,7 @@ async fn requests_before_the_first_session_wait_for_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_next_client_sends_a_join_then_its_reaction_and_only_the_last_mark() {
+async fn the_next_client_sends_a_join_then_its_reaction_and_vote_and_only_the_last_mark() {
     let edge = Edge::start(LATENCY);
     let store = MemoryStore::default();
     let client = edge.builder(&store).connect().await.expect("a session");
@@ -46,13 +46,13 @@ async fn the_next_client_sends_a_join_then_its_reaction_and_only_the_last_mark()
     edge.say("two");
     client.pause().await;
     assert!(timeout(MOMENT, room.join("ann")).await.is_err());
-    let late = room.react(1, "👍", true).await.expect_err("no answer");
-    assert!(late.is_temporary());
+    room.react(1, "👍", true).await.expect("kept");
+    room.vote(2, &[0]).await.expect("kept");
     for seq in [1, 2] {
         room.mark_seen(seq).await.expect("kept");
         client.stored().await.expect("stored");
     }
-    assert_eq!(store.saved().outbox.len(), 3);
+    assert_eq!(store.saved().outbox.len(), 4);
     client.close().await;
 
     edge.state().fates = [Fate::Refuse(Code::Busy); 3].into();
@@ -60,7 +60,7 @@ async fn the_next_client_sends_a_join_then_its_reaction_and_only_the_last_mark()
     sleep(LONG).await;
     assert!(store.saved().outbox.is_empty());
     let state = edge.state();
-    assert_eq!(state.reactions, [3], "once, after the entry of the join");
+    assert_eq!(state.reactions, [3, 3], "once each, after the join");
     assert_eq!(state.marks, [2]);
 }
 
@@ -99,7 +99,8 @@ async fn reading_without_a_connection_counts_at_once() {
     room.mark_seen(2).await.expect("kept");
     timeout(LONG, conversations.next()).await.expect("a change");
     assert_eq!(conversations.list()[0].unread, 1);
-    assert!(room.mark_read(3).await.is_err(), "no edge has answered");
+    assert!(room.mark_read(9).await.is_err(), "it is never sent");
+    room.mark_seen(3).await.expect("kept");
     timeout(LONG, conversations.next()).await.expect("a change");
     assert_eq!(conversations.list()[0].unread, 0);
 

@@ -109,9 +109,9 @@ pub struct State {
     pub round_trips: Vec<RoundTrip>,
     /// The reactions to the messages of the log.
     pub responses: Vec<MessageResponses>,
-    /// The length of the log at each reaction that the edge took.
+    /// The length of the log at each reaction or vote that the edge took.
     pub reactions: Vec<usize>,
-    /// The answer to all reactions, if it is an error.
+    /// The answer to all reactions and votes, if it is an error.
     pub reaction_refusal: Option<Code>,
     /// The seqs of the read marks, in the order of arrival.
     pub marks: Vec<u64>,

@@ -68,7 +68,7 @@ impl Edge {
                             None
                         }
                         Request::SetAway(request) => Some(self.set_away(request.away)),
-                        Request::ReactTo(_) => Some(self.react()),
+                        Request::ReactTo(_) | Request::VoteIn(_) => Some(self.react()),
                         Request::MarkRead(mark) => {
                             self.state().marks.push(mark.seq);
                             Some(Body::Ok(proto::Ok {}))
