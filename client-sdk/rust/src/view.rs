@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
-use crate::core::messages::{Change, Message, Messages, fills_page};
+use crate::core::messages::{Change, Message, Messages, count_page};
 use crate::core::responses::Asked;
 use crate::core::timeline::Point;
 use crate::entry::Entry;
@@ -284,8 +284,9 @@ impl View {
                 reopening.again();
             }
             if let Some(archive) = self.group.client.archive() {
-                // The skipped entries may have recalled any stored message.
-                if !entry.follows {
+                // The skipped entries may have recalled any stored message. But this copy of
+                // an encrypted one may be the last that the user can read.
+                if !entry.follows && !self.group.id.is_encrypted() {
                     archive.forget(self.group.id);
                 }
                 archive.keep(vec![entry.clone()]);
@@ -465,6 +466,5 @@ impl Source {
 }
 
 fn count(pager: &mut Pager, entries: &[Entry]) {
-    let messages = entries.iter().filter(|entry| fills_page(&entry.header));
-    pager.fetched(entries.len(), messages.count());
+    count_page(pager, entries.iter().map(|entry| &entry.header));
 }

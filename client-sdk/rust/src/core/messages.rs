@@ -11,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
 use folkmoot_wire::hiding::{cleared_to, is_hidden};
-use folkmoot_wire::paging::is_in_timeline;
+use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{Attachment, EntryHeader, HiddenRange, Kind, LinkPreview, LogSlice};
 use folkmoot_wire::{GroupId, UserId, link_preview, without};
 
@@ -24,6 +24,10 @@ use crate::core::timeline::Point;
 use crate::core::versions::{self, Version};
 use crate::entry::Entry;
 use crate::unreadable::{SignedWith, Unreadable};
+
+/// Events can take half of the first page. Otherwise one leave would cost each viewer of a room a
+/// second, larger page.
+const FIRST_PAGE_EVENTS: usize = 25;
 
 /// A message, or another entry that users see, such as a join.
 #[derive(Debug, Clone, PartialEq)]
@@ -529,6 +533,23 @@ impl Messages {
 /// do not push all messages off the first page.
 pub(crate) fn fills_page(header: &EntryHeader) -> bool {
     matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && is_in_timeline(header)
+}
+
+/// Tells the pager of a view about the entries of a fetch.
+pub(crate) fn count_page<'a>(
+    pager: &mut Pager,
+    headers: impl ExactSizeIterator<Item = &'a EntryHeader>,
+) {
+    let entries = headers.len();
+    let (mut messages, mut events) = (0, 0);
+    for header in headers {
+        if fills_page(header) {
+            messages += 1;
+        } else if is_in_timeline(header) && *pager == Pager::opening() {
+            events += 1;
+        }
+    }
+    pager.fetched(entries, messages + FIRST_PAGE_EVENTS.min(events));
 }
 
 /// Whether an edit leaves nothing of an earlier one. The limit of a view counts messages, so their

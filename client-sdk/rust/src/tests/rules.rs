@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::fields::{Fields, without_empty};
 use crate::conversations::{Conversation, Summaries, in_order, with_last_messages};
-use crate::core::messages::fills_page;
+use crate::core::messages::count_page;
 use crate::core::own::Owned;
 use crate::{NewPoll, Post, badge};
 
@@ -28,7 +28,7 @@ fn own_state(value: OwnValue) -> OwnState {
 
 /// A view asks its pager how much to fetch.
 pub(super) fn run_pages(mut case: Fields) {
-    let mut log = Vec::new();
+    let mut log: Vec<EntryHeader> = Vec::new();
     for mut run in case.objects("log") {
         let kind = run.optional("kind").unwrap_or("message".to_owned());
         let kind = Kind::from_str_name(&format!("KIND_{}", kind.to_uppercase())).expect("a kind");
@@ -38,14 +38,14 @@ pub(super) fn run_pages(mut case: Fields) {
             thread: run.get("thread"),
             ..EntryHeader::default()
         };
-        log.extend(std::iter::repeat_n(fills_page(&header), run.get("count")));
+        log.extend(std::iter::repeat_n(header, run.get("count")));
     }
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         let older = step.optional("older");
         let (mut pager, mut pages) = (older.map_or_else(Pager::opening, Pager::older), Vec::new());
         while let Some(limit) = pager.next_fetch().filter(|_| !log.is_empty()) {
             let page = log.split_off(log.len().saturating_sub(limit as usize));
-            pager.fetched(page.len(), page.iter().filter(|counts| **counts).count());
+            count_page(&mut pager, page.iter());
             pages.push(limit);
         }
         let expected = (step.get("pages"), step.get("first"));

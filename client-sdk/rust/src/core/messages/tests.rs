@@ -1,7 +1,8 @@
 use bytes::Bytes;
+use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{Attachment, Content, EntryHeader, Kind};
 
-use super::{Change, Messages};
+use super::{Change, Messages, count_page};
 use crate::tests::log::{Log, group, text};
 
 #[test]
@@ -112,5 +113,20 @@ fn edits_neither_push_their_message_out_nor_pile_up() {
         assert_eq!(message.text.as_deref(), Some("100"));
         assert_eq!(message.attachments.len(), 1);
         assert_eq!(view.changes[&1].len(), 2);
+    }
+}
+
+#[test]
+fn events_can_take_half_of_the_first_page() {
+    let header = |kind: Kind| EntryHeader {
+        kind: kind as i32,
+        ..EntryHeader::default()
+    };
+    for (leaves, next_fetch) in [(25, None), (26, Some(200))] {
+        let mut page = vec![header(Kind::Leave); leaves];
+        page.resize(50, header(Kind::Message));
+        let mut pager = Pager::opening();
+        count_page(&mut pager, page.iter());
+        assert_eq!(pager.next_fetch(), next_fetch);
     }
 }
