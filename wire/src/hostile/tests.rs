@@ -177,6 +177,7 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/sweeps.proto"),
         include_str!("../../proto/folkmoot/v1/words.proto"),
         include_str!("../../proto/folkmoot/v1/responses.proto"),
+        include_str!("../../proto/folkmoot/v1/signal_nodes.proto"),
         include_str!("../../proto/folkmoot/v1/keys.proto"),
     ]
     .iter()
