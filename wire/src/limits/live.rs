@@ -33,6 +33,9 @@ pub const TEXT_KEPT_FOR: Duration = Duration::from_secs(180);
 
 /// How often an edge renews its reports of viewers, and tells its sessions of changed numbers.
 pub const VIEWERS_INTERVAL: Duration = Duration::from_secs(2);
+/// Sessions learn of a change of the viewers only if it exceeds this percentage. Somebody comes or
+/// goes in a large room at all times, and each change costs a frame for every viewer.
+pub const VIEWERS_CHANGE_PERCENT: u64 = 1;
 /// How long the viewers of a silent edge still count.
 pub const VIEWERS_KEPT_FOR: Duration = Duration::from_secs(5);
 /// Most groups in one report of viewers, or in its answer. The others follow with the next one.

@@ -126,7 +126,7 @@ impl Passive {
 #[derive(Default)]
 pub(super) struct GroupState {
     pub(super) active: BTreeMap<SessionId, Subscriber>,
-    /// The sessions that have the group active at all nodes, as its hub last told.
+    /// The sessions that have the group active at all nodes, without the latest small changes.
     pub(super) viewers: Option<u64>,
     pub(super) passive: BTreeMap<SessionId, Passive>,
     pub(super) head: Option<Head>,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_wire::limits::live::VIEWERS_CHANGE_PERCENT;
 use folkmoot_wire::proto::{Signals, StreamPiece, server_frame};
 use folkmoot_wire::{GroupId, safeguard};
 use tokio::time::Instant;
@@ -59,7 +60,12 @@ impl Fanout {
             return pushed;
         };
         // In a direct chat, the number would show the presence of a user who hides it.
-        state.viewers = (signals.viewers.or(state.viewers)).filter(|_| group.is_group());
+        if let Some(sum) = signals.viewers
+            && group.is_group()
+            && state.viewers.is_none_or(|shown| is_news(shown, sum))
+        {
+            state.viewers = Some(sum);
+        }
         let (viewers, sessions) = (state.viewers, state.active.len());
         let pieces_before = |seq: u64| signals.pieces.partition_point(|piece| piece.seq < seq);
         // Nearly all sessions get the same frame.
@@ -101,6 +107,11 @@ impl Fanout {
         self.turns.send(turns);
         pushed
     }
+}
+
+/// Whether `sum` differs enough from the number of viewers that sessions get so far.
+fn is_news(shown: u64, sum: u64) -> bool {
+    shown.abs_diff(sum) > shown.saturating_mul(VIEWERS_CHANGE_PERCENT) / 100
 }
 
 /// The frame with the counts and values of `signals`; `None` if it would be empty.

@@ -16,10 +16,12 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    Append, OpenDirect, Outcome, RuleReport, SendSignal, Signals, StreamPiece, UpdateContact,
+    Append, GroupViewers, OpenDirect, Outcome, RuleReport, SendSignal, SignalRequest, Signals,
+    StreamPiece, UpdateContact, ViewerReport,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId, version};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -151,6 +153,35 @@ async fn viewers_learn_their_number_and_its_changes_and_a_released_client_only_c
     drop((ann, released));
     assert_eq!(viewers(&frames(&mut bob, 3).await), [1]);
     assert_eq!(world.edge().viewers(group).await, Ok(1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
+    let world = World::new();
+    let (group, _ann, mut bob) = room(&world).await;
+    frames(&mut bob, 1).await;
+    for (sum, told) in [
+        (10_000_u64, Some(10_000_u64)),
+        (9_900, None),
+        (10_100, None),
+        (10_101, Some(10_101)),
+    ] {
+        // Another edge has all viewers but Ann and Bob.
+        let report = ViewerReport {
+            number: 1,
+            follows: 0,
+            groups: vec![GroupViewers {
+                group: group.to_bytes(),
+                viewers: sum - 2,
+            }],
+        };
+        let request = SignalRequest {
+            what: Some(What::Report(report)),
+        };
+        world.edge().signals(NodeId(2), request).unwrap();
+        assert_eq!(viewers(&frames(&mut bob, 3).await), Vec::from_iter(told));
+        assert_eq!(world.edge().viewers(group).await, Ok(sum));
+    }
 }
 
 #[tokio::test(start_paused = true)]
