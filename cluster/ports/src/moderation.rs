@@ -23,6 +23,15 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// may not know them yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
+    /// Judges a text that others get without its author, by the word lists alone. A list that would
+    /// report it refuses it, so it never causes a commit. The default suits a service without lists.
+    ///
+    /// # Errors
+    /// `forbidden`.
+    fn admit_anonymous(&self, _: GroupId, _: &str) -> Result<(), Fault> {
+        Ok(())
+    }
+
     /// Whether these commands must go through [`ModerationService::propose_many`].
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;
 

@@ -93,24 +93,25 @@ async fn check_sender(
     let Some(row::Value::Group(settings)) = found.and_then(|row| row.value) else {
         return Err(Code::NotFound.into());
     };
-    let (is_value, value) = match signal {
-        Signal::Count(_) => (false, ""),
-        Signal::Value(value) => (true, value.as_str()),
-    };
+    let is_value = matches!(signal, Signal::Value(_));
     let key = RowKey::Member(user);
     let mut authority = authority_in(cluster_port.row(group, key).await?);
     // The user may have joined a moment ago. A crowd of watchers must not reach the home.
-    if is_value && authority.status() != MemberStatus::Member {
+    if is_value && authority.status() != MemberStatus::Member && !settings.watchable {
         authority = authority_in(cluster_port.row_at_home(group, key).await?);
     }
     may_signal(&settings, authority, is_value, cluster_port.wall_ms())?;
-    if let Some(moderation) = &core.options.moderation
-        && moderation.is_on()
-    {
-        let texts = [name, value];
-        moderation.admit_texts(user, Some(group), &texts).await?;
+    let moderation = core.options.moderation.as_ref();
+    let Some(moderation) = moderation.filter(|service| service.is_on()) else {
+        return Ok(());
+    };
+    match signal {
+        Signal::Count(_) => moderation.admit_anonymous(group, name),
+        Signal::Value(value) => {
+            let texts = [name, value.as_str()];
+            moderation.admit_texts(user, Some(group), &texts).await
+        }
     }
-    Ok(())
 }
 
 fn authority_in(found: Option<Row>) -> MemberAuthority {

@@ -388,6 +388,20 @@ impl ModerationService for Moderation {
             && !self.rules.load().as_ref().is_some_and(still_reports)
     }
 
+    fn admit_anonymous(&self, group: GroupId, text: &str) -> Result<(), Fault> {
+        let Some(rules) = self.rules.load_full() else {
+            return Ok(());
+        };
+        let why = match self.by_words(&rules, Some(group), &[text]) {
+            Verdict::Allow => return Ok(()),
+            Verdict::Refuse(why) => why,
+            Verdict::Report(_) | Verdict::Wait => {
+                "this contains a word that is not allowed here".to_owned()
+            }
+        };
+        Err(Fault::new(Code::Forbidden, why))
+    }
+
     fn must_review(&self, group: GroupId, ops: &[Op]) -> bool {
         self.is_on()
             && self.rules.load().as_ref().is_some_and(|rules| {

@@ -262,7 +262,7 @@ async fn a_slow_client_loses_signals_and_no_entry() {
     assert!(world.edge().stats().dropped_signal_frames > TICKS / 2);
 }
 
-/// Refuses the word "spam".
+/// Refuses the word "spam", and would report "scam".
 #[derive(Debug)]
 struct WordList;
 
@@ -278,6 +278,13 @@ impl ModerationService for WordList {
 
     fn has_dropped_rules_of(&self, _: &RuleReport) -> bool {
         false
+    }
+
+    fn admit_anonymous(&self, _: GroupId, text: &str) -> Result<(), Fault> {
+        match text {
+            "spam" | "scam" => Err(Code::Forbidden.into()),
+            _ => Ok(()),
+        }
     }
 
     fn must_review(&self, _: GroupId, _: &[Op]) -> bool {
@@ -332,7 +339,8 @@ async fn bad_signals_get_clear_errors_and_reach_nobody() {
             Code::TooLarge,
         ),
         ("mood", value("spam"), Code::Forbidden),
-        ("spam", HEART, Code::Forbidden),
+        ("spam", value("calm"), Code::Forbidden),
+        ("scam", HEART, Code::Forbidden),
     ] {
         assert_eq!(
             send(&mut bob, group, name, signal).await,
