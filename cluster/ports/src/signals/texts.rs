@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::live::{KEPT_TEXTS, STREAM_TEXT_MAX, TEXT_KEPT_FOR};
 use folkmoot_wire::proto::StreamPiece;
@@ -50,8 +51,14 @@ impl Texts {
             return true;
         }
         let key = (group, piece.seq);
+        let copy = StreamPiece {
+            // A slice would keep the whole frame in which the piece has arrived.
+            sender: Bytes::copy_from_slice(&piece.sender),
+            text: piece.text.clone(),
+            ..*piece
+        };
         if let Some(text) = self.0.get_mut(&key) {
-            join(&mut text.joined, piece.clone());
+            join(&mut text.joined, copy);
             text.written = now;
             return piece.offset == 0 || text.joined.offset == 0;
         }
@@ -61,7 +68,7 @@ impl Texts {
             self.0.remove(&oldest);
         }
         let text = Text {
-            joined: piece.clone(),
+            joined: copy,
             written: now,
         };
         self.0.insert(key, text);
