@@ -16,10 +16,12 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    Append, OpenDirect, Outcome, RuleReport, SendSignal, Signals, StreamPiece, UpdateContact,
+    Append, GroupViewers, OpenDirect, Outcome, RuleReport, SendSignal, SignalRequest, Signals,
+    StreamPiece, UpdateContact, ViewerReport,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId, version};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -154,6 +156,35 @@ async fn viewers_learn_their_number_and_its_changes_and_a_released_client_only_c
 }
 
 #[tokio::test(start_paused = true)]
+async fn small_changes_of_a_large_audience_cost_no_frames_until_they_add_up() {
+    let world = World::new();
+    let (group, _ann, mut bob) = room(&world).await;
+    frames(&mut bob, 1).await;
+    for (sum, told) in [
+        (10_000_u64, Some(10_000_u64)),
+        (9_900, None),
+        (10_100, None),
+        (10_101, Some(10_101)),
+    ] {
+        // Another edge has all viewers but Ann and Bob.
+        let report = ViewerReport {
+            number: 1,
+            follows: 0,
+            groups: vec![GroupViewers {
+                group: group.to_bytes(),
+                viewers: sum - 2,
+            }],
+        };
+        let request = SignalRequest {
+            what: Some(What::Report(report)),
+        };
+        world.edge().signals(NodeId(2), request).unwrap();
+        assert_eq!(viewers(&frames(&mut bob, 3).await), Vec::from_iter(told));
+        assert_eq!(world.edge().viewers(group).await, Ok(sum));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn neither_an_outsider_nor_a_banned_user_sends_or_gets_a_signal() {
     let world = World::new();
     let (group, mut ann, mut bob) = room(&world).await;
@@ -231,7 +262,7 @@ async fn a_slow_client_loses_signals_and_no_entry() {
     assert!(world.edge().stats().dropped_signal_frames > TICKS / 2);
 }
 
-/// Refuses the word "spam".
+/// Refuses the word "spam", and would report "scam".
 #[derive(Debug)]
 struct WordList;
 
@@ -247,6 +278,13 @@ impl ModerationService for WordList {
 
     fn has_dropped_rules_of(&self, _: &RuleReport) -> bool {
         false
+    }
+
+    fn admit_anonymous(&self, _: GroupId, text: &str) -> Result<(), Fault> {
+        match text {
+            "spam" | "scam" => Err(Code::Forbidden.into()),
+            _ => Ok(()),
+        }
     }
 
     fn must_review(&self, _: GroupId, _: &[Op]) -> bool {
@@ -301,7 +339,8 @@ async fn bad_signals_get_clear_errors_and_reach_nobody() {
             Code::TooLarge,
         ),
         ("mood", value("spam"), Code::Forbidden),
-        ("spam", HEART, Code::Forbidden),
+        ("spam", value("calm"), Code::Forbidden),
+        ("scam", HEART, Code::Forbidden),
     ] {
         assert_eq!(
             send(&mut bob, group, name, signal).await,
