@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use folkmoot_ports::moderation::Screened;
 use folkmoot_ports::streamed::{StreamedMessage, Writer};
-use folkmoot_wire::limits::live::{STREAM_SAVE_INTERVAL, STREAM_SILENCE, STREAM_TEXT_MAX};
+use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
 use folkmoot_wire::proto::{Appended, Role, StreamPiece, Streaming, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -25,8 +25,6 @@ use crate::state::streams::{SharedStream, Stream, key_of};
 
 /// For how long a look at the writer's rights and at the state of the message holds.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
-/// How often the whole text is published. A new leader has none of it.
-const REPEAT_INTERVAL: Duration = Duration::from_secs(5);
 
 /// What a writer sends.
 #[derive(Clone, Copy)]
@@ -89,7 +87,10 @@ pub(crate) async fn append(
         take(core, writer, piece, &mut stream)?;
         length = stream.text.len();
     }
-    publish(core, writer.group, &mut stream);
+    if let Some(new) = stream.piece_from(stream.published) {
+        stream.published = stream.passed;
+        publish_piece(core, writer.group, new);
+    }
     Ok(appended(length, state))
 }
 
@@ -150,10 +151,8 @@ fn open(
     stored: StreamedMessage,
     subject: &str,
 ) -> Result<SharedStream, Fault> {
-    let age_ms = core.cluster_port.wall_ms().saturating_sub(stored.latest_ms);
     let mut stream = Stream::new(stored, writer.session, subject);
     stream.check_at += CHECK_INTERVAL;
-    stream.save_at += STREAM_SAVE_INTERVAL.saturating_sub(Duration::from_millis(age_ms));
     let shared = Arc::new(Mutex::new(stream));
     core.streams.add(key_of(writer), &shared)?;
     saves::start(Arc::clone(core), key_of(writer), Arc::clone(&shared));
@@ -179,6 +178,10 @@ async fn refresh(core: &Core, writer: Writer, shared: &SharedStream) -> Result<(
         let stored = read_own(core, writer, visible_from).await?;
         let mut stream = shared.lock();
         if stored.latest >= stream.stored.latest {
+            // Another edge has a writer, so the silence of this one interrupts nothing.
+            if !stream.text.starts_with(&stored.content.text) {
+                stream.interrupt_at = now + STREAM_SILENCE;
+            }
             stream.stored = stored;
         }
     }
@@ -215,20 +218,9 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
     stream.passed = stream.passed.max(screened.passed);
     stream.needs_check = screened.needs_check;
     (stream.text, stream.session) = (text, writer.session);
-    (stream.has_news, stream.owed) = (true, 0);
-    stream.interrupt_at = now + STREAM_SILENCE;
+    (stream.owed, stream.interrupt_at) = (0, now + STREAM_SILENCE);
+    stream.schedule_save();
     Ok(())
-}
-
-fn publish(core: &Core, group: GroupId, stream: &mut Stream) {
-    let now = Instant::now();
-    if now >= stream.repeat_at {
-        (stream.published, stream.repeat_at) = (0, now + REPEAT_INTERVAL);
-    }
-    if let Some(piece) = stream.piece_from(stream.published) {
-        stream.published = stream.passed;
-        publish_piece(core, group, piece);
-    }
 }
 
 /// Forgets the text of a message that its writer finishes. Returns the bytes that they have paid for.
@@ -259,10 +251,10 @@ pub(crate) async fn live_text(
         return None;
     }
     let seq = stored.header.seq;
-    let at_leader = text_so_far(core, group, seq).await;
+    let at_hub = text_so_far(core, group, seq).await;
     let shared = core.streams.get((sender_of(stored), group, seq));
     let here = shared.and_then(|shared| shared.lock().piece_from(0));
-    let known = at_leader.into_iter().chain(here);
+    let known = at_hub.into_iter().chain(here);
     known
         .filter(|piece| piece.sender == stored.header.sender)
         .max_by_key(|piece| (piece.revision, piece.text.len()))

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use folkmoot_ports::streamed::{StreamedMessage, Writer};
-use folkmoot_wire::limits::live::STREAM_SILENCE;
+use folkmoot_wire::limits::live::{STREAM_SAVE_INTERVAL, STREAM_SILENCE};
 use folkmoot_wire::limits::{self, streamed};
 use folkmoot_wire::proto::StreamPiece;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -34,21 +34,19 @@ pub(crate) struct Stream {
     pub(crate) revision: u64,
     /// The application's check must see a text first, so viewers get only the stored ones.
     pub(crate) needs_check: bool,
-    /// A piece has arrived since the last save.
-    pub(crate) has_news: bool,
     /// Why the last save was refused, until the writer has heard it.
     pub(crate) refusal: Option<Fault>,
     /// The bytes of saves that the writer's next piece pays for.
     pub(crate) owed: usize,
-    /// These four say when each step is due.
+    /// `None`: no piece has arrived since the last save.
+    pub(crate) save_at: Option<Instant>,
+    /// When the writer's rights and the state of the message are read again.
     pub(crate) check_at: Instant,
-    pub(crate) repeat_at: Instant,
-    pub(crate) save_at: Instant,
     pub(crate) interrupt_at: Instant,
 }
 
 impl Stream {
-    /// A stream without text, with all steps but the interruption due.
+    /// A stream without text.
     pub(crate) fn new(stored: StreamedMessage, session: u64, subject: &str) -> Self {
         let now = Instant::now();
         Self {
@@ -60,13 +58,19 @@ impl Stream {
             published: 0,
             revision: 0,
             needs_check: false,
-            has_news: false,
             refusal: None,
             owed: 0,
+            save_at: None,
             check_at: now,
-            repeat_at: now,
-            save_at: now,
             interrupt_at: now + STREAM_SILENCE,
+        }
+    }
+
+    /// The interval begins with the first text that the log lacks. So the number of saves depends only
+    /// on how long the text grows, and not on a pause before it or on a change of edges.
+    pub(crate) fn schedule_save(&mut self) {
+        if self.save_at.is_none() {
+            self.save_at = Some(Instant::now() + STREAM_SAVE_INTERVAL);
         }
     }
 

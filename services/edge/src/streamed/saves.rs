@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use folkmoot_ports::moderation;
 use folkmoot_ports::streamed::StreamedMessage;
-use folkmoot_wire::limits::live::STREAM_SAVE_INTERVAL;
 use folkmoot_wire::limits::streamed::SAVE_DIVISOR;
 use folkmoot_wire::proto::{Streaming, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -113,11 +112,11 @@ fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
         let resumes = stream.stored.state == Streaming::Interrupted && !stream.needs_check;
         let passed = &stream.text[..stream.passed];
         let is_new = resumes || passed != stream.stored.content.text;
-        let is_due = stream.has_news && (resumes || now >= stream.save_at);
+        let is_due = stream.save_at.is_some_and(|at| resumes || now >= at);
         if !is_new || !is_due || passed.trim().is_empty() {
             return None;
         }
-        (stream.has_news, stream.save_at) = (false, now + STREAM_SAVE_INTERVAL);
+        stream.save_at = None;
         (Streaming::Writing, passed.to_owned())
     };
     Some(Step {
@@ -141,7 +140,7 @@ fn note_save(stream: &mut Stream, text: String, saved: Result<u64, Fault>) -> bo
         }
         // The message has ended, or another edge writes it.
         Err(fault) if matches!(fault.code, Code::Conflict | Code::TargetNotFound) => return false,
-        Err(fault) if fault.code.temporary() => stream.has_news = true,
+        Err(fault) if fault.code.temporary() => stream.schedule_save(),
         Err(fault) => {
             stream.text.clear();
             (stream.passed, stream.published) = (0, 0);

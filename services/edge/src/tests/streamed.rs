@@ -4,7 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::{ModerationService, Screened};
+use folkmoot_ports::streamed::StreamedMessage;
 use folkmoot_storage::log;
 use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::limits::streamed::OF_USER;
@@ -144,6 +146,8 @@ async fn two_thousand_pieces_make_at_most_four_entries_and_are_paid_for_once() {
     let mut options = EdgeOptions::default();
     options.user_limits.daily.bytes = 30_000;
     let mut chat = Chat::with(options).await;
+    // A model thinks before it writes.
+    chat.wait(15).await;
     let mut whole = String::new();
     for number in 0..2_000 {
         let piece = format!("{number:09} ");
@@ -152,6 +156,9 @@ async fn two_thousand_pieces_make_at_most_four_entries_and_are_paid_for_once() {
         sleep(Duration::from_millis(10)).await;
         if number % 500 == 0 {
             assert_eq!(chat.shown().await.text, whole);
+        }
+        if number == 900 {
+            assert!(chat.edits().is_empty());
         }
     }
     chat.finish(&whole).await.unwrap();
@@ -212,6 +219,18 @@ async fn a_silent_writer_is_interrupted_once_and_can_continue() {
     let expected = expected.map(|(state, text)| (state, text.to_owned()));
     assert_eq!(chat.edits(), expected);
     assert_eq!(chat.finish("Because so.").await, Ok(()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_idle_session_does_not_interrupt_the_writer_at_another_edge() {
+    let mut chat = Chat::new().await;
+    chat.wait(40).await;
+    let stored = StreamedMessage::read(&*chat.world, chat.group, chat.seq, 0).await;
+    let stored = stored.unwrap();
+    let save = stored.edit(&*chat.world, Writing, Some("Because"), None);
+    chat.world.propose(chat.group, save.unwrap()).await.unwrap();
+    chat.wait(40).await;
+    assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
 }
 
 #[tokio::test(start_paused = true)]
