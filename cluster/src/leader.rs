@@ -1,6 +1,5 @@
 //! Duties of a shard leader, and of the leader of the meta shard.
 
-mod abandoned_streams;
 pub(crate) mod archiver;
 pub mod auto_rehome;
 mod call_checks;

@@ -3,9 +3,10 @@
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::entry::SALT_LEN;
+use folkmoot_wire::limits::streamed::ABANDONED_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    Append, Appended, Content, EntryHeader, ForApplication, GetMessages, Kind, Streaming,
+    Append, Appended, Content, EntryHeader, ForApplication, GetMessages, Kind, StoredDue, Streaming,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
 use prost::Message;
@@ -141,5 +142,33 @@ impl StreamedMessage {
                 ..ForApplication::default()
             }),
         })
+    }
+}
+
+/// Does the task of a leader that marks a message as interrupted when no edge writes it any longer.
+///
+/// # Errors
+/// When the task must be repeated.
+pub async fn interrupt_if_abandoned(
+    cluster_port: &dyn ClusterPort,
+    task: &StoredDue,
+    now_ms: u64,
+) -> Result<(), Fault> {
+    let damaged = |_| Fault::new(Code::Internal, "the task is damaged");
+    let group = GroupId::from_slice(&task.group).map_err(damaged)?;
+    let attempt = async {
+        let message = StreamedMessage::read(cluster_port, group, task.seq, 0).await?;
+        // After a move, the former shard keeps the task of an entry that others have followed.
+        if message.state == Streaming::Writing && message.latest_ms + ABANDONED_MS <= now_ms {
+            let edit = message.edit(cluster_port, Streaming::Interrupted, None, None)?;
+            cluster_port.propose(group, edit).await?;
+        }
+        Ok::<(), Fault>(())
+    };
+    match attempt.await {
+        // After a conflict, the next attempt reads the newer entry.
+        Err(fault) if fault.code.temporary() || fault.code == Code::Conflict => Err(fault),
+        // Other refusals say that the message, its writer or its group is gone.
+        _ => Ok(()),
     }
 }

@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use folkmoot_chat::settlement;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::streamed::interrupt_if_abandoned;
 use folkmoot_wire::proto::{Command, PacketState, Payment, PaymentStep, StoredDue, command};
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::tasks::Work;
-use super::{abandoned_streams, call_checks, scheduled_messages};
+use super::{call_checks, scheduled_messages};
 use crate::cluster_port::NodePort;
 use crate::environment::Stamps;
 use crate::read::read_router::ReadRouter;
@@ -46,7 +47,7 @@ impl Work for LedgerTasks {
         }
         if task.interrupts {
             let now_ms = self.stamps.wall_ms();
-            return abandoned_streams::interrupt(&*self.port, &task.group, task.seq, now_ms).await;
+            return interrupt_if_abandoned(&*self.port, task, now_ms).await;
         }
         let Some(payment) = &task.payment else {
             return Ok(());

@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_chat::dues;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::{ModerationService, Screened};
-use folkmoot_ports::streamed::StreamedMessage;
+use folkmoot_ports::streamed::{StreamedMessage, interrupt_if_abandoned};
 use folkmoot_storage::log;
 use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::limits::streamed::OF_USER;
@@ -18,7 +19,7 @@ use folkmoot_wire::proto::{
     Append, AppendPiece, GetStreamText, Kind, ListGroups, Outcome, RuleReport, Send, StopStream,
     StreamPiece,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, Slot, UserId};
 use tokio::time::sleep;
 
 use super::client::{Client, error, said, text};
@@ -231,6 +232,36 @@ async fn an_idle_session_does_not_interrupt_the_writer_at_another_edge() {
     chat.world.propose(chat.group, save.unwrap()).await.unwrap();
     chat.wait(40).await;
     assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_task_of_the_leader_interrupts_once_and_only_after_the_latest_entry() {
+    let mut chat = Chat::new().await;
+    let world = Arc::clone(&chat.world);
+    let stored_task = || {
+        let all = dues(&*world.store, ShardId(1), (0, u64::MAX / 2), 10).unwrap();
+        all.into_iter().find(|due| due.task.interrupts)
+    };
+    let overtaken = stored_task().unwrap();
+    chat.append(0, "Because").await.unwrap();
+    chat.wait(12).await;
+    let result = interrupt_if_abandoned(&*world, &overtaken.task, overtaken.ms).await;
+    assert!(result.is_ok());
+    assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
+
+    let mut due = stored_task().unwrap();
+    *world.fail.lock() = Some(Code::Unavailable.into());
+    for must_repeat in [true, false, false] {
+        let result = interrupt_if_abandoned(&*world, &due.task, due.ms).await;
+        assert_eq!(result.is_err(), must_repeat);
+    }
+    assert_eq!(chat.edits()[1..], [(Interrupted, "Because".to_owned())]);
+    assert_eq!(stored_task(), None);
+
+    // The message is gone.
+    due.task.seq += 100;
+    let result = interrupt_if_abandoned(&*world, &due.task, due.ms).await;
+    assert!(result.is_ok());
 }
 
 #[tokio::test(start_paused = true)]
