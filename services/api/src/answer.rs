@@ -32,6 +32,10 @@ impl Failure {
         Self::new(Code::Invalid, message)
     }
 
+    pub(crate) fn is_temporary(&self) -> bool {
+        self.code.temporary()
+    }
+
     pub(crate) fn with_hint(mut self, hint: &str) -> Self {
         self.message = format!("{} ({hint})", self.message);
         self

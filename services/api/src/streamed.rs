@@ -9,12 +9,12 @@ use axum::http::StatusCode;
 use bytes::Bytes;
 use folkmoot_ports::streamed::{StreamPort, Writer};
 use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_SILENCE, STREAM_TEXT_MAX};
-use folkmoot_wire::limits::streamed::REQUEST_TIME;
+use folkmoot_wire::limits::streamed::{JUDGE_INTERVAL, REQUEST_TIME, UNJUDGED_TIME};
 use folkmoot_wire::proto::{Append, Kind, Streaming};
 use folkmoot_wire::{Code, UserId};
 use futures_util::stream::{Stream, StreamExt};
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -62,6 +62,7 @@ pub(crate) struct Streamed {
 /// The body is plain text in UTF-8, at most 60 KiB. Send it in chunks: members see it grow. The
 /// answer comes at the end of the body, or as soon as somebody stops the message. After an error, a
 /// lost connection, a minute without text or 15 minutes in all, the message is marked as interrupted.
+/// Revoking the key, and disabling or banning the user, are such errors.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/streamed-messages",
     request_body(content = String, content_type = "text/plain"),
@@ -107,7 +108,12 @@ async fn stream_message(
     if let Some(user) = writing.writer.user {
         api.signals.stop_typing(group, user);
     }
-    let state = match writing.pass_on(body.into_data_stream()).await? {
+    let end = tokio::select! {
+        biased;
+        failure = until_refused(&api, &attempt.application, &author) => Err(failure),
+        end = writing.pass_on(body.into_data_stream()) => end,
+    };
+    let state = match end? {
         End::Early(state) => state,
         End::Text(text) => {
             // The user may have been disabled meanwhile.
@@ -129,6 +135,20 @@ async fn stream_message(
     writing.end();
     let streaming = state.name().unwrap_or_default().to_owned();
     Ok((StatusCode::CREATED, Json(Streamed { seq, streaming })))
+}
+
+/// Waits until the user in whose name the application writes is disabled, or may be. The edge notices
+/// a ban.
+async fn until_refused(api: &Api, application: &Application, author: &Author) -> Failure {
+    let mut judged = Instant::now();
+    loop {
+        sleep(JUDGE_INTERVAL).await;
+        match api.author(application, author).await {
+            Ok(_) => judged = Instant::now(),
+            Err(failure) if failure.is_temporary() && judged.elapsed() < UNJUDGED_TIME => {}
+            Err(failure) => return failure,
+        }
+    }
 }
 
 /// Stop a streamed message

@@ -159,6 +159,7 @@ fn an_application_takes_part_in_conversations() {
         conversation::recalled_and_expired_messages_and_anonymous_voters_stay_hidden(node, shop)
             .await;
         streamed::an_answer_is_interrupted_repeated_and_stopped(shop).await;
+        streamed::an_answer_ends_with_its_key_and_with_its_user(node, shop).await;
     });
 }
 

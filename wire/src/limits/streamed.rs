@@ -12,6 +12,11 @@ pub const OF_EDGE: usize = 2_048;
 /// An edit that stores the text so far counts for the daily amount with its size divided by this.
 /// The text itself has counted already, but a writer must not fill the disks with copies of it.
 pub const SAVE_DIVISOR: usize = 8;
-/// The longest request that streams a message through the HTTP API, whose key is checked only at its
-/// beginning. Beyond it: `invalid`, and the message is interrupted.
+/// The longest request that streams a message through the HTTP API. Beyond it: `invalid`, and the
+/// message is interrupted.
 pub const REQUEST_TIME: Duration = Duration::from_mins(15);
+/// How often the key of a running request of that API is judged again, and the user of a streamed message.
+pub const JUDGE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long such a message goes on while the home of its user does not answer, which outlasts a change
+/// of leaders. Beyond it: the home's error, and the message is interrupted.
+pub const UNJUDGED_TIME: Duration = Duration::from_secs(10);

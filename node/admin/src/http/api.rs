@@ -1,5 +1,6 @@
 //! Identifies the applications that use the HTTP API, by their key in the header of a request.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use axum::Router;
@@ -15,9 +16,11 @@ use folkmoot_node_core::node::{Node, REPLACED};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::streamed::StreamPort;
 use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_wire::limits::streamed::JUDGE_INTERVAL;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::BoxFuture;
 use serde::Deserialize;
+use tokio::time::timeout;
 
 use super::api_audit::{self, Watcher};
 use crate::api_keys;
@@ -112,19 +115,26 @@ async fn refuse_changes_if_replaced(
     next.run(request).await
 }
 
-async fn identify(State(gate): State<Arc<Gate>>, request: Request, next: Next) -> Response {
+/// A request can last for minutes, so it ends when its key does.
+async fn identify(
+    State(gate): State<Arc<Gate>>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Failure> {
     let (mut parts, body) = request.into_parts();
     let mut variables = api_audit::variables(&mut parts).await.into_iter();
     let group = variables.find(|(name, _)| name == "group");
     let group = group.map(|(_, group)| group);
     let group = group.or_else(|| searched_group(&parts));
     let group = group.and_then(|group| group.parse().ok());
-    match application(&gate, &parts, group) {
-        Ok(application) => {
-            parts.extensions.insert(application);
-            next.run(Request::from_parts(parts, body)).await
+    let secret = secret_of(&parts)?.to_owned();
+    parts.extensions.insert(application(&gate, &secret, group)?);
+    let mut answer = pin!(next.run(Request::from_parts(parts, body)));
+    loop {
+        if let Ok(response) = timeout(JUDGE_INTERVAL, answer.as_mut()).await {
+            return Ok(response);
         }
-        Err(failure) => failure.into_response(),
+        application(&gate, &secret, group)?;
     }
 }
 
@@ -155,12 +165,7 @@ async fn note_call(
     response
 }
 
-/// `group`: the group that the request names.
-fn application(
-    (node, realm): &Gate,
-    request: &Parts,
-    group: Option<GroupId>,
-) -> Result<Application, Failure> {
+fn secret_of(request: &Parts) -> Result<&str, Failure> {
     let query = request.uri.query().unwrap_or_default();
     if query.contains(api_keys::PREFIX) {
         let message = "the key is in the URL, where proxies and logs keep it: revoke it, create a \
@@ -178,9 +183,18 @@ fn application(
                        the header `Authorization: Bearer fmk_…`";
         return Err(Failure::new(Code::TokenMissing, message));
     }
+    Ok(secret.trim())
+}
+
+/// `group`: the group that the request names.
+fn application(
+    (node, realm): &Gate,
+    secret: &str,
+    group: Option<GroupId>,
+) -> Result<Application, Failure> {
     let placement = node.cluster.view.placement();
     let now_ms = node.cluster.wall_ms();
-    let key = api_keys::valid(placement.state(), secret.trim(), now_ms);
+    let key = api_keys::valid(placement.state(), secret, now_ms);
     let key = key.map_err(|fault| Failure::new(fault.code, fault.detail))?;
     if key.scopes.is_empty() {
         let message = "this key has a role for the admin API, below /admin/v1: this API needs a key with scopes";

@@ -10,7 +10,8 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use super::groups::id;
-use super::{App, refused};
+use super::{ALL, App, refused};
+use crate::node::Node;
 use crate::people::until;
 
 /// A request whose body is still being written.
@@ -35,10 +36,21 @@ impl Upload {
     }
 }
 
-async fn answer_of(response: JoinHandle<reqwest::Result<reqwest::Response>>) -> Value {
+async fn answer_of(response: JoinHandle<reqwest::Result<reqwest::Response>>) -> (u16, Value) {
     let response = response.await.expect("no panic").expect("an answer");
-    assert_eq!(response.status(), 201);
-    response.json().await.expect("JSON")
+    let status = response.status().as_u16();
+    (status, response.json().await.expect("JSON"))
+}
+
+/// Waits for a message with this state after the entry `after`, and returns its seq.
+async fn next_with(shop: &App, group: &str, after: u64, state: &str) -> u64 {
+    let list = format!("{group}/messages?after={after}");
+    until(state, || async {
+        let page = shop.get(&list).await.1;
+        let mut entries = page["entries"].as_array()?.iter();
+        entries.find(|entry| entry["streaming"] == state)?["seq"].as_u64()
+    })
+    .await
 }
 
 /// Waits until a message has this state and this text.
@@ -62,11 +74,9 @@ pub(super) async fn an_answer_is_interrupted_repeated_and_stopped(shop: &App) {
     let path = format!("{group}/streamed-messages?bot=Helper&reply_to={question}");
     let message = format!("{group}/messages/{}", question + 1);
 
-    let lost = Upload::begin(shop, &path, "first");
-    lost.write(b"Yes: \xf0\x9f");
-    reaches(shop, &message, "writing", "Yes: ").await;
-    let cut = lost.chunks.send(Err(io::Error::other("cut")));
-    cut.expect("an open request");
+    let broken = Upload::begin(shop, &path, "first");
+    broken.write(b"Yes: \xff");
+    assert_eq!(answer_of(broken.response).await.0, 400);
     reaches(shop, &message, "interrupted", "Yes: ").await;
 
     let again = Upload::begin(shop, &path, "first");
@@ -74,7 +84,7 @@ pub(super) async fn an_answer_is_interrupted_repeated_and_stopped(shop: &App) {
     again.write(b"\x8d\xb5");
     drop(again.chunks);
     let finished = json!({ "seq": question + 1, "streaming": "finished" });
-    assert_eq!(answer_of(again.response).await, finished);
+    assert_eq!(answer_of(again.response).await, (201, finished));
     let whole = reaches(shop, &message, "finished", "Yes: 🍵").await;
     assert_eq!(
         json!([whole["edited"], whole["name"]]),
@@ -82,15 +92,66 @@ pub(super) async fn an_answer_is_interrupted_repeated_and_stopped(shop: &App) {
     );
 
     let endless = Upload::begin(shop, &path, "second");
-    let list = format!("{group}/messages?after={}", question + 1);
-    let seq = until("the second answer", || async {
-        shop.get(&list).await.1["entries"][0]["seq"].as_u64()
-    })
-    .await;
+    let seq = next_with(shop, &group, question, "writing").await;
     let stop = |sub: &str| format!("{group}/messages/{seq}/stop?as=sub:{sub}");
     let by_reader = shop.post(&stop("reader"), Value::Null).await;
     assert_eq!(refused(by_reader), (403, "forbidden".to_owned()));
     assert_eq!(shop.post(&stop("asker"), Value::Null).await.0, 204);
     let stopped = json!({ "seq": seq, "streaming": "stopped" });
-    assert_eq!(answer_of(endless.response).await, stopped);
+    assert_eq!(answer_of(endless.response).await, (201, stopped));
+}
+
+pub(super) async fn an_answer_ends_with_its_key_and_with_its_user(node: &Node, shop: &App) {
+    let writer = shop.user("writer", "Writer").await;
+    let new = json!({ "name": "drafts", "members": ["sub:writer"] });
+    let group = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
+    let path = format!("{group}/streamed-messages?as=sub:writer");
+
+    let brief = App::new(node, "brief", ALL);
+    let revoked = Upload::begin(&brief, &path, "revoked");
+    let first = next_with(shop, &group, 1, "writing").await;
+    node.json(&["key", "revoke", "brief"]);
+    let refusal = refused(answer_of(revoked.response).await);
+    assert_eq!(refusal, (401, "token_signature".to_owned()));
+    assert_eq!(next_with(shop, &group, 1, "interrupted").await, first);
+
+    let disabled = Upload::begin(shop, &path, "disabled");
+    let second = next_with(shop, &group, first, "writing").await;
+    let (user, change) = (format!("/v1/users/{writer}"), json!({ "disabled": true }));
+    assert_eq!(shop.patch(&user, change).await.0, 200);
+    let refusal = refused(answer_of(disabled.response).await);
+    assert_eq!(refusal, (403, "user_disabled".to_owned()));
+    assert_eq!(next_with(shop, &group, first, "interrupted").await, second);
+}
+
+mod full_size {
+    use std::time::Duration;
+
+    use folkmoot_wire::limits::streamed::ABANDONED_MS;
+
+    use super::*;
+    use crate::people::runtime;
+
+    /// No edge has the message after the restart, so only the stored task of the leader can end it.
+    #[test]
+    fn the_answer_of_a_killed_node_is_interrupted_with_its_saved_text() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut node = Node::start(&folder.path().join("node"), &["--shards=1"], &[]);
+        runtime().block_on(async {
+            let shop = App::new(&node, "shop", ALL);
+            shop.user("asker", "Asker").await;
+            let new = json!({ "name": "help", "members": ["sub:asker"] });
+            let group = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
+            let upload = Upload::begin(&shop, &format!("{group}/streamed-messages"), "killed");
+            upload.write(b"Yes");
+            let seq = next_with(&shop, &group, 1, "writing").await;
+            let message = format!("{group}/messages/{seq}");
+            reaches(&shop, &message, "writing", "Yes").await;
+            node.kill();
+            node.again();
+            // The whole time is longer than the patience of a test.
+            tokio::time::sleep(Duration::from_millis(ABANDONED_MS / 2)).await;
+            reaches(&shop.at(&node), &message, "interrupted", "Yes").await;
+        });
+    }
 }
