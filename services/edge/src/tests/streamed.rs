@@ -4,7 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_chat::dues;
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::moderation::{ModerationService, Screened};
+use folkmoot_ports::streamed::{StreamedMessage, interrupt_if_abandoned};
 use folkmoot_storage::log;
 use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::limits::streamed::OF_USER;
@@ -16,7 +19,7 @@ use folkmoot_wire::proto::{
     Append, AppendPiece, GetStreamText, Kind, ListGroups, Outcome, RuleReport, Send, StopStream,
     StreamPiece,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, Slot, UserId};
 use tokio::time::sleep;
 
 use super::client::{Client, error, said, text};
@@ -144,6 +147,8 @@ async fn two_thousand_pieces_make_at_most_four_entries_and_are_paid_for_once() {
     let mut options = EdgeOptions::default();
     options.user_limits.daily.bytes = 30_000;
     let mut chat = Chat::with(options).await;
+    // A model thinks before it writes.
+    chat.wait(15).await;
     let mut whole = String::new();
     for number in 0..2_000 {
         let piece = format!("{number:09} ");
@@ -152,6 +157,9 @@ async fn two_thousand_pieces_make_at_most_four_entries_and_are_paid_for_once() {
         sleep(Duration::from_millis(10)).await;
         if number % 500 == 0 {
             assert_eq!(chat.shown().await.text, whole);
+        }
+        if number == 900 {
+            assert!(chat.edits().is_empty());
         }
     }
     chat.finish(&whole).await.unwrap();
@@ -212,6 +220,48 @@ async fn a_silent_writer_is_interrupted_once_and_can_continue() {
     let expected = expected.map(|(state, text)| (state, text.to_owned()));
     assert_eq!(chat.edits(), expected);
     assert_eq!(chat.finish("Because so.").await, Ok(()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_idle_session_does_not_interrupt_the_writer_at_another_edge() {
+    let mut chat = Chat::new().await;
+    chat.wait(40).await;
+    let stored = StreamedMessage::read(&*chat.world, chat.group, chat.seq, 0).await;
+    let stored = stored.unwrap();
+    let save = stored.edit(&*chat.world, Writing, Some("Because"), None);
+    chat.world.propose(chat.group, save.unwrap()).await.unwrap();
+    chat.wait(40).await;
+    assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_task_of_the_leader_interrupts_once_and_only_after_the_latest_entry() {
+    let mut chat = Chat::new().await;
+    let world = Arc::clone(&chat.world);
+    let stored_task = || {
+        let all = dues(&*world.store, ShardId(1), (0, u64::MAX / 2), 10).unwrap();
+        all.into_iter().find(|due| due.task.interrupts)
+    };
+    let overtaken = stored_task().unwrap();
+    chat.append(0, "Because").await.unwrap();
+    chat.wait(12).await;
+    let result = interrupt_if_abandoned(&*world, &overtaken.task, overtaken.ms).await;
+    assert!(result.is_ok());
+    assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
+
+    let mut due = stored_task().unwrap();
+    *world.fail.lock() = Some(Code::Unavailable.into());
+    for must_repeat in [true, false, false] {
+        let result = interrupt_if_abandoned(&*world, &due.task, due.ms).await;
+        assert_eq!(result.is_err(), must_repeat);
+    }
+    assert_eq!(chat.edits()[1..], [(Interrupted, "Because".to_owned())]);
+    assert_eq!(stored_task(), None);
+
+    // The message is gone.
+    due.task.seq += 100;
+    let result = interrupt_if_abandoned(&*world, &due.task, due.ms).await;
+    assert!(result.is_ok());
 }
 
 #[tokio::test(start_paused = true)]
