@@ -14,6 +14,7 @@ use super::Optionally;
 use crate::datum::{Count, Json, Kept};
 use crate::failure::{Failure, Result};
 use crate::feed::Stream;
+use crate::feeds::OpenGroup;
 use crate::lines::lines;
 use crate::records::records;
 use crate::shared::Shared;
@@ -60,8 +61,7 @@ lines! { shared;
         /// times a second, each at most 100. While it waits for a connection, this does nothing.
         send_count(name: String, count: u32 = 1) = {
             let send = async {
-                let _open = shared.feeds.open_group(&group).await?;
-                group.activate().await?;
+                let _open = activated(&shared, &group).await?;
                 group.send_count(name, count).await.map_err(Failure::from)
             };
             shared.unless_offline(send).await?
@@ -81,8 +81,7 @@ lines! { shared;
     on group: Group, needs Turn {
         /// Replaces this user's value of a name, with at most 1 KiB. Only the current viewers get it.
         send_value(name: String, value: String) = {
-            let _open = shared.feeds.open_group(&group).await?;
-            group.activate().await?;
+            let _open = shared.in_time(activated(&shared, &group)).await?;
             group.send_value(name, value).await?
         };
         /// Ends a streamed message with its text so far. For its writer, the user whom it answers, and
@@ -130,7 +129,7 @@ records! {
     /// A message that is being written. After a minute without new text, it is marked as interrupted.
     StreamWriter(it: StreamWriter) {
         seq: u64 = it.seq(),
-        /// Whether an earlier run has begun this message. Its `text` is then what the log has of it.
+        /// Whether an earlier run has begun this message. Its `text` is then what viewers last saw.
         is_repeated: bool = it.is_repeated(),
     }
     /// The signals of a group since the last batch, with those of this client.
@@ -159,6 +158,13 @@ fn first_post(
     let post = Post::text(text).kind(kind.unwrap_or_default());
     let post = post.data(data.map(|json| json.0).unwrap_or_default());
     mentions.into_iter().fold(post, Post::mention)
+}
+
+/// Waits until the edge takes signals for the group, without a deadline.
+async fn activated(shared: &Shared, group: &Group) -> Result<OpenGroup> {
+    let open = shared.feeds.open_group(group).await?;
+    group.activate().await?;
+    Ok(open)
 }
 
 /// Keeps the group open while somebody reads them.
