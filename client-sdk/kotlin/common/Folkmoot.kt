@@ -103,7 +103,8 @@ class Folkmoot internal constructor(
     /**
      * For bots: each message of other senders, from all groups, in each group's order, as it was first sent. A message
      * counts as finished when the collector returns, so do not add a buffer. The next collector continues after it, also
-     * in a new process. [onGap] learns where it could not continue; the default logs a warning.
+     * in a new process. [onGap] learns where it could not continue; the default logs a warning. A streamed message comes
+     * with its text whenever it is finished, stopped or interrupted.
      */
     fun incoming(start: Start = Start.JOINED, onGap: suspend (Gap) -> Unit = { logGap(it) }): Flow<Message> =
         deliveries(start.name.lowercase()).messages(onGap)

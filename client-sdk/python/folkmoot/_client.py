@@ -104,7 +104,8 @@ class Folkmoot(FolkmootCalls):
         A message counts as finished when the loop asks for the next one. The next loop continues
         after the last finished message, also in a new process. In a group without a position, it
         begins where this user `joined`, after the messages that exist `now`, or with the whole
-        `history`. `on_gap` learns where it could not continue; it may be `async`.
+        `history`. `on_gap` learns where it could not continue; it may be `async`. A streamed message
+        comes with its text whenever it is finished, stopped or interrupted.
         """
         return messages_of(self._deliveries(start), on_gap)
 

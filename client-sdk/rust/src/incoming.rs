@@ -86,7 +86,8 @@ pub enum Arrival {
 
 /// Each message of others at least once, and in the order of its group. A message can take a second
 /// longer than in a view. Imported and recalled messages are left out. A streamed message comes when
-/// it is finished or stopped, with its final text.
+/// it is finished, stopped or interrupted, with its text so far. If its writer continues an interrupted
+/// one, that comes again at its next end: see [`Message::streaming`].
 ///
 /// ```no_run
 /// # async fn run(client: folkmoot_client::Client) -> folkmoot_client::Result<()> {

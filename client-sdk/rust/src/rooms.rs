@@ -1,12 +1,12 @@
 //! What the engine and the handles of the application share about live rooms: which groups the
-//! client watches, and the signals of its groups.
+//! client watches, the signals of its groups, and who writes its streamed messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Resume, Signals};
-use tokio::sync::broadcast;
+use tokio::sync::{broadcast, oneshot};
 
 /// Pushes that wait for a slow reader. Beyond it, the reader loses the oldest.
 const PUSHES_MAX: usize = 16;
@@ -29,6 +29,8 @@ struct State {
     watched: BTreeSet<GroupId>,
     viewers: BTreeMap<GroupId, u64>,
     readers: BTreeMap<GroupId, broadcast::Sender<Arc<Signals>>>,
+    /// By the group and the seq of their message.
+    writers: BTreeMap<(GroupId, u64), oneshot::Sender<()>>,
 }
 
 impl Rooms {
@@ -104,7 +106,12 @@ impl Rooms {
         Some(sender.subscribe())
     }
 
-    pub(crate) fn take(&self, group: GroupId, push: Signals, is_active: bool) {
+    pub(crate) fn take(&self, group: GroupId, mut push: Signals, is_active: bool) {
+        if group.is_encrypted() {
+            // Members can send none there, so only a node can have written these.
+            push.counts.clear();
+            push.values.clear();
+        }
         let mut state = self.lock();
         if let Some(viewers) = push.viewers.filter(|_| is_active) {
             state.viewers.insert(group, viewers);
@@ -125,10 +132,24 @@ impl Rooms {
         self.lock().readers.remove(&group);
     }
 
+    /// Ends an earlier writer of this message: the two would keep replacing each other's text. The
+    /// result tells the new one of its successor, and fails when the client ends.
+    pub(crate) fn take_over_stream(&self, group: GroupId, seq: u64) -> oneshot::Receiver<()> {
+        let (sender, taken_over) = oneshot::channel();
+        let mut state = self.lock();
+        state.writers.retain(|_, writer| !writer.is_closed());
+        if let Some(earlier) = state.writers.insert((group, seq), sender) {
+            // An error means that it has just gone.
+            let _ = earlier.send(());
+        }
+        taken_over
+    }
+
     /// The client has ended.
     pub(crate) fn shut(&self) {
         let mut state = self.lock();
         state.has_ended = true;
         state.readers.clear();
+        state.writers.clear();
     }
 }

@@ -3,15 +3,16 @@
 use std::time::Duration;
 
 use folkmoot_wire::limits::BODY_MAX;
-use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
+use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AppendPiece, Appended, Content, Kind, Send as SendRequest, StopStream, Streaming,
+    AppendPiece, Appended, Content, GetStreamText, Kind, Send as SendRequest, StopStream,
+    StreamPiece, Streaming,
 };
 use folkmoot_wire::{Code, Fault};
 use prost::Message as _;
-use tokio::sync::{Mutex, watch};
+use tokio::sync::{Mutex, oneshot, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
@@ -28,8 +29,8 @@ use crate::responses::only;
 const PLACEHOLDER: &str = "…";
 /// The pause after each piece, in which the next one gathers.
 const PIECE_PAUSE: Duration = Duration::from_millis(100);
-/// How often a writer without new text asks whether somebody has stopped it, and repeats a piece
-/// that has failed.
+/// How often a writer without new text asks whether somebody has stopped it, and one whose piece has
+/// failed whether the edge is ready.
 const ASK_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
@@ -68,14 +69,19 @@ impl Draft {
         self.sent < self.text.len()
     }
 
-    fn next_piece(&self) -> Option<(Piece, String)> {
+    fn next_piece(&self, only_asks: bool) -> Option<(Piece, String)> {
+        let end = if only_asks {
+            self.sent
+        } else {
+            self.text.len()
+        };
         let piece = Piece {
             offset: self.sent,
-            end: self.text.len(),
+            end,
             replacements: self.replacements,
         };
         self.is_writing()
-            .then(|| (piece, self.text[self.sent..].to_owned()))
+            .then(|| (piece, self.text[self.sent..end].to_owned()))
     }
 
     fn answered(&mut self, piece: &Piece, answer: Result<Appended>) {
@@ -98,7 +104,7 @@ impl Draft {
 
 /// A message that is being written. Viewers get its text in pieces, and the log keeps it every ten
 /// seconds. A message that gets no text for a minute, also because you dropped its writer, is marked
-/// as interrupted.
+/// as interrupted. A newer writer of this client for the same message stops this one.
 ///
 /// ```no_run
 /// # async fn run(group: folkmoot_client::Group) -> folkmoot_client::Result<()> {
@@ -163,7 +169,7 @@ impl Group {
         Ok((send, content))
     }
 
-    /// The writer of a committed message. That of a repeated one continues with what the log has.
+    /// The writer of a committed message. That of a repeated one continues with its text so far.
     pub(crate) async fn writer(
         &self,
         seq: u64,
@@ -184,8 +190,9 @@ impl Group {
             replacements: 0,
             phase,
         });
+        let taken_over = self.client.rooms().take_over_stream(self.id, seq);
         Ok(StreamWriter {
-            task: tokio::spawn(send_pieces(self.clone(), seq, draft.clone())),
+            task: tokio::spawn(run(self.clone(), seq, draft.clone(), taken_over)),
             group: self.clone(),
             seq,
             is_repeated,
@@ -224,7 +231,25 @@ impl Group {
         let text = message
             .text
             .filter(|text| placeholder.as_ref() != Some(text));
-        Ok((text.unwrap_or_default(), phase))
+        let mut text = text.unwrap_or_default();
+        // Viewers have seen more than the log has, and their text must not shrink.
+        if message.streaming == Streaming::Writing
+            && let Some(shown) = self.stream_text(seq).await
+            && !text.starts_with(&shown.text)
+        {
+            text = shown.text;
+        }
+        Ok((text, phase))
+    }
+
+    /// The text that viewers have got of a message that is being written. `None` if no node tells any.
+    pub(crate) async fn stream_text(&self, seq: u64) -> Option<StreamPiece> {
+        let group = self.id.to_bytes();
+        let request = Request::GetStreamText(GetStreamText { group, seq });
+        match self.client.call(request).await {
+            Ok(Body::StreamText(piece)) if !piece.text.is_empty() => Some(piece),
+            _ => None,
+        }
     }
 }
 
@@ -235,7 +260,7 @@ impl StreamWriter {
         self.seq
     }
 
-    /// Whether an earlier run has begun this message. The text then begins as what the log has of it:
+    /// Whether an earlier run has begun this message. The text then begins as what viewers last saw:
     /// continue it, or [replace](StreamWriter::replace) it.
     #[must_use]
     pub fn is_repeated(&self) -> bool {
@@ -258,8 +283,8 @@ impl StreamWriter {
         self.write(text, false)
     }
 
-    /// Replaces the whole text, also one that the edge has refused. Returns the same as
-    /// [`StreamWriter::append`].
+    /// Replaces the whole text, also one that the edge has refused. After an empty one, viewers keep
+    /// the earlier text until the next piece. Returns the same as [`StreamWriter::append`].
     ///
     /// # Errors
     /// `too_large` if the text has more than 60 KiB.
@@ -283,9 +308,12 @@ impl StreamWriter {
                     result = Err(Fault::new(Code::TooLarge, detail).into());
                 }
                 _ if replaces => {
+                    // Some models give the whole text each time. The edge needs only its new end.
+                    if !draft.is_writing() || !text.starts_with(&draft.text) {
+                        (draft.sent, draft.phase) = (0, Phase::Writing);
+                        draft.replacements += 1;
+                    }
                     text.clone_into(&mut draft.text);
-                    (draft.sent, draft.phase) = (0, Phase::Writing);
-                    draft.replacements += 1;
                 }
                 _ => draft.text.push_str(text),
             }
@@ -359,10 +387,34 @@ impl Drop for StreamWriter {
     }
 }
 
+/// Sends pieces until a newer writer takes over, or the client ends.
+async fn run(
+    group: Group,
+    seq: u64,
+    draft: watch::Sender<Draft>,
+    taken_over: oneshot::Receiver<()>,
+) {
+    let phase = tokio::select! {
+        biased;
+        news = taken_over => match news {
+            Ok(()) => Phase::Ended(Streaming::Stopped),
+            Err(_) => Phase::Refused(group.client.ended()),
+        },
+        () = send_pieces(&group, seq, &draft) => return,
+    };
+    draft.send_modify(|draft| {
+        if matches!(draft.phase, Phase::Writing | Phase::Refused(_)) {
+            draft.phase = phase;
+        }
+    });
+}
+
 /// Keeps the edge up to date, with one request at a time.
-async fn send_pieces(group: Group, seq: u64, draft: watch::Sender<Draft>) {
+async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
     let mut changes = draft.subscribe();
     let mut idle_pause = ASK_EVERY;
+    // After a failure, only a request that succeeds lets the text follow: it grows meanwhile.
+    let mut has_failed = false;
     loop {
         // This task has a sender, so the waits cannot fail.
         drop(changes.wait_for(Draft::is_writing).await);
@@ -370,7 +422,7 @@ async fn send_pieces(group: Group, seq: u64, draft: watch::Sender<Draft>) {
         let _ = timeout(idle_pause, new_text).await;
         group.client.files().wait_for_edge().await;
         let permit = group.client.stream_calls().acquire().await;
-        let next = draft.borrow().next_piece();
+        let next = draft.borrow().next_piece(has_failed);
         let Some((piece, text)) = next else {
             continue;
         };
@@ -388,21 +440,27 @@ async fn send_pieces(group: Group, seq: u64, draft: watch::Sender<Draft>) {
         };
         drop(permit);
         idle_pause = ASK_EVERY;
+        has_failed = answer.as_ref().is_err_and(may_pass);
         match answer {
             // Sending the same text again would count as writing, so only new text continues it.
             Ok(answer) if is_empty && answer.streaming() == Streaming::Interrupted => {
                 idle_pause = Duration::MAX;
             }
-            Err(error) if may_pass(&error) => sleep(ASK_EVERY).await,
+            Err(error) if has_failed => sleep(asked_pause(&error).max(ASK_EVERY)).await,
             answer => draft.send_modify(|draft| draft.answered(&piece, answer)),
         }
         sleep(PIECE_PAUSE).await;
     }
 }
 
-/// Whether a piece may succeed later. An edge may be older, or not have the message yet.
+fn asked_pause(error: &ClientError) -> Duration {
+    Duration::from_millis(error.retry_after_ms())
+}
+
+/// Whether a piece may succeed before its message is interrupted, unlike after a long mute or at a
+/// daily limit. An edge may be older, or not have the message yet.
 fn may_pass(error: &ClientError) -> bool {
-    error.is_temporary()
+    (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
         || matches!(error, ClientError::TooManyCalls { .. })
         || matches!(
             error.code(),

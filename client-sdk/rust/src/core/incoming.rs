@@ -132,7 +132,7 @@ pub(crate) struct Reader {
 #[derive(Debug, Default)]
 pub(crate) struct Turn {
     pub(crate) gap: Option<Gap>,
-    /// For a streamed message, the edit that ends it.
+    /// For a streamed message, the edit that ends or interrupts it.
     pub(crate) messages: Vec<Entry>,
     /// The streamed messages, by the seqs of these edits.
     pub(crate) streamed: BTreeMap<u64, Message>,
@@ -184,14 +184,10 @@ impl Reader {
         let before = chain_from(&page.chain_before).map_err(|error| error.to_string())?;
         for entry in verify(self.group, page, before)? {
             turn.end = position.after(&entry);
-            let is_own = entry.sender() == Some(self.user);
-            if is_own {
-                turn.own_ids
-                    .extend(entry.client_msg_id().map(|id| (id, entry.seq())));
-            }
-            // The user can have stopped the message of another.
-            let may_be_of_other = !is_own || entry.streaming() == Streaming::Stopped;
-            if may_be_of_other && entry.header.hlc > position.hlc && is_new_message(&entry) {
+            if entry.sender() == Some(self.user) {
+                let id = entry.client_msg_id();
+                turn.own_ids.extend(id.map(|id| (id, entry.seq())));
+            } else if entry.header.hlc > position.hlc && is_new_message(&entry) {
                 turn.messages.push(entry);
             }
         }
@@ -214,9 +210,9 @@ fn is_new_message(entry: &Entry) -> bool {
     let is_imported = entry.header.said_ms > 0;
     let is_whole = match entry.streaming() {
         Streaming::None => matches!(entry.kind(), Kind::Message | Kind::Action),
-        Streaming::Finished | Streaming::Stopped => true,
-        // An interrupted message can still be continued.
-        Streaming::Writing | Streaming::Interrupted => false,
+        Streaming::Writing => false,
+        // An interrupted message can stay so for good. The sender of each of these is the writer.
+        Streaming::Finished | Streaming::Stopped | Streaming::Interrupted => true,
     };
     is_whole && !entry.erased && !is_imported
 }

@@ -26,7 +26,7 @@ const PATIENCE_SECONDS: u32 = 15;
 pub struct IncomingMessage {
     /// Its group.
     pub group: Group,
-    /// The message as it was first sent.
+    /// The message as it was first sent. A streamed one has the text and the state of its end.
     pub message: Message,
     /// The ids and seqs of this user's entries near the message. The home knows an id again only from
     /// the same device, and only for a week.

@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GroupSummary, Kind, ListGroups};
+use folkmoot_wire::proto::{GroupSummary, Kind, ListGroups, Streaming};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::timeout;
 
@@ -151,17 +151,25 @@ impl Source {
         Ok((position, turn))
     }
 
-    /// Finds the messages that the edits of a turn end. Leaves out the user's own, and recalled ones.
+    /// Finds the messages that the edits of a turn end. Leaves out recalled ones, and those that
+    /// were cut off before their first piece.
     async fn find_streamed(&self, group: &Group, turn: &mut Turn) -> Result<()> {
         for entry in std::mem::take(&mut turn.messages) {
             if entry.kind() == Kind::Edit {
                 let found = group.look_up_unopened(only(entry.header.target));
-                let first = self.call(found).await?.entries.pop();
-                let is_new = |it: &Entry| !it.erased && it.sender() != Some(self.client.user());
-                let Some(mut message) = first.filter(is_new).map(Message::new) else {
+                let mut found = self.call(found).await?;
+                let Some(mut message) = found.entries.pop().map(Message::new) else {
                     continue;
                 };
+                let placeholder = message.text.clone();
                 message.change(&entry);
+                let has_content = message.streaming == Streaming::Finished
+                    || message.text != placeholder
+                    || !message.attachments.is_empty();
+                let has_recall = found.changes.iter().any(|by| by.kind() == Kind::Recall);
+                if message.recalled || has_recall || !has_content {
+                    continue;
+                }
                 turn.streamed.insert(entry.seq(), message);
             }
             turn.messages.push(entry);

@@ -3,9 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetStreamText, Signals, StreamPiece};
+use folkmoot_wire::proto::{Signals, StreamPiece};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::task::JoinSet;
 
@@ -98,17 +96,13 @@ impl Growing {
 
     fn ask(&mut self) {
         for seq in self.texts.begin_requests() {
-            let client = self.group.client.clone();
-            let group = self.group.id.to_bytes();
+            let group = self.group.clone();
             self.answers.spawn(async move {
-                let request = Request::GetStreamText(GetStreamText { group, seq });
-                if let Ok(Body::StreamText(text)) = client.call(request).await
-                    && !text.text.is_empty()
-                {
-                    return (seq, Some(text));
+                let text = group.stream_text(seq).await;
+                if text.is_none() {
+                    tokio::time::sleep(RETRY).await;
                 }
-                tokio::time::sleep(RETRY).await;
-                (seq, None)
+                (seq, text)
             });
         }
     }

@@ -6,8 +6,8 @@ use folkmoot_client::proto::client_frame::Request;
 use folkmoot_client::proto::server_frame::Body;
 use folkmoot_client::proto::{self, SignalCount, StreamPiece, send_signal};
 use folkmoot_client::{
-    Arrival, Change, Client, Code, Incoming, IncomingMessage, IncomingOptions, IncomingStart,
-    MemoryStore, Position, Positions, Post, StoreError, Streaming, UserId, View,
+    Arrival, Change, Client, Code, Fault, Incoming, IncomingMessage, IncomingOptions,
+    IncomingStart, MemoryStore, Position, Positions, Post, StoreError, Streaming, UserId, View,
 };
 use folkmoot_wire::limits::live::STREAM_TEXT_MAX;
 use folkmoot_wire::{GroupId, RegionId, Slot};
@@ -36,6 +36,16 @@ fn take_requests(edge: &Edge, is_wanted: fn(&Request) -> bool) -> usize {
 
 fn is_piece(request: &Request) -> bool {
     matches!(request, Request::AppendPiece(_))
+}
+
+/// The bytes of text in the pieces since the last call.
+fn take_piece_bytes(edge: &Edge) -> usize {
+    let requests = std::mem::take(&mut edge.state().live.requests);
+    let bytes = |request: &Request| match request {
+        Request::AppendPiece(piece) => piece.text.len(),
+        _ => 0,
+    };
+    requests.iter().map(bytes).sum()
 }
 
 async fn changes(view: &mut View) -> Vec<Change> {
@@ -121,7 +131,9 @@ async fn taps_become_few_sums_and_bad_signals_stay_in_the_client() {
 #[tokio::test(start_paused = true)]
 async fn only_a_client_that_asks_gets_signals() {
     let edge = Edge::start(LATENCY);
-    assert!(connect(&edge).await.group(group()).signals().is_err());
+    let refused = connect(&edge).await.group(group()).signals();
+    let reason = refused.expect_err("no reader").to_string();
+    assert!(reason.contains("`signals(true)`"), "{reason}");
     let room = with_signals(&edge).await.group(group());
     let asks = |hello: &proto::Hello| hello.features.iter().any(|it| it == "signals");
     let asked: Vec<bool> = edge.state().hellos.iter().map(asks).collect();
@@ -278,7 +290,7 @@ async fn a_writer_learns_of_a_refusal_and_of_a_stop() {
     let edge = Edge::start(LATENCY);
     let room = connect(&edge).await.group(group());
     let writer = room.stream(Post::default()).await.expect("a writer");
-    edge.state().live.refusals.push_back(Code::Forbidden);
+    edge.state().live.refusals.push_back(Code::Forbidden.into());
     writer.append("bad word").expect("not judged yet");
     writer.stopped().await;
     assert_eq!(
@@ -297,6 +309,57 @@ async fn a_writer_learns_of_a_refusal_and_of_a_stop() {
     let late = room.stream(Post::default()).await.expect("a writer");
     edge.state().fates.push_back(Fate::Refuse(Code::Conflict));
     assert_eq!(late.end().await, Ok(Streaming::Stopped));
+}
+
+#[tokio::test(start_paused = true)]
+async fn neither_whole_texts_nor_failures_make_a_writer_repeat_its_text() {
+    let edge = Edge::start(LATENCY);
+    let room = connect(&edge).await.group(group());
+    let writer = room.stream(Post::default()).await.expect("a writer");
+    for length in 1..=100 {
+        assert_eq!(writer.replace(&"x".repeat(length)), Ok(true));
+        sleep(Duration::from_millis(50)).await;
+    }
+    sleep(IDLE).await;
+    assert_eq!(take_piece_bytes(&edge), 100);
+
+    let failures = vec![Fault::from(Code::UnknownRequest); 5];
+    edge.state().live.refusals.extend(failures);
+    writer.append("tea").expect("taken");
+    sleep(IDLE * 2).await;
+    // The first failure can be that of a request without text.
+    assert!(take_piece_bytes(&edge) <= 2 * "tea".len());
+    assert_eq!(edge.state().live.text, writer.text());
+
+    let muted = Fault::from(Code::Muted).retry_after(3_600_000);
+    edge.state().live.refusals.push_back(muted);
+    writer.stopped().await;
+    let refused = writer.append("more").expect_err("muted");
+    assert_eq!(refused.code(), Some(Code::Muted));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_writer_continues_what_viewers_have_seen_and_stops_the_first() {
+    let edge = Edge::start(LATENCY);
+    edge.say("why?");
+    let client = connect(&edge).await;
+    let question = next_message(&mut incoming(&client).await).await;
+    let first = question.expect("a question").stream(Post::default()).await;
+    let first = first.expect("a writer");
+    first.append("because").expect("taken");
+    sleep(IDLE).await;
+
+    let question = next_message(&mut incoming(&client).await).await;
+    let second = question.expect("a question").stream(Post::default()).await;
+    let second = second.expect("a writer");
+    assert_eq!(second.text(), "because");
+    second.replace("tea").expect("taken");
+    sleep(IDLE).await;
+    assert_eq!(edge.state().live.text, "tea");
+    assert_eq!(first.append("!"), Ok(false));
+    assert_eq!(first.end().await, Ok(Streaming::Stopped));
+    assert_eq!(second.end().await, Ok(Streaming::Finished));
+    assert_eq!(edge.texts(), ["why?", "…", "tea"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -323,21 +386,28 @@ async fn a_bot_continues_the_answer_that_it_has_dropped() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn incoming_gives_a_streamed_message_once_with_its_final_text() {
+async fn incoming_gives_a_streamed_message_whenever_its_writing_ends() {
     let edge = Edge::start(LATENCY);
     edge.state().live.sender = Some(user());
     edge.write(0, Streaming::Writing, "own");
-    edge.state().live.sender = None;
     edge.write(1, Streaming::Stopped, "own, stopped");
+    edge.state().live.sender = None;
     edge.write(0, Streaming::Writing, "…");
     edge.write(3, Streaming::Writing, "a");
     edge.write(3, Streaming::Interrupted, "a b");
     edge.say("between");
     edge.write(3, Streaming::Finished, "a b c");
+    edge.write(0, Streaming::Writing, "…");
+    edge.write(8, Streaming::Interrupted, "…");
     let mut incoming = incoming(&connect(&edge).await).await;
     let mut given = Vec::new();
     while let Some(one) = next_message(&mut incoming).await {
-        given.push((one.message.seq(), one.message.text.clone().expect("a text")));
+        let message = &one.message;
+        let text = message.text.as_deref().expect("a text");
+        given.push(format!("{} {:?} {text}", message.seq(), message.streaming));
     }
-    assert_eq!(given, [(6, "between".to_owned()), (3, "a b c".to_owned())]);
+    assert_eq!(
+        given,
+        ["3 Interrupted a b", "6 None between", "3 Finished a b c"]
+    );
 }

@@ -93,7 +93,8 @@ public final class Folkmoot: Sendable {
 
     /// For bots: each message of other senders, from all groups, in each group's order, as it was first sent. A message
     /// counts as finished when the loop asks for the next one. The next loop continues after it, also in a new process.
-    /// `onGap` learns where it could not continue; the default logs that.
+    /// `onGap` learns where it could not continue; the default logs that. A streamed message comes with its text whenever
+    /// it is finished, stopped or interrupted.
     public func incoming(start: Start = .joined, onGap: (@Sendable (Gap) -> Void)? = nil) -> AsyncThrowingStream<Message, Error> {
         deliveries(start.rawValue).messages(onGap: onGap)
     }

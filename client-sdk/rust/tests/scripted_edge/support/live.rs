@@ -27,7 +27,7 @@ pub struct Live {
     pub text: String,
     pub streaming: Streaming,
     /// The errors that answer the next pieces.
-    pub refusals: VecDeque<Code>,
+    pub refusals: VecDeque<Fault>,
 }
 
 impl Edge {
@@ -67,8 +67,8 @@ impl Edge {
             }),
             Request::FindGroup(_) => Body::Error(Fault::from(Code::NotFound).into()),
             Request::AppendPiece(piece) => {
-                if let Some(code) = live.refusals.pop_front() {
-                    return Some(Body::Error(Fault::from(code).into()));
+                if let Some(fault) = live.refusals.pop_front() {
+                    return Some(Body::Error(fault.into()));
                 }
                 if !piece.text.is_empty() && piece.offset as usize <= live.text.len() {
                     live.text.truncate(piece.offset as usize);
