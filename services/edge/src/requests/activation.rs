@@ -30,8 +30,6 @@ const AT_ONCE: usize = 16;
 const CATCH_UP: Duration = Duration::from_secs(2);
 /// After this part of that time, the edge also asks the home whether these entries exist.
 const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
-/// How often to check for these entries.
-const CATCH_UP_CHECK: Duration = Duration::from_millis(50);
 /// How long to wait for the last entry of the client, if it is in the archive.
 const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
 /// Room to reserve for the reply to one group, in bytes. Without an opening, it is smaller.
@@ -252,7 +250,7 @@ async fn read_state(
         let found = session.watching(group).await?;
         // The rows may have come from the home, which is ahead.
         let head = match head.seq < found.group.seq {
-            true => head_at(session, group, found.group.seq, deadline).await?,
+            true => session.head_at(group, found.group.seq, deadline).await?,
             false => head,
         };
         let visible_from = found.visible_from(head.seq);
@@ -299,9 +297,9 @@ async fn catch_up(
 ) -> Result<Head, Fault> {
     tokio::select! {
         biased;
-        head = head_at(session, group, seq, deadline) => head,
+        head = session.head_at(group, seq, deadline) => head,
         Some(end) = end_before(session, group, seq) => {
-            head_at(session, group, end, deadline).await
+            session.head_at(group, end, deadline).await
         }
     }
 }
@@ -319,7 +317,7 @@ async fn membership(
             return Ok((head, member));
         }
         // The row came from the home, which is ahead, or the user left and joined again.
-        head = head_at(session, group, member.seq, deadline).await?;
+        head = session.head_at(group, member.seq, deadline).await?;
     }
 }
 
@@ -337,29 +335,6 @@ async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> 
         .await
         .ok()??;
     (head.seq < seq).then_some(head.seq)
-}
-
-/// Waits until the head is at least at `seq`.
-async fn head_at(
-    session: &Session,
-    group: GroupId,
-    seq: u64,
-    deadline: Instant,
-) -> Result<Head, Fault> {
-    loop {
-        let head = session.head(group).await?;
-        if head.seq >= seq {
-            return Ok(head);
-        }
-        if Instant::now() >= deadline {
-            let detail = format!(
-                "entry {seq} has not arrived here: the last one is {}",
-                head.seq
-            );
-            return Err(Fault::new(Code::NotHere, detail));
-        }
-        sleep(CATCH_UP_CHECK).await;
-    }
 }
 
 /// Whether the log contains the client's `(seq, chain)`, so that the client can continue from

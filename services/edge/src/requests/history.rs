@@ -3,17 +3,22 @@
 mod without_blanks;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{Head, History, LogSlice};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::time::Instant;
 
 use super::arguments::group_id;
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
+
+/// How long the page of a watcher waits until this node has its entries too.
+const CATCH_UP: Duration = Duration::from_secs(1);
 
 /// Replies in a task of its own, because a page has to wait for memory.
 pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
@@ -78,7 +83,11 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
         None => empty(session.head(group).await?),
     };
     if viewer.is_watcher() {
-        // The copy that answers checks only members, and one of these entries may end the watching.
+        // The copy that answers checks only members, and may be ahead of the rows here. One of its
+        // entries may end the watching.
+        let last = page.slice.covers.map_or(0, |covers| covers.to);
+        let deadline = Instant::now() + CATCH_UP;
+        session.head_at(group, last, deadline).await?;
         session.watching(group).await?;
     }
     let mut page = visible(page, visible_from);

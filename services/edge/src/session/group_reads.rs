@@ -1,11 +1,17 @@
 //! Reads the state of a group for the user of a session.
 
+use std::time::Duration;
+
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
+use tokio::time::{Instant, sleep};
 
 use super::Session;
+
+/// How often to check for an entry that has not arrived here.
+const HEAD_CHECK: Duration = Duration::from_millis(50);
 
 impl Session {
     /// The user's member row.
@@ -33,6 +39,32 @@ impl Session {
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
         let head = self.core.cluster_port.head(group).await?;
         head.ok_or_else(|| Code::NotFound.into())
+    }
+
+    /// Waits until the head is at least at `seq`.
+    ///
+    /// # Errors
+    /// `not_here` at the deadline.
+    pub(crate) async fn head_at(
+        &self,
+        group: GroupId,
+        seq: u64,
+        deadline: Instant,
+    ) -> Result<Head, Fault> {
+        loop {
+            let head = self.head(group).await?;
+            if head.seq >= seq {
+                return Ok(head);
+            }
+            if Instant::now() >= deadline {
+                let detail = format!(
+                    "entry {seq} has not arrived here: the last one is {}",
+                    head.seq
+                );
+                return Err(Fault::new(Code::NotHere, detail));
+            }
+            sleep(HEAD_CHECK).await;
+        }
     }
 
     /// The user's cursor, or `None` if the user has not read anything yet.

@@ -38,9 +38,11 @@ impl Session {
     /// # Errors
     /// As [`Session::member`]; for a visitor, as [`Session::watching`].
     pub(crate) async fn viewer(&self, group: GroupId) -> Result<Viewer, Fault> {
+        let fanout = &self.core.fanout;
         // In this order, because the activation may end in between.
-        let is_about_to_watch = self.activations.is_about_to_watch();
-        let watched_from = self.core.fanout.watched_from(&self.recipient, &group);
+        let is_about_to_watch = self.activations.is_about_to_watch()
+            && !fanout.is_active_member(&self.recipient, &group);
+        let watched_from = fanout.watched_from(&self.recipient, &group);
         let is_visitor = self.recipient.is_visitor;
         if is_visitor || is_about_to_watch || watched_from.is_some() {
             match Box::pin(self.watcher(group, watched_from)).await {
@@ -107,20 +109,26 @@ impl Session {
         self.require_in_token(group).await?;
         let core = &self.core;
         // First, so that the node follows no other groups for outsiders.
-        if !core.shared_value(group, false).await?.admits_watchers() {
-            if !self.recipient.is_visitor {
-                match self.member(group).await {
-                    Err(fault) if fault.code == Code::NotFound => {}
-                    member => return member.map(|_| None),
-                }
+        let admits = core.shared_value(group, false).await?.admits_watchers();
+        if !self.recipient.is_visitor && (!admits || self.may_have_joined(group)) {
+            match self.member(group).await {
+                Err(fault) if admits || fault.code == Code::NotFound => {}
+                member => return member.map(|_| None),
             }
-            // The nearest copy may be behind.
-            if !core.shared_value(group, true).await?.admits_watchers() {
-                return Err(Code::NotFound.into());
-            }
+        }
+        // The nearest copy may be behind.
+        if !admits && !core.shared_value(group, true).await?.admits_watchers() {
+            return Err(Code::NotFound.into());
         }
         let followed = core.follow_for_watchers(group).await?;
         let is_member = self.watching(group).await?.is_member();
         Ok((!is_member).then_some(followed))
+    }
+
+    /// Whether to ask the home: the row of a new member reaches this node later than the answer to
+    /// the join. A watcher activates its group again after joining it.
+    fn may_have_joined(&self, group: GroupId) -> bool {
+        let is_listed = self.recipient.groups.lock().passive.contains(&group);
+        is_listed || self.core.fanout.is_active(&self.recipient, &group)
     }
 }

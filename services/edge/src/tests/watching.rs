@@ -149,6 +149,34 @@ async fn a_watcher_reads_and_gets_deliveries_without_a_row() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_new_member_is_no_watcher_although_the_copy_here_lacks_the_row() {
+    let (world, _ann, group) = room(|_| {}).await;
+    let mut eve = watcher(&world, "eve", group).await;
+    let mut fay = Client::connect(&world, "fay").await;
+    for (client, nick, is_list_late) in [(&mut fay, "fay", false), (&mut eve, "eve", true)] {
+        world.hold_pushes.store(is_list_late, Ordering::SeqCst);
+        client.join(group, nick).await;
+        let row = RowKey::Member(client.user.unwrap());
+        world.only_at_home.lock().insert(row);
+        let activated = watch(client, group).await;
+        assert!(!activated.watching);
+        assert!(activated.opening.unwrap().info.unwrap().me.is_some());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_watcher_gets_no_page_that_is_ahead_of_the_copy_here() {
+    let (world, mut ann, group) = room(|_| {}).await;
+    let mut eve = watcher(&world, "eve", group).await;
+    let old = world.head(group).await.unwrap();
+    ann.say(group, "late").await;
+    *world.head_here.lock() = old;
+    assert_eq!(history(&mut eve, group).await, Err(Code::NotHere));
+    *world.head_here.lock() = None;
+    assert_eq!(history(&mut eve, group).await.unwrap(), ["early", "late"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn nobody_watches_without_the_setting_in_an_open_group_or_without_asking() {
     let (world, mut ann, group) = room(|_| {}).await;
     let plain = ann.create("plain", |_| {}).await;
