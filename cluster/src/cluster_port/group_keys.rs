@@ -1,33 +1,22 @@
 //! Finds the groups to which the application has given keys. The directory has them.
 
-use std::time::Duration;
-
 use folkmoot_chat::GROUP_KEY_REALM;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::limits::live::GROUP_KEYS_CACHED;
 use folkmoot_wire::proto::{
     ClaimGroupKey, Command, LookUpUser, Resolved, command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, GroupId};
-use moka::sync::Cache;
 
 use crate::cluster_port::NodePort;
 use crate::write::outcome::judged;
 
-/// A key keeps its group, unless its shard of the directory is lost or restored.
-const KEPT: Duration = Duration::from_secs(24 * 3600);
-
-pub(super) fn cache() -> Cache<String, GroupId> {
-    let cache = Cache::builder().max_capacity(GROUP_KEYS_CACHED);
-    cache.time_to_live(KEPT).build()
-}
-
 impl NodePort {
     pub(super) async fn look_up_group(&self, key: &str) -> Result<Option<GroupId>, Fault> {
-        if let Some(group) = self.groups_by_key.get(key) {
+        let (read_router, shard) = (&self.read_router, self.shard_of_key(key)?);
+        let cached = (shard.generation, key.to_owned());
+        if let Some(group) = self.groups_by_key.get(&cached) {
             return Ok(Some(group));
         }
-        let (read_router, shard) = (&self.read_router, self.shard_of_key(key)?);
         let look_up = LookUpUser {
             shard: shard.id.0,
             realm: GROUP_KEY_REALM.to_owned(),
@@ -51,7 +40,7 @@ impl NodePort {
         let group = GroupId::from_slice(&found.user).ok();
         let group = group.filter(|_| found.is_ready);
         if let Some(group) = group {
-            self.groups_by_key.insert(key.to_owned(), group);
+            self.groups_by_key.insert(cached, group);
         }
         Ok(group)
     }

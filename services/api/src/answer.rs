@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 /// A refusal of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
-    code: Code,
+    pub(crate) code: Code,
     message: String,
     retry_after_ms: u64,
 }

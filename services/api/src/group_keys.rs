@@ -45,17 +45,20 @@ async fn find_or_create_group(
     check_group_key(&key)?;
     // After a failure, the claim waits for a leader, and gives the same answer.
     if let Ok(Some(group)) = api.cluster_port.group_by_key(&key).await {
-        return Ok((StatusCode::OK, api.describe_group(group).await?));
+        match api.describe_group(group).await {
+            // The backup of the group's shard may have been older than that of the directory.
+            Err(failure) if failure.code == Code::NotFound => {}
+            found => return Ok((StatusCode::OK, found?)),
+        }
     }
     let plan = api.plan_group(&attempt, new).await?;
     let (group, is_ready) = api.claim(&key, plan.id, false).await?;
-    let mut status = StatusCode::OK;
-    if !is_ready {
-        match api.act(&attempt, group, plan.create.clone()).await {
-            Ok(_) => status = StatusCode::CREATED,
-            Err(fault) if fault.code == Code::AlreadyExists => {}
-            Err(fault) => return Err(fault.into()),
-        }
+    let status = match api.act(&attempt, group, plan.create.clone()).await {
+        Ok(_) => StatusCode::CREATED,
+        Err(fault) if fault.code == Code::AlreadyExists => StatusCode::OK,
+        Err(fault) => return Err(fault.into()),
+    };
+    if !is_ready || status == StatusCode::CREATED {
         api.fill_group(&attempt, group, plan).await?;
         api.claim(&key, group, true).await?;
     }
