@@ -11,7 +11,8 @@ import type { FileData, Signal } from "./platform/platform.ts";
 export class MediaKeys {
   readonly access: MediaAccess;
   readonly downloads: Downloads;
-  #key: { base: string; answer: Promise<MediaResponse>; until: number } | undefined;
+  #key: { base: string; token: string | undefined; answer: Promise<MediaResponse>; until: number } | undefined;
+  #isVisitor = false;
 
   constructor(access: MediaAccess) {
     this.access = access;
@@ -21,12 +22,15 @@ export class MediaKeys {
   /** Returns a key for the current node, the address of its media service, and whether it has a CDN. */
   async get(): Promise<{ base: string; key: string; hasCdn: boolean }> {
     const base = this.access.base() ?? "";
-    if (this.#key === undefined || this.#key.base !== base || this.#key.until < Date.now()) {
+    // The key of a visitor ends with the token.
+    const token = this.#isVisitor ? await this.access.token(false) : undefined;
+    if (this.#key === undefined || this.#key.base !== base || this.#key.token !== token || this.#key.until < Date.now()) {
       const answer = mediaRequest(this.access, "/key", { method: "POST" });
       answer.catch(() => (this.#key = undefined));
-      this.#key = { base, answer, until: Date.now() + MEDIA_KEY_MS };
+      this.#key = { base, token, answer, until: Date.now() + MEDIA_KEY_MS };
     }
     const answer = await this.#key.answer;
+    this.#isVisitor = answer.text.startsWith("visitor");
     return { base, key: answer.text, hasCdn: answer.header("folkmoot-cdn") !== null };
   }
 }
@@ -48,7 +52,8 @@ export class Media {
 
   /**
    * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
-   * for at least half an hour, and only while this user is a member. An encrypted file is first read as a whole.
+   * for at least half an hour (a visitor's: until the token ends), and only while this user is a member or a watcher.
+   * An encrypted file is first read as a whole.
    */
   async url(object: string): Promise<string> {
     if (object.includes("#")) return (await import("./encryption/files.ts")).addressOf(object, () => this.read(object));

@@ -61,3 +61,18 @@ test("a transfer that is stopped gives up its turn, or its place in the queue", 
   uploads[0]?.pause();
   assert.deepEqual((await paths()).slice(TRANSFERS_AT_ONCE), ["/tea/next"]);
 });
+
+test("a new token changes the addresses of a visitor, and not those of a user", async (t) => {
+  let [holder, token] = ["", ""];
+  t.mock.method(globalThis, "fetch", async () => new Response(`${holder}.${token}`));
+  for (const [who, key] of [
+    ["visitor", "visitor.new"],
+    ["user", "user.old"],
+  ] as const) {
+    [holder, token] = [who, "old"];
+    const tea = new Media("tea", new MediaKeys({ base: () => "", token: async () => token, random: () => 0.5 }));
+    assert.equal(await tea.url("picture"), `/tea/picture?key=${who}.old`);
+    token = "new";
+    assert.equal(await tea.url("picture"), `/tea/picture?key=${key}`);
+  }
+});

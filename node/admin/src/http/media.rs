@@ -24,7 +24,8 @@ use super::own_export;
 
 /// Length of the proof in a key, in hexadecimal digits.
 const PROOF: usize = 32;
-/// The beginning of a visitor's key. The ids of its groups follow, each after a `~`.
+/// The beginning of a visitor's key, by which SDKs know it. The ids of its groups follow, each after
+/// a `~`.
 const VISITOR: &str = "visitor";
 
 /// The routes of the media service, if this node has one.
