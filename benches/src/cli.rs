@@ -41,7 +41,7 @@ enum What {
     /// Measure the cost of a message while 100,000 groups are busy; beside 1,000
     BusyGroups(growth::Options),
     /// Measure a large group whose viewers do what the app does: their arrival, the chat, and a
-    /// restart of the node; beside viewers that only listen
+    /// restart of the node; beside viewers that only listen. Or visitors who watch it, and tap hearts
     Room(room::Options),
     /// Measure how long the unread counts of a thousand groups take
     Counts(counts::Options),

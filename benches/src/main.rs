@@ -7,7 +7,7 @@
 //! | [`path`] | commits and deliveries |
 //! | [`failover`], [`split`] | pauses when a leader dies or a shard is split |
 //! | [`fanout`], [`idle`] | many listeners, many busy groups, idle connections |
-//! | [`room`] | a large group whose viewers do what the app does |
+//! | [`room`] | a large group whose viewers do what the app does, or only watch and tap hearts |
 //! | [`counts`], [`cursors`], [`members`] | unread counts, read marks, large groups |
 //! | [`groups`] | the memory of nodes beside very many groups |
 //! | [`expiry`] | commits while gigabytes of messages expire |

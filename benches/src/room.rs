@@ -2,7 +2,7 @@
 //!
 //! A [`viewer`] decides what to send, according to its [`mix`], and a [`seat`] connects it to the
 //! node of the [`venue`]. [`phases`] leads all viewers through a run. [`costs`] measures the same
-//! viewers for the plan of a cluster.
+//! viewers for the plan of a cluster. [`watching`] measures visitors instead, who tap hearts.
 
 mod agenda;
 pub(crate) mod costs;
@@ -13,6 +13,7 @@ mod seat;
 mod timeline;
 mod venue;
 mod viewer;
+mod watching;
 mod writers;
 
 use anyhow::{Context, bail, ensure};
@@ -28,6 +29,7 @@ use mix::Mix;
 use phases::{Room, Shape};
 use report::{Phase, Report, TARGET_VIEWERS};
 use venue::Venue;
+use watching::Audience;
 
 /// Flags of `folkmoot-bench room`.
 #[derive(Debug, clap::Args)]
@@ -48,6 +50,8 @@ pub(crate) struct Options {
     #[command(flatten)]
     shape: Shape,
     #[command(flatten)]
+    audience: Audience,
+    #[command(flatten)]
     common: Common,
 }
 
@@ -60,10 +64,6 @@ impl Options {
             );
             check_open_files(*viewers)?;
         }
-        ensure!(
-            (1..=60).contains(&self.shape.seconds),
-            "--seconds must be between 1 and 60"
-        );
         ensure!(
             self.shape.rewrites <= 1_000,
             "--rewrites must be at most 1000"
@@ -102,6 +102,14 @@ fn with_needed(wanted: &[Phase]) -> Vec<Phase> {
 
 /// Measures and prints.
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
+    let seconds = options.shape.seconds;
+    ensure!(
+        (1..=60).contains(&seconds),
+        "--seconds must be between 1 and 60"
+    );
+    if options.audience.watchers.is_some() {
+        return watching::run(options.audience, seconds, &options.common);
+    }
     let measure = async |cores| measure(options, cores).await;
     let report = run::printed(options.common.json, measure, report::print)?;
     match report.problem {
