@@ -1,3 +1,4 @@
+use folkmoot_wire::entry::APPEND_EXPIRING;
 use folkmoot_wire::proto::{ForApplication, SettingsChange, Tell};
 
 use super::*;
