@@ -42,6 +42,8 @@ fn histories_hold_their_invariants_and_repeat() {
         State::WordRefused,
         State::HeldCopy,
         State::PersonErased,
+        State::CountsMerged,
+        State::BanEndedSignals,
     ] {
         assert!(summary.counts.states[state.name()] > 0, "{state:?}");
     }

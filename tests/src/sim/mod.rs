@@ -10,6 +10,7 @@
 //! | [`machine`], [`world`] | nodes that are founded, joined, crashed and started |
 //! | [`person`], [`workload`], [`moderation`], [`raw`] | clients, and their actions |
 //! | [`expiring`], [`moderated`] | operators with limits, holds, word lists and erasures |
+//! | `audience` | members, watchers and outsiders who send signals |
 //! | `encrypted`, [`diary`] | the people and checks of the histories with encrypted conversations |
 //! | [`calls`] | the people and forwarders of the histories with calls |
 //! | [`bucket`], [`archiving`] | the bucket, the writers and the readers of the histories with an archive |
@@ -25,6 +26,7 @@
 //! tokio's, randomness except [`draw`]'s, or a map without an order.
 
 pub mod archiving;
+mod audience;
 pub mod book;
 pub mod bucket;
 pub mod calls;

@@ -67,6 +67,15 @@ pub fn author_ip(number: usize) -> IpAddr {
     watcher_ip(number % REGIONS.len(), 100 + number)
 }
 
+/// The first number of the people and devices of the audience.
+pub const FIRST_VIEWER: usize = 150;
+
+/// The address of a device of the audience, which is not in the book either.
+#[must_use]
+pub fn viewer_ip(region: usize, number: usize) -> IpAddr {
+    watcher_ip(region, FIRST_VIEWER + number)
+}
+
 fn is_watcher(ip: IpAddr) -> bool {
     matches!(ip, IpAddr::V4(ip) if ip.octets()[2] == 3)
 }

@@ -46,7 +46,7 @@ pub struct Oracle {
     pub diary: Diary,
     /// Only in histories with calls.
     pub forwarders: Option<Arc<Forwarders>>,
-    /// Encrypted messages and requests about calls, which the book lacks: all, and the acknowledged.
+    /// Encrypted messages and the requests of phones, which the book lacks: all, and the acknowledged.
     pub other_acts: Arc<Mutex<(usize, usize)>>,
 }
 

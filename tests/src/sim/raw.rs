@@ -6,6 +6,7 @@ mod authors;
 mod away;
 mod bumps;
 mod phones;
+mod viewers;
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -33,6 +34,7 @@ pub use authors::Author;
 pub use away::looks_away;
 pub use bumps::Watchers;
 pub use phones::Phone;
+pub use viewers::ViewerDevice;
 
 /// Maximum time for an answer.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -99,7 +101,8 @@ impl Raw {
         Some(raw)
     }
 
-    async fn ask(&mut self, request: Request) -> Option<Body> {
+    /// Writes a request; returns its id.
+    async fn post(&mut self, request: Request) -> Option<u64> {
         let id = self.next;
         self.next += 1;
         let frame = ClientFrame {
@@ -108,6 +111,11 @@ impl Raw {
         };
         let sent = self.stream.tx.send(frame.encode_to_vec().into());
         sent.await.ok()?;
+        Some(id)
+    }
+
+    async fn ask(&mut self, request: Request) -> Option<Body> {
+        let id = self.post(request).await?;
         loop {
             let frame = self.frame().await?;
             if frame.id == id {

@@ -13,6 +13,7 @@ use tokio::runtime::{Builder, RngSeed};
 use tokio::time::{Instant, timeout};
 
 use super::archiving::Archiving;
+use super::audience::Audience;
 use super::book::Outcome;
 use super::expiring::Expiring;
 use super::findings::Finding;
@@ -39,7 +40,7 @@ pub struct History {
     pub events: Vec<Event>,
     pub findings: Vec<Finding>,
     /// What the people did, if they make calls or their conversations are encrypted; or the calls
-    /// of the bucket.
+    /// of the bucket; or the requests of the owner of the audience.
     pub diary: String,
     /// How often each fault and each interesting state occurred.
     pub counts: Counts,
@@ -164,6 +165,8 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     let Crowd { people, groups } = workload::gather(plan, &world, oracle)
         .await
         .context("the people")?;
+    let audience = Box::pin(Audience::gather(&world, oracle)).await;
+    let audience = audience.context("the audience")?;
     let archiving = Archiving::start(&world, oracle, &groups).await;
     let archiving = archiving.context("the archive")?;
     let expiring = Expiring::start(plan.seed, &world, &oracle.retention).await;
@@ -174,6 +177,7 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         moderated = Some(started.context("the moderated groups")?);
     }
     let watchers = Watchers::start(&world, &people);
+    let audience = audience.map(Audience::start);
     let crowd = Crowd {
         people,
         groups: Arc::clone(&groups),
@@ -196,6 +200,9 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     }
     if let Some(moderated) = &mut moderated {
         moderated.finish(&world).await?;
+    }
+    if let Some(audience) = audience {
+        audience.finish().await;
     }
     if let Err(what) = quiet::reach(&world, &people, &oracle.book).await {
         oracle.findings.add(what);

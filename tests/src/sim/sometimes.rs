@@ -154,6 +154,12 @@ states! {
     Split = "a shard was split";
     /// The cluster refused to drain a node, because data would be lost.
     DrainRefused = "a drain was refused: the node is needed";
+    /// The counts of several senders arrived as one sum.
+    CountsMerged = "counts were merged";
+    /// The region had no contact to others, and took a hub of its own.
+    SignalsWithoutHome = "signals arrived in a region that was cut off";
+    BanEndedSignals = "a ban ended the signals of a member";
+    BanEndedWatching = "a ban ended the signals of a watcher";
     CallStarted = "calls: a call started";
     /// Two devices of a user answered at once, and one was refused.
     OtherDeviceFirst = "calls: another device answered first";

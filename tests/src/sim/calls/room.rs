@@ -2,17 +2,14 @@
 
 use std::time::Duration;
 
-use anyhow::bail;
 use folkmoot_ports::calls::CallId;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    AnswerRing, CreateGroup, GetCall, JoinBody, JoinCall, Kind, LeaveCall, OpenDirect, Send,
-    StartCall,
+    AnswerRing, CreateGroup, GetCall, JoinBody, JoinCall, Kind, LeaveCall, OpenDirect, StartCall,
 };
 use folkmoot_wire::{Code, GroupId, UserId};
 use futures_util::future::join_all;
-use prost::Message;
 use tokio::time::{Instant, sleep};
 
 use super::Forwarders;
@@ -28,8 +25,6 @@ use crate::sim::world::World;
 pub(super) const BAN_AFTER: Duration = Duration::from_secs(5);
 /// Time between two looks of a device at its connection.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// Attempts to enter a conversation: a new user or group is not known everywhere at once.
-const ENTER_ATTEMPTS: usize = 5;
 
 /// The circumstances of a call. `banned` is the region of the guest who is banned during it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,7 +93,7 @@ impl<'a> Room<'a> {
                 nick: "owner".into(),
                 ..CreateGroup::default()
             };
-            let id = created(enter(&mut owner, Request::CreateGroup(create)).await?)?;
+            let id = owner.create(Request::CreateGroup(create)).await?;
             let (mut members, mut guests) = (Vec::new(), Vec::new());
             for region in 0..REGIONS.len() {
                 let (mut member, [mut guest, _]) = (person(region).await?, person(region).await?);
@@ -107,8 +102,8 @@ impl<'a> Room<'a> {
                         nick: format!("nick{}", phone.draw.below(1_000_000)),
                         ..JoinBody::default()
                     };
-                    let join = entry(phone, id, Kind::Join, &body);
-                    enter(phone, Request::Send(join)).await?;
+                    let join = phone.entry(id, Kind::Join, &body);
+                    phone.insist(Request::Send(join)).await?;
                 }
                 members.push(member);
                 guests.push(guest);
@@ -121,7 +116,7 @@ impl<'a> Room<'a> {
                 client_msg_id: one[0].new_id(),
                 ..OpenDirect::default()
             };
-            let id = created(enter(&mut one[0], Request::OpenDirect(open)).await?)?;
+            let id = one[0].create(Request::OpenDirect(open)).await?;
             rooms.push(room(id, vec![one, other], Vec::new(), None));
         }
         Ok(rooms)
@@ -162,7 +157,7 @@ impl<'a> Room<'a> {
         let ban = async {
             if let Some((owner, user)) = self.owner.as_mut().zip(banned) {
                 sleep(after).await;
-                let mut ban = entry(owner, call.group, Kind::Ban, &());
+                let mut ban = owner.entry(call.group, Kind::Ban, &());
                 ban.subject = user.to_bytes();
                 let answer = owner.ask(Request::Send(ban)).await;
                 let is_acknowledged = matches!(answer, Ok(Body::Sent(_)));
@@ -300,33 +295,5 @@ async fn join(phone: &mut Phone, call: CallId, seat: u64) -> Option<u64> {
     match phone.ask(Request::JoinCall(join)).await {
         Ok(Body::CallSeat(given)) => Some(given.seat),
         _ => None,
-    }
-}
-
-async fn enter(phone: &mut Phone, request: Request) -> anyhow::Result<Body> {
-    let mut answer = phone.ask(request.clone()).await;
-    for _ in 1..ENTER_ATTEMPTS {
-        if answer.is_err() {
-            sleep(Duration::from_secs(1)).await;
-            answer = phone.ask(request.clone()).await;
-        }
-    }
-    answer.or_else(|code| bail!("{request:?} is refused: {code:?}"))
-}
-
-fn created(answer: Body) -> anyhow::Result<GroupId> {
-    match answer {
-        Body::GroupCreated(created) => Ok(GroupId::from_slice(&created.group)?),
-        other => bail!("no group is created: {other:?}"),
-    }
-}
-
-fn entry(phone: &mut Phone, group: GroupId, kind: Kind, body: &impl Message) -> Send {
-    Send {
-        group: group.to_bytes(),
-        client_msg_id: phone.new_id(),
-        kind: kind as i32,
-        body: body.encode_to_vec().into(),
-        ..Send::default()
     }
 }

@@ -96,15 +96,35 @@ impl Leases {
         self.sometimes.saw(State::LeaseOver);
         let reads_late = client_of(delivery.to.ip()).is_some_and(|client| client.raw);
         for group in served(&inflated(delivery), silence, reads_late) {
-            let allowed = !elsewhere(&group) || self.has_majority(delivery.from.ip(), &group);
-            self.findings.check(allowed, || {
-                format!(
-                    "{} serves {group}, but its region has had no contact for {} ms",
-                    delivery.from.ip(),
-                    silence.as_millis()
-                )
-            });
+            if elsewhere(&group) {
+                self.require_majority(delivery.from.ip(), &group, silence);
+            }
         }
+    }
+
+    /// Checks signals that a device has got from an edge just now.
+    pub fn check_signals(&self, edge: IpAddr, group: GroupId) {
+        let region = region_of(edge);
+        let Some((silence, elsewhere)) = self.silence(region, Instant::now()) else {
+            return;
+        };
+        if silence <= SLACK || !elsewhere(&group) {
+            return;
+        }
+        self.sometimes.saw(State::SignalsWithoutHome);
+        // A voter whose lease ends later may have confirmed the session. The edge asks again after
+        // its next renewal has failed.
+        let is_late = silence > SHORT_LEASE + SLACK + limits::PROPOSE_DEADLINE;
+        if is_late && self.regions.contains(&region) {
+            self.require_majority(edge, &group, silence);
+        }
+    }
+
+    fn require_majority(&self, edge: IpAddr, group: &GroupId, silence: Duration) {
+        self.findings.check(self.has_majority(edge, group), || {
+            let ms = silence.as_millis();
+            format!("{edge} serves {group}, but its region has had no contact for {ms} ms")
+        });
     }
 
     /// Whether the region of an edge has a majority of the group's voters, as far as the edge knows.

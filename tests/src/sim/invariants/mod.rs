@@ -33,6 +33,7 @@ pub mod rows;
 pub mod secrets;
 pub mod sequence;
 pub mod sessions;
+pub mod signals;
 pub mod slow;
 pub mod timelines;
 

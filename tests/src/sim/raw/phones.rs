@@ -1,16 +1,18 @@
-//! The devices of the [histories with calls](crate::sim::calls). The SDK would hide which edge
-//! answers, and which attempt.
+//! The devices of the [histories with calls](crate::sim::calls), and of the owner of the audience.
+//! The SDK would hide which edge answers, and which attempt.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use anyhow::Context;
+use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_transport::sim::{SimHost, SimOptions};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::{ClientMsgId, Code, UserId};
+use folkmoot_wire::proto::{Kind, Send};
+use folkmoot_wire::{ClientMsgId, Code, GroupId, UserId};
+use prost::Message;
 use tokio::time::{sleep, timeout};
 
 use super::{PATIENCE, Raw};
@@ -24,6 +26,8 @@ use crate::sim::world::World;
 /// Attempts of one request, and the pause between them.
 const ATTEMPTS: usize = 3;
 const AGAIN: Duration = Duration::from_secs(1);
+/// Attempts of a request of the setup: a new user or group is not known everywhere at once.
+const SETUP_ATTEMPTS: usize = 5;
 
 /// A device that no cut separates from any node, so that it also uses those that are cut off.
 pub struct Phone {
@@ -120,6 +124,43 @@ impl Phone {
         session.pushes.clear();
         self.session = Some(session);
         Some(answer)
+    }
+
+    /// Asks before the faults, and again after a refusal.
+    ///
+    /// # Errors
+    /// If the last attempt is refused too.
+    pub async fn insist(&mut self, request: Request) -> anyhow::Result<Body> {
+        let mut answer = self.ask(request.clone()).await;
+        for _ in 1..SETUP_ATTEMPTS {
+            if answer.is_err() {
+                sleep(AGAIN).await;
+                answer = self.ask(request.clone()).await;
+            }
+        }
+        answer.or_else(|code| bail!("{request:?} is refused: {code:?}"))
+    }
+
+    /// The same for a request that creates a group.
+    ///
+    /// # Errors
+    /// As [`Phone::insist`].
+    pub async fn create(&mut self, request: Request) -> anyhow::Result<GroupId> {
+        match self.insist(request).await? {
+            Body::GroupCreated(created) => Ok(GroupId::from_slice(&created.group)?),
+            other => bail!("no group is created: {other:?}"),
+        }
+    }
+
+    /// A command with a new id.
+    pub fn entry(&mut self, group: GroupId, kind: Kind, body: &impl Message) -> Send {
+        Send {
+            group: group.to_bytes(),
+            client_msg_id: self.new_id(),
+            kind: kind as i32,
+            body: body.encode_to_vec().into(),
+            ..Send::default()
+        }
     }
 
     /// A new `client_msg_id`.
