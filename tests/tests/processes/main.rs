@@ -83,6 +83,7 @@ mod sites;
 mod slow_disk;
 mod small_disk;
 mod splitting;
+mod streamed;
 mod survival;
 mod sweeps;
 mod tcp;
