@@ -5,46 +5,38 @@ import { Background } from "./background.ts";
 import { fullJitter } from "./backoff.ts";
 import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
-import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.ts";
+import { ClientRequests } from "./client_requests.ts";
+import type { ClientState, ConnectOptions } from "./client_types.ts";
 import { EdgeFinder, EdgeList } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
 import { Deferred } from "./deferred.ts";
-import { Emitter } from "./emitter.ts";
 import type { Encryption } from "./encryption/types.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
 import { Faces } from "./faces.ts";
 import { Gate } from "./gate.ts";
-import {
-  CreateGroupSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema, type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
-} from "./gen/folkmoot/v1/client_pb.ts";
-import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import type { Activated, Bump, EdgeInfo, Hello, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
-import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
 import { helloOf, resumePoints } from "./hello.ts";
-import { groupIdBytes, groupIdText, isDirect, newClientMsgId, newDevice, selfGroupBytes, setRandomSource, userIdBytes } from "./ids.ts";
+import { groupIdBytes, groupIdText, isDirect, newDevice, selfGroupBytes, setRandomSource } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS } from "./limits.ts";
-import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
-import { previewOf, type LinkPreview } from "./link_preview.ts";
+import { joinBy } from "./invites.ts";
 import { Media, MediaKeys } from "./media.ts";
-import { mediaBase, mediaRequest } from "./media_http.ts";
-import type { Meeting, Place } from "./meetings.ts";
-import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
+import { mediaBase } from "./media_http.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
 import type { GroupOpening } from "./opening.ts";
 import { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
-import type { FileData, Platform } from "./platform/platform.ts";
+import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
-import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import { StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
@@ -59,7 +51,7 @@ const TOKEN_TRIES = 5;
 /** A server recognizes a repeated answer by its user, device and id. So all runs of a bot are one device, on any machine. */
 const BOT_DEVICE = 0x626f74n;
 
-export class Folkmoot extends Emitter<ClientEvents> {
+export class Folkmoot extends ClientRequests {
   /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
   readonly ready: Promise<Welcome>;
   /** The best nodes for this client, the best one first, if it finds them by itself (`cluster`). */
@@ -69,7 +61,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Notifications for this device while the user has no session in use. */
   readonly push: Push;
   /** Reports to the moderators, and their notices. */
-  readonly reports: Reports = new Reports(() => this.#need());
+  readonly reports: Reports = new Reports(() => this.need());
   readonly #options: ConnectOptions;
   readonly #platform: Platform;
   readonly #background: Background;
@@ -110,7 +102,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   #wake: (() => void) | undefined;
 
   private constructor(options: ConnectOptions) {
-    super();
+    super(options.random);
     this.#options = options;
     this.#owner = new StoreOwner(options.store);
     this.#platform = options.platform ?? browserPlatform;
@@ -125,8 +117,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
       hides: (group, seq) => this.hides(group, seq),
       gotKeys: (id, readsAgain) => (this.#groups.get(id)?.gotKeys(readsAgain), this.#conversations?.gotKeys(id, readsAgain)),
     });
-    this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
-    this.push = new Push(() => this.#need());
+    this.people = new People(() => this.need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
+    this.push = new Push(() => this.need());
     this.#kept = new Own(options.store, (group, hidden) => {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
@@ -245,7 +237,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
    * some others of the latest conversations. Call it again when the counts in `conversations` change.
    */
   async inbox(): Promise<InboxPage> {
-    const session = this.#need();
+    const session = this.need();
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
     const isEmpty = (id: string) => this.openingOf(id)?.hasEmptyInbox();
     return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
@@ -359,31 +351,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (closed.length > 0) session.deactivate(closed.map((a) => a.group));
   }
 
-  /** Creates a group, with this user as its owner, and opens it. */
-  async createGroup(wanted: NewGroup): Promise<Group> {
-    const session = this.#need();
-    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value }, "groupCreated");
-    return this.group(groupIdText(made.group));
-  }
-
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
-  async openDirect(user: string, { threadsApart = false, encrypted = false }: Pick<NewGroup, "threadsApart" | "encrypted"> = {}): Promise<Group> {
-    const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, encrypted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "openDirect", value }, "groupCreated");
-    return this.group(groupIdText(made.group));
-  }
-
-  /** Finds the people nearby who typed the same four digits, to enter one group with them. */
-  async meet(digits: string, place: Place): Promise<Meeting> {
-    const host = { session: () => this.#need(), random: this.#random, open: (group: string) => this.group(group) };
-    return (await import("./meetings.ts")).Meeting.begin(host, digits, place);
-  }
-
   /** Joins an open group, and opens it. Existing members can call it too. */
   async joinGroup(id: string, nick: string): Promise<Group> {
-    const session = this.#need();
+    const session = this.need();
     await act(session, groupIdBytes(id), Kind.JOIN, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
     return this.#joined(session, id);
   }
@@ -396,26 +366,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   /**
-   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
-   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
-   */
-  async preview(link: string): Promise<GroupPreview> {
-    return previewGroup(this.#need(), link, (group) => this.media(group));
-  }
-
-  /**
    * Joins a group with a link, and opens it. If its admins decide who joins, this asks them with a reason of at most 200
    * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere.
    */
   async joinBy(link: string, nick = "", reason = ""): Promise<Group | undefined> {
-    const session = this.#need();
+    const session = this.need();
     const { group, asked } = await joinBy(session, link, nick, reason);
     return asked ? undefined : this.#joined(session, group);
-  }
-
-  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
-  async exportData(): Promise<FileData> {
-    return (await mediaRequest(this.#media.access, "/export", { method: "GET" })).file as FileData;
   }
 
   /** Reads files of a group that need not be open, such as its picture. */
@@ -423,58 +380,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return new Media(group, this.#media);
   }
 
-  /** As `group.findMembers`, for a group that need not be open. */
-  async findMembers(group: string, wanted: MemberQuery = {}): Promise<MemberPage> {
-    return findMembers(this.#need(), groupIdBytes(group), wanted);
-  }
-
-  /**
-   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
-   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
-   */
-  async previewLink(url: string): Promise<LinkPreview | undefined> {
-    return previewOf(await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"));
-  }
-
   /** Leaves a group and closes it. */
   async leaveGroup(id: string): Promise<void> {
-    await act(this.#need(), groupIdBytes(id), Kind.LEAVE);
+    await act(this.need(), groupIdBytes(id), Kind.LEAVE);
     this.closeGroup(id);
-  }
-
-  /** Reads all groups of this user, once. `conversations` stays up to date. */
-  groups(): Promise<readonly ListedGroup[]> {
-    return readGroups(this);
-  }
-
-  /**
-   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
-   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
-   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
-   */
-  async search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
-    return (await import("./search_pages.ts")).search(this, query, options);
-  }
-
-  /** Counts the unread messages in all groups of this user, without fetching them. */
-  unreadCounts(): Promise<UnreadCounts> {
-    return readUnreadCounts(this);
-  }
-
-  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
-  listGroups(page: Uint8Array = new Uint8Array(), limit = 100): Promise<Groups> {
-    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
-  }
-
-  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
-  unread(): Promise<Unread> {
-    return readUnread(this);
-  }
-
-  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
-  async balance(): Promise<number | undefined> {
-    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
-    return cents === undefined ? undefined : Number(cents);
   }
 
   /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
@@ -483,7 +392,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return this.#session.request(request, expect);
   }
 
-  #need(): Session {
+  /** @internal */
+  protected mediaAccess(): MediaKeys["access"] {
+    return this.#media.access;
+  }
+
+  /** @internal */
+  protected need(): Session {
     if (this.#session === undefined) throw this.#stopped() ?? disconnected("not connected now");
     return this.#session;
   }

@@ -3,39 +3,34 @@ import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { editText } from "./edit_text.ts";
-import { Emitter } from "./emitter.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, disconnected } from "./errors.ts";
 import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Opening, Presences, Resume, RowsChanged, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
 import { Role, type Head } from "./gen/folkmoot/v1/entry_pb.ts";
-import { groupIdText, isEncrypted, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
+import { isEncrypted, userIdText } from "./ids.ts";
 import { DELIVERY_GROUP, FIRST_PAGE, REACTION_ECHO_MS } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
-import { findMembers, findReactors, findReaders, readReceipts } from "./members.ts";
-import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
-import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { outboxOf } from "./group_outbox.ts";
-import { changeOwn, hideMessages, leaveOutHidden } from "./group_own.ts";
+import { changeOwn, leaveOutHidden } from "./group_own.ts";
+import { GroupRequests } from "./group_requests.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupEvents, GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
+import type { GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import type { OpenLog } from "./open_row.ts";
 import { GroupOpening } from "./opening.ts";
 import type { KeptMessage, Outbox, Outgoing } from "./outbox.ts";
-import type { NewPacket } from "./packets.ts";
 import { checkPost, extrasOf, forwardedCopies, toForward, type Forwarded } from "./posts.ts";
-import { RequestQueue } from "./request_queue.ts";
 import { ReadPosition } from "./read_position.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
 import type { Own } from "./own.ts";
-import { clearedTo, isHidden, type Notice } from "./own_values.ts";
+import { clearedTo, type Notice } from "./own_values.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
 import { Settings } from "./settings.ts";
@@ -47,8 +42,7 @@ import { UnreadCount } from "./unread.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
 
-export class Group extends Emitter<GroupEvents> {
-  readonly id: string;
+export class Group extends GroupRequests {
   /** Shows which members are online or typing. */
   readonly presence: PresenceWatch;
   readonly moderation: Moderation;
@@ -70,7 +64,6 @@ export class Group extends Emitter<GroupEvents> {
   readonly #outbox: Outbox;
   readonly #reading: Reading;
   readonly #position: ReadPosition;
-  readonly #requestQueue: RequestQueue;
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
   readonly #live: LiveSettings;
@@ -100,9 +93,8 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Use `Folkmoot.group` instead. */
   constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]) {
-    super();
+    super(bytes, options);
     this.incoming = incoming;
-    this.id = groupIdText(bytes);
     this.#bytes = bytes;
     this.#store = options.store;
     this.#own = options.own;
@@ -113,10 +105,10 @@ export class Group extends Emitter<GroupEvents> {
     this.presence = new PresenceWatch(bytes, options.random, () => this.emit("presence", this.presence.people));
     this.media = new Media(this.id, options.media);
     // A caller expects its own change in the next `settings()`, and the push can be later.
-    const changing = (): Session => (this.opening.outdate("settings"), this.#need());
+    const changing = (): Session => (this.opening.outdate("settings"), this.need());
     this.moderation = new Moderation(bytes, changing);
     this.invites = new Invites(bytes, changing, options.changed);
-    this.bots = new Bots(bytes, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
+    this.bots = new Bots(bytes, () => this.need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
     this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
     this.#sync = new Sync(bytes, this.#timeline, {
@@ -151,7 +143,7 @@ export class Group extends Emitter<GroupEvents> {
       random: options.random,
     });
     this.#rows = new GroupRows(bytes, this.#roster, !options.saveRequests, {
-      session: () => this.#need(),
+      session: () => this.need(),
       info: ({ me, head }) => {
         if (this.me !== undefined) this.#roster.member(this.me, me); // the member list of a large group may lack it
         this.#settings.saw(me?.self);
@@ -164,13 +156,12 @@ export class Group extends Emitter<GroupEvents> {
     this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
       me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
     });
-    this.#requestQueue = new RequestQueue(bytes, options.random);
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
-    this.#settings = new Settings(bytes, { session: () => this.#need(), read: () => this.info(), changed: options.set });
+    this.#settings = new Settings(bytes, { session: () => this.need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
     this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
     this.#outbox = outboxOf(bytes, options, {
-      session: () => this.#session, need: () => this.#need(), tip: () => this.#timeline.tip,
+      session: () => this.#session, need: () => this.need(), tip: () => this.#timeline.tip,
       changed: () => {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
@@ -296,7 +287,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
   async editText(seq: number, text: string, options: TextEdit = {}): Promise<number> {
-    return editText(this.#need(), this.#bytes, seq, text, options);
+    return editText(this.need(), this.#bytes, seq, text, options);
   }
 
   /**
@@ -314,7 +305,7 @@ export class Group extends Emitter<GroupEvents> {
    * Without a connection, that can take long.
    */
   async flush(): Promise<void> {
-    await Promise.all([this.#reading.flush(), this.#requestQueue.flush()]);
+    await Promise.all([this.#reading.flush(), this.requestQueue.flush()]);
     while (this.outgoing.some(({ state }) => state === "sending")) {
       await new Promise<void>((resolve) => {
         const stop = this.on("outbox", () => (stop(), resolve()));
@@ -345,23 +336,10 @@ export class Group extends Emitter<GroupEvents> {
     this.#own.write(this.id, text);
   }
 
-  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-  hide(seqs: readonly number[]): Promise<void> {
-    return hideMessages(this.#own, this.#requestQueue, seqs);
-  }
-
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear(): Promise<void> {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.#requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
-  }
-
-  /**
-   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
-   * user id.
-   */
-  async tell(user: string, text: string): Promise<void> {
-    await this.#requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
+    this.#own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
 
   /** @internal The user keeps something else about this group. */
@@ -380,7 +358,7 @@ export class Group extends Emitter<GroupEvents> {
    * takes it back if it fails.
    */
   async react(seq: number, emoji: string, on: boolean = true): Promise<void> {
-    await this.showReaction({ seq, emoji, on }, this.#requestQueue.react(seq, emoji, on));
+    await this.showReaction({ seq, emoji, on }, this.requestQueue.react(seq, emoji, on));
   }
   /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
   queueReaction(seq: number, emoji: string, on: boolean = true): Promise<void> {
@@ -398,64 +376,7 @@ export class Group extends Emitter<GroupEvents> {
    * Resolves and rejects like `react`.
    */
   async vote(seq: number, choices: readonly number[]): Promise<void> {
-    await this.#requestQueue.vote(seq, choices);
-  }
-
-  /** Closes a poll for good. Only its author and admins can do this. */
-  async closePoll(seq: number): Promise<void> {
-    await this.#requestQueue.closePoll(seq);
-  }
-
-  /**
-   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-   * `too_large` if the account contains less.
-   */
-  async sendPacket(packet: NewPacket): Promise<number> {
-    const { seq } = await this.#requestQueue.sendPacket(packet, newClientMsgId(this.#need().stamp));
-    return Number(seq);
-  }
-
-  /**
-   * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
-   * late. A second call returns the same share.
-   */
-  async take(seq: number): Promise<number | undefined> {
-    const { cents } = await this.#requestQueue.take(seq);
-    return cents === 0n ? undefined : Number(cents);
-  }
-
-  /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
-  async reactors(seq: number, wanted: ReactorQuery = {}): Promise<ReactorPage> {
-    return findReactors(this.#need(), this.#bytes, seq, wanted);
-  }
-
-  /**
-   * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
-   * in the view have reactions.
-   */
-  async thread(root: number, wanted: ThreadQuery = {}): Promise<ThreadPage> {
-    return readShownReplies(this.#need(), this.#bytes, root, wanted, (messages) => {
-      const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
-      return latest.filter((message) => !message.recalled && !isHidden(this.#own.get(this.id), message.seq));
-    });
-  }
-
-  /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
-  async message(seq: number): Promise<Message | undefined> {
-    if (isHidden(this.#own.get(this.id), seq)) return undefined;
-    return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
-  }
-
-  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
-  async around(seq: number, reach = 25): Promise<readonly Message[]> {
-    const seqs = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
-    const own = this.#own.get(this.id);
-    return (await readMessages(this.#need(), this.#bytes, seqs)).filter((message) => !isHidden(own, message.seq));
-  }
-
-  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
-  async seqAt(time: number): Promise<number | undefined> {
-    return readSeqAt(this.#need(), this.#bytes, time);
+    await this.requestQueue.vote(seq, choices);
   }
 
   /**
@@ -463,7 +384,7 @@ export class Group extends Emitter<GroupEvents> {
    * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings(): Promise<GroupSettings> {
-    return (await this.opening.settings()) ?? this.#live.read(this.#need());
+    return (await this.opening.settings()) ?? this.#live.read(this.need());
   }
 
   /** The settings as this client knows them; undefined before `settings()`. */
@@ -471,23 +392,14 @@ export class Group extends Emitter<GroupEvents> {
     return this.#live.known;
   }
 
-  /** Reads the pinned messages, the latest first. */
-  async pinned(): Promise<readonly Message[]> {
-    const { pins } = this.knownSettings ?? (await this.settings());
-    if (pins.length === 0) return [];
-    const messages = await readMessages(this.#need(), this.#bytes, pins);
-    const own = this.#own.get(this.id);
-    return messages.filter((message) => !message.recalled && !isHidden(own, message.seq)).reverse();
-  }
-
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#refreshSettings(this.#requestQueue.set(changeToWire(change)));
+    await this.#refreshSettings(this.requestQueue.set(changeToWire(change)));
   }
 
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
   async setData(data: AppData | null): Promise<void> {
-    await this.#refreshSettings(this.#requestQueue.setData(dataToWire(data)));
+    await this.#refreshSettings(this.requestQueue.setData(dataToWire(data)));
   }
 
   async #refreshSettings(change?: Promise<unknown>): Promise<void> {
@@ -503,7 +415,7 @@ export class Group extends Emitter<GroupEvents> {
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
   setOwn(change: OwnChange): Promise<void> {
-    return changeOwn(this.#own, this.#requestQueue, this.#settings, this.id, change);
+    return changeOwn(this.#own, this.requestQueue, this.#settings, this.id, change);
   }
 
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
@@ -543,24 +455,6 @@ export class Group extends Emitter<GroupEvents> {
     await this.info();
     await this.#rows.members();
     return this.#roster.members;
-  }
-
-  /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
-  async findMembers(wanted: MemberQuery = {}): Promise<MemberPage> {
-    return findMembers(this.#need(), this.#bytes, wanted);
-  }
-
-  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
-  async receipts(seqs: readonly number[]): Promise<Receipts> {
-    return readReceipts(this.#need(), this.#bytes, seqs);
-  }
-
-  /**
-   * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
-   * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
-   */
-  async readers(seq: number, wanted: ReaderQuery = {}): Promise<ReaderPage> {
-    return findReaders(this.#need(), this.#bytes, seq, wanted);
   }
 
   /** Reads the name, kind, number of members and home region of the group. */
@@ -640,7 +534,7 @@ export class Group extends Emitter<GroupEvents> {
     if (this.#stopped) return;
     this.#session = session;
     this.#outside = false;
-    this.#requestQueue.attach(session);
+    this.requestQueue.attach(session);
     this.#tentative.clear(); // the server sends them again
     this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
@@ -679,7 +573,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#session = undefined;
     this.opening.doubt();
     this.#reading.detach();
-    this.#requestQueue.detach();
+    this.requestQueue.detach();
     this.#responses.detach();
     this.threads.attach(undefined);
     this.presence.detach();
@@ -744,11 +638,17 @@ export class Group extends Emitter<GroupEvents> {
     this.sendMark();
     this.detach();
     this.#reading.close(why);
-    this.#requestQueue.close(why);
+    this.requestQueue.close(why);
     this.#outbox.close(why);
   }
 
-  #need(): Session {
+  /** @internal */
+  protected loaded(seq: number): Message | undefined {
+    return this.#view?.get(seq);
+  }
+
+  /** @internal */
+  protected need(): Session {
     if (this.#session === undefined) throw this.#stopped ?? disconnected("not connected now");
     return this.#session;
   }

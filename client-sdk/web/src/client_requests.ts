@@ -1,0 +1,138 @@
+/** The calls of a client that only ask a server, and need none of the client's state. */
+import { create } from "@bufbuild/protobuf";
+import type { ClientEvents, NewGroup } from "./client_types.ts";
+import { Emitter } from "./emitter.ts";
+import {
+  CreateGroupSchema,
+  type Groups,
+  ListGroupsSchema,
+  OpenDirectSchema,
+  PreviewLinkSchema,
+  type Unread,
+} from "./gen/folkmoot/v1/client_pb.ts";
+import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import type { Group } from "./group.ts";
+import { type ListedGroup, readGroups, readUnread, readUnreadCounts, type UnreadCounts } from "./group_lists.ts";
+import { groupIdBytes, groupIdText, newClientMsgId, userIdBytes } from "./ids.ts";
+import { type GroupPreview, previewGroup } from "./invites.ts";
+import { type LinkPreview, previewOf } from "./link_preview.ts";
+import type { Media, MediaKeys } from "./media.ts";
+import { mediaRequest } from "./media_http.ts";
+import type { Meeting, Place } from "./meetings.ts";
+import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
+import type { FileData } from "./platform/platform.ts";
+import type { SearchOptions, SearchPage } from "./search_pages.ts";
+import type { Reply, ReplyCase, Request, Session } from "./session.ts";
+import type { Store } from "./store/store.ts";
+
+/** A part of `Folkmoot`. */
+export abstract class ClientRequests extends Emitter<ClientEvents> {
+  readonly #random: () => number;
+
+  constructor(random: () => number = Math.random) {
+    super();
+    this.#random = random;
+  }
+
+  abstract get store(): Store | undefined;
+  abstract group(id: string): Group;
+  abstract media(group: string): Media;
+  abstract request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
+  /** @internal Throws while the client is disconnected. */
+  protected abstract need(): Session;
+  /** @internal */
+  protected abstract mediaAccess(): MediaKeys["access"];
+
+  /** Creates a group, with this user as its owner, and opens it. */
+  async createGroup(wanted: NewGroup): Promise<Group> {
+    const session = this.need();
+    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
+  async openDirect(
+    user: string,
+    { threadsApart = false, encrypted = false }: Pick<NewGroup, "threadsApart" | "encrypted"> = {},
+  ): Promise<Group> {
+    const session = this.need();
+    const value = create(OpenDirectSchema, {
+      peer: userIdBytes(user),
+      threadsApart,
+      encrypted,
+      clientMsgId: newClientMsgId(session.stamp),
+    });
+    const made = await session.request({ case: "openDirect", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+
+  /** Finds the people nearby who typed the same four digits, to enter one group with them. */
+  async meet(digits: string, place: Place): Promise<Meeting> {
+    const host = { session: () => this.need(), random: this.#random, open: (group: string) => this.group(group) };
+    return (await import("./meetings.ts")).Meeting.begin(host, digits, place);
+  }
+
+  /**
+   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
+   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
+   */
+  async preview(link: string): Promise<GroupPreview> {
+    return previewGroup(this.need(), link, (group) => this.media(group));
+  }
+
+  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+  async exportData(): Promise<FileData> {
+    return (await mediaRequest(this.mediaAccess(), "/export", { method: "GET" })).file as FileData;
+  }
+
+  /** As `group.findMembers`, for a group that need not be open. */
+  async findMembers(group: string, wanted: MemberQuery = {}): Promise<MemberPage> {
+    return findMembers(this.need(), groupIdBytes(group), wanted);
+  }
+
+  /**
+   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+   */
+  async previewLink(url: string): Promise<LinkPreview | undefined> {
+    return previewOf(
+      await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"),
+    );
+  }
+
+  /** Reads all groups of this user, once. `conversations` stays up to date. */
+  groups(): Promise<readonly ListedGroup[]> {
+    return readGroups(this);
+  }
+
+  /**
+   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+   */
+  async search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
+    return (await import("./search_pages.ts")).search(this, query, options);
+  }
+
+  /** Counts the unread messages in all groups of this user, without fetching them. */
+  unreadCounts(): Promise<UnreadCounts> {
+    return readUnreadCounts(this);
+  }
+
+  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
+  listGroups(page: Uint8Array = new Uint8Array(), limit = 100): Promise<Groups> {
+    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
+  }
+
+  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  unread(): Promise<Unread> {
+    return readUnread(this);
+  }
+
+  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
+  async balance(): Promise<number | undefined> {
+    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
+    return cents === undefined ? undefined : Number(cents);
+  }
+}

@@ -1,0 +1,144 @@
+/** The calls of a group that only ask a server, and change none of the group's state. */
+import { Emitter } from "./emitter.ts";
+import { hideMessages } from "./group_own.ts";
+import type { GroupSettings } from "./group_settings.ts";
+import type { GroupEvents, GroupOptions } from "./group_types.ts";
+import { groupIdText, newClientMsgId, userIdBytes } from "./ids.ts";
+import type {
+  MemberPage,
+  MemberQuery,
+  ReactorPage,
+  ReactorQuery,
+  ReaderPage,
+  ReaderQuery,
+  Receipts,
+} from "./members.ts";
+import { findMembers, findReactors, findReaders, readReceipts } from "./members.ts";
+import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
+import type { Own } from "./own.ts";
+import { isHidden } from "./own_values.ts";
+import type { NewPacket } from "./packets.ts";
+import { RequestQueue } from "./request_queue.ts";
+import type { Session } from "./session.ts";
+import type { Message } from "./view.ts";
+
+/** A part of `Group`. */
+export abstract class GroupRequests extends Emitter<GroupEvents> {
+  readonly id: string;
+  /** @internal */
+  protected readonly requestQueue: RequestQueue;
+  readonly #bytes: Uint8Array;
+  readonly #own: Own;
+
+  constructor(bytes: Uint8Array, options: GroupOptions) {
+    super();
+    this.id = groupIdText(bytes);
+    this.requestQueue = new RequestQueue(bytes, options.random);
+    this.#bytes = bytes;
+    this.#own = options.own;
+  }
+
+  abstract settings(): Promise<GroupSettings>;
+  abstract get knownSettings(): GroupSettings | undefined;
+  /** @internal Throws while the client is disconnected. */
+  protected abstract need(): Session;
+  /** @internal The message in the view, if the group has one. */
+  protected abstract loaded(seq: number): Message | undefined;
+
+  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
+  hide(seqs: readonly number[]): Promise<void> {
+    return hideMessages(this.#own, this.requestQueue, seqs);
+  }
+
+  /**
+   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+   * user id.
+   */
+  async tell(user: string, text: string): Promise<void> {
+    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.need().stamp));
+  }
+
+  /** Closes a poll for good. Only its author and admins can do this. */
+  async closePoll(seq: number): Promise<void> {
+    await this.requestQueue.closePoll(seq);
+  }
+
+  /**
+   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
+   * `too_large` if the account contains less.
+   */
+  async sendPacket(packet: NewPacket): Promise<number> {
+    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId(this.need().stamp));
+    return Number(seq);
+  }
+
+  /**
+   * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
+   * late. A second call returns the same share.
+   */
+  async take(seq: number): Promise<number | undefined> {
+    const { cents } = await this.requestQueue.take(seq);
+    return cents === 0n ? undefined : Number(cents);
+  }
+
+  /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
+  async reactors(seq: number, wanted: ReactorQuery = {}): Promise<ReactorPage> {
+    return findReactors(this.need(), this.#bytes, seq, wanted);
+  }
+
+  /**
+   * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
+   * in the view have reactions.
+   */
+  async thread(root: number, wanted: ThreadQuery = {}): Promise<ThreadPage> {
+    return readShownReplies(this.need(), this.#bytes, root, wanted, (messages) => {
+      const latest = messages.map((message) => this.loaded(message.seq) ?? message);
+      return latest.filter((message) => !message.recalled && !isHidden(this.#own.get(this.id), message.seq));
+    });
+  }
+
+  /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
+  async message(seq: number): Promise<Message | undefined> {
+    if (isHidden(this.#own.get(this.id), seq)) return undefined;
+    return this.loaded(seq) ?? (await readMessages(this.need(), this.#bytes, [seq]))[0];
+  }
+
+  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+  async around(seq: number, reach = 25): Promise<readonly Message[]> {
+    const seqs = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
+    const own = this.#own.get(this.id);
+    return (await readMessages(this.need(), this.#bytes, seqs)).filter((message) => !isHidden(own, message.seq));
+  }
+
+  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
+  async seqAt(time: number): Promise<number | undefined> {
+    return readSeqAt(this.need(), this.#bytes, time);
+  }
+
+  /** Reads the pinned messages, the latest first. */
+  async pinned(): Promise<readonly Message[]> {
+    const { pins } = this.knownSettings ?? (await this.settings());
+    if (pins.length === 0) return [];
+    const messages = await readMessages(this.need(), this.#bytes, pins);
+    const own = this.#own.get(this.id);
+    return messages.filter((message) => !message.recalled && !isHidden(own, message.seq)).reverse();
+  }
+
+  /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
+  async findMembers(wanted: MemberQuery = {}): Promise<MemberPage> {
+    return findMembers(this.need(), this.#bytes, wanted);
+  }
+
+  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
+  async receipts(seqs: readonly number[]): Promise<Receipts> {
+    return readReceipts(this.need(), this.#bytes, seqs);
+  }
+
+  /**
+   * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
+   * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
+   */
+  async readers(seq: number, wanted: ReaderQuery = {}): Promise<ReaderPage> {
+    return findReaders(this.need(), this.#bytes, seq, wanted);
+  }
+}
