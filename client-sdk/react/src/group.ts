@@ -1,17 +1,17 @@
 /** Hooks for one group. Each takes the group's id, and keeps the group open while its component is mounted. Without an id, it is empty. */
-import { Code, FolkmootError, type FollowedThread, type Group, type Member, type Message, type Outgoing } from "@folkmoot/client";
+import { Code, FolkmootError, type FollowedThread, type Group, type Member, type Message, type OpenOptions, type Outgoing } from "@folkmoot/client";
 import { useCallback, useMemo, useReducer, useSyncExternalStore } from "react";
 import { EMPTY_LIST, EMPTY_MAP, useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
 
 /** Has the error if the id is malformed. A group that the server refuses is open, and has `lost`. */
-function useOpened(id: string | undefined): { group?: Group | undefined; error?: FolkmootError } {
+export function useOpened(id: string | undefined, { watch, stayAtEnd }: OpenOptions = {}): { group?: Group | undefined; error?: FolkmootError } {
   const groups = useOpenGroups();
   const { subscribe, read } = useMemo(() => {
     let refusal: FolkmootError | undefined;
     const read = (): Group | FolkmootError | undefined => {
       try {
-        return refusal ?? (id ? groups?.open(id) : undefined);
+        return refusal ?? (id ? groups?.open(id, { watch, stayAtEnd }) : undefined);
       } catch (error) {
         return (refusal = error instanceof FolkmootError ? error : new FolkmootError(Code.Invalid, "invalid", (error as Error).message, false));
       }
@@ -20,16 +20,16 @@ function useOpened(id: string | undefined): { group?: Group | undefined; error?:
       read,
       subscribe: (replaced: () => void) => (id && groups && !refusal ? groups.retain(id, replaced) : () => {}),
     };
-  }, [groups, id]);
+  }, [groups, id, watch, stayAtEnd]);
   const opened = useSyncExternalStore(subscribe, read, read);
   return opened instanceof FolkmootError ? { error: opened } : { group: opened };
 }
 
 /** The open group, for everything that has no hook. Undefined without an id. Throws if it cannot be opened, as without a client. */
-export function useGroup(id: string): Group;
-export function useGroup(id: string | undefined): Group | undefined;
-export function useGroup(id: string | undefined): Group | undefined {
-  const { group, error } = useOpened(id);
+export function useGroup(id: string, options?: OpenOptions): Group;
+export function useGroup(id: string | undefined, options?: OpenOptions): Group | undefined;
+export function useGroup(id: string | undefined, options?: OpenOptions): Group | undefined {
+  const { group, error } = useOpened(id, options);
   if (error !== undefined) throw error;
   if (id && group === undefined) throw new Error("the provider has no client yet: pass undefined to useGroup() until it has one");
   return group;
@@ -47,6 +47,8 @@ export interface Timeline<Opened = Group> {
   readonly complete: boolean;
   /** Why the user cannot read the group, or no longer. */
   readonly lost: FolkmootError | undefined;
+  /** The user reads the group without being a member: offer to join in place of a text field. */
+  readonly watching: boolean;
   readonly loadOlder: Group["loadOlder"];
   readonly send: Group["send"];
   readonly post: Group["post"];
@@ -61,10 +63,10 @@ export interface Timeline<Opened = Group> {
 const watchTimeline: Watch<Group> = (group, changed) => [group.view.on("change", changed), group.on("cursors", changed), group.on("lost", changed)];
 
 /** The messages of a group, and the functions of a chat screen. */
-export function useTimeline(id: string): Timeline;
-export function useTimeline(id: string | undefined): Timeline<Group | undefined>;
-export function useTimeline(id: string | undefined): Timeline<Group | undefined> {
-  const { group, error } = useOpened(id);
+export function useTimeline(id: string, options?: OpenOptions): Timeline;
+export function useTimeline(id: string | undefined, options?: OpenOptions): Timeline<Group | undefined>;
+export function useTimeline(id: string | undefined, options?: OpenOptions): Timeline<Group | undefined> {
+  const { group, error } = useOpened(id, options);
   const [, render] = useReducer((count: number) => count + 1, 0);
   const actions = useMemo(() => {
     const refuse = (): never => {
@@ -87,6 +89,7 @@ export function useTimeline(id: string | undefined): Timeline<Group | undefined>
     unsent: useLive(group, watchTimeline, ({ view }) => view.unsent, EMPTY_LIST),
     complete: useLive(group, watchTimeline, ({ complete }) => complete, false),
     lost: useLive(group, watchTimeline, ({ lost }) => lost, error),
+    watching: useLive(group, watchTimeline, ({ watching }) => watching, false),
     ...actions,
   };
 }

@@ -1,4 +1,5 @@
 /** Folkmoot hooks for React and React Native. README.md explains how to use them. */
 export { useBlocked, useConnection, useConversations, useConversationsLoaded, useInbox, useModeratorNotices } from "./client.ts";
 export { useDraft, useGroup, useMembers, useThreads, useTimeline, type Timeline } from "./group.ts";
+export { useCounts, useViewers } from "./signals.ts";
 export { FolkmootProvider, useClient, useOpenGroups, type FolkmootProviderProps } from "./provider.ts";

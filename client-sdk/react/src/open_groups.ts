@@ -1,5 +1,5 @@
 /** Counts the components that show each group, and closes the groups that nobody shows: an open group gets every message. */
-import type { Folkmoot, Group } from "@folkmoot/client";
+import type { Folkmoot, Group, OpenOptions } from "@folkmoot/client";
 
 interface Lease {
   group: Group;
@@ -20,7 +20,8 @@ export class OpenGroups {
   }
 
   /** Opens a group for a render. React may discard the render, so the group closes again unless somebody retains it. */
-  open(id: string): Group {
+  open(id: string, options?: OpenOptions): Group {
+    if (options !== undefined && this.client.state !== "closed") this.client.group(id, options);
     return this.#lease(id).group;
   }
 

@@ -19,6 +19,7 @@ import { Gate } from "./gate.ts";
 import type { Activated, Bump, EdgeInfo, Hello, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
+import type { OpenOptions } from "./group_types.ts";
 import { helloOf, resumePoints } from "./hello.ts";
 import { groupIdBytes, groupIdText, isDirect, newDevice, selfGroupBytes, setRandomSource } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
@@ -72,6 +73,7 @@ export class Folkmoot extends ClientRequests {
   /** The open groups, the one that `group` has returned last at the end. */
   readonly #used = new Set<Group>();
   readonly #streams: IncomingHost["streams"] = new Map();
+  readonly #host: IncomingHost;
   readonly #kept: Own;
   readonly #faces = new Faces((faces) => this.emit("faces", faces));
   readonly #threadMarks: ThreadMarks;
@@ -92,6 +94,7 @@ export class Folkmoot extends ClientRequests {
   #Socket: SocketConstructor | undefined;
   #state: ClientState = "connecting";
   #isAway = false;
+  #isVisitor = false;
   #error: FolkmootError | undefined;
   readonly #media: MediaKeys;
   /** Address of the node of the current session. */
@@ -104,6 +107,11 @@ export class Folkmoot extends ClientRequests {
   private constructor(options: ConnectOptions) {
     super(options.random);
     this.#options = options;
+    this.#host = {
+      options, streams: this.#streams, session: () => this.#session, stopped: () => this.#stopped(),
+      isClosed: () => this.#state === "closed", on: (event, listener) => this.on(event, listener),
+      hides: (group, seq) => this.hides(group, seq), report: (error) => this.emit("error", error),
+    };
     this.#owner = new StoreOwner(options.store);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
@@ -220,6 +228,11 @@ export class Folkmoot extends ClientRequests {
     return this.#session?.welcome;
   }
 
+  /** Whether the token names groups to watch, and no user. False before the first connection. */
+  get isVisitor(): boolean {
+    return this.#isVisitor;
+  }
+
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations(): Conversations {
     if (this.#conversations === undefined) {
@@ -270,12 +283,7 @@ export class Folkmoot extends ClientRequests {
 
   async *#incoming(options: IncomingOptions, only?: string): AsyncGenerator<IncomingMessage, void> {
     const { readIncoming } = await import("./incoming.ts");
-    const host: IncomingHost = {
-      options: this.#options, streams: this.#streams, session: () => this.#session, stopped: () => this.#stopped(),
-      isClosed: () => this.#state === "closed", on: (event, listener) => this.on(event, listener),
-      hides: (group, seq) => this.hides(group, seq), report: (error) => this.emit("error", error),
-    };
-    yield* readIncoming(host, options, only);
+    yield* readIncoming(this.#host, options, only);
   }
 
   #showNotices(selfGroup: string): void {
@@ -287,13 +295,13 @@ export class Folkmoot extends ClientRequests {
   }
 
   /** Opens a group, whose timeline stays up to date until `closeGroup`. Beyond 1,000, it is `lost` until another one closes. */
-  group(id: string): Group {
+  group(id: string, wanted: OpenOptions = {}): Group {
     const bytes = groupIdBytes(id);
     let group = this.#groups.get(id);
     if (group === undefined) {
       const { maxEntries, saveRequests = false, store } = this.#options;
       group = new Group(bytes, {
-        maxEntries, saveRequests, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner.user,
+        maxEntries, saveRequests, random: this.#random, store, own: this.#kept, media: this.#media, host: this.#host, user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
@@ -309,11 +317,13 @@ export class Folkmoot extends ClientRequests {
       group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
       for (const event of ["entries", "older"] as const) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
+      group.want(wanted);
       if (this.#session !== undefined) group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== undefined) group.shut(stopped);
       this.emit("opened", id);
     }
+    group.want(wanted);
     this.#used.delete(group);
     this.#used.add(group);
     return group;
@@ -624,6 +634,7 @@ export class Folkmoot extends ClientRequests {
     const { welcome } = session;
     this.#session = session;
     this.#error = undefined;
+    this.#isVisitor = welcome.visitor;
     this.#reportAway(); // it may have changed since Hello
     if (welcome.changed !== undefined) this.#changedSince = welcome.changed.changedSince;
     this.#gate?.tell((engine) => engine.attach());

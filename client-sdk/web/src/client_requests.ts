@@ -2,6 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { ClientEvents, NewGroup } from "./client_types.ts";
 import { Emitter } from "./emitter.ts";
+import { asError, Code } from "./errors.ts";
 import {
   CreateGroupSchema,
   type Groups,
@@ -10,6 +11,7 @@ import {
   PreviewLinkSchema,
   type Unread,
 } from "./gen/folkmoot/v1/client_pb.ts";
+import { FindGroupSchema } from "./gen/folkmoot/v1/live_pb.ts";
 import { GetBalanceSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { Group } from "./group.ts";
 import { type ListedGroup, readGroups, readUnread, readUnreadCounts, type UnreadCounts } from "./group_lists.ts";
@@ -65,6 +67,17 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
     });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
+  }
+
+  /** The id of the group to which your server has given this key. Undefined: there is none that this user may know of. */
+  async findGroup(key: string): Promise<string | undefined> {
+    try {
+      const found = await this.request({ case: "findGroup", value: create(FindGroupSchema, { key }) }, "foundGroup");
+      return groupIdText(found.group);
+    } catch (error) {
+      if (asError(error).code !== Code.NotFound) throw error;
+      return undefined;
+    }
   }
 
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */

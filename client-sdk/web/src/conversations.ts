@@ -4,7 +4,7 @@ import { dataFromWire } from "./app_data.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
-import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
+import { GroupsSchema, ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
@@ -363,6 +363,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   }
 
   #ask(session: Session, page: Uint8Array, groups: Uint8Array[]): Promise<Groups> {
+    if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
     const value = create(ListGroupsSchema, { page, groups, lastMessages: true, threads: true });
     return session.request({ case: "listGroups", value }, "groups");
   }

@@ -19,7 +19,7 @@ export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";
 export type { Face } from "./faces.ts";
 export { Group } from "./group.ts";
-export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.ts";
+export type { GroupEvents, GroupHead, OpenOptions, Post, SignalValue, TextEdit } from "./group_types.ts";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";
 export {
   clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, isDirect, isEncrypted, messageIdBytes, messageIdText, newDevice,
@@ -33,6 +33,7 @@ export type {
   AnswerReceipt, HistoryPage, HistoryQuery, IncomingGap, IncomingMessage, IncomingOptions, IncomingStart, Position, Positions,
 } from "./incoming/types.ts";
 export type { LinkPreview } from "./link_preview.ts";
+export type { StreamOptions, StreamPost, StreamWriter } from "./live/types.ts";
 export type { Media } from "./media.ts";
 export type {
   MemberPage, MemberQuery, Reactor, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts, Share,
@@ -59,7 +60,7 @@ export type { NotifyAbout, OwnSettings } from "./settings.ts";
 export type { FollowedThread } from "./thread_marks.ts";
 export type { Threads, ThreadsEvents } from "./threads.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";
-export type { Change, Message, View, ViewEvents } from "./view.ts";
+export type { Change, Message, StreamState, View, ViewEvents } from "./view.ts";
 export { BrowserStore, type StoreOptions } from "./store/browser.ts";
 export { SqliteStore, type ExpoSqliteDatabase, type OpenSqlite, type SqliteDatabase, type SqliteStoreOptions, type SqliteValue } from "./store/sqlite.ts";
 export type { Store, StoreLimits } from "./store/store.ts";

@@ -6,18 +6,19 @@ import { editText } from "./edit_text.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, disconnected } from "./errors.ts";
 import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Opening, Presences, Resume, RowsChanged, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
 import { Role, type Head } from "./gen/folkmoot/v1/entry_pb.ts";
 import { isEncrypted, userIdText } from "./ids.ts";
-import { DELIVERY_GROUP, FIRST_PAGE, REACTION_ECHO_MS } from "./limits.ts";
+import { DELIVERY_GROUP, FIRST_PAGE, REACTION_ECHO_MS, STAY_AT_END_ENTRIES } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { outboxOf } from "./group_outbox.ts";
 import { changeOwn, leaveOutHidden } from "./group_own.ts";
-import { GroupRequests } from "./group_requests.ts";
+import { GroupLive } from "./group_live.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupHead, GroupOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
+import type { GroupHead, GroupOptions, OpenOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
@@ -42,7 +43,7 @@ import { UnreadCount } from "./unread.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
 
-export class Group extends GroupRequests {
+export class Group extends GroupLive {
   /** Shows which members are online or typing. */
   readonly presence: PresenceWatch;
   readonly moderation: Moderation;
@@ -100,8 +101,9 @@ export class Group extends GroupRequests {
     this.#own = options.own;
     this.#deferred = options.deferred;
     this.#user = options.user;
-    this.#changed = options.changed;
-    this.#advanced = options.advanced;
+    // The list of conversations has no row for a watched group.
+    this.#changed = () => this.watching || options.changed();
+    this.#advanced = () => this.watching || options.advanced();
     this.presence = new PresenceWatch(bytes, options.random, () => this.emit("presence", this.presence.people));
     this.media = new Media(this.id, options.media);
     // A caller expects its own change in the next `settings()`, and the push can be later.
@@ -130,9 +132,10 @@ export class Group extends GroupRequests {
       },
       opening: () => (isEncrypted(bytes) ? undefined : this.opening.asking()),
       activated: options.activated,
+      wanted: () => this.wanted,
       periodChanged: options.changed,
       head: (head) => this.#sawHead(head),
-      keep: (entries) => void this.#store?.keep(this.id, entries),
+      keep: (entries) => void (this.watching || this.#store?.keep(this.id, entries)),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
       error: (error) => this.emit("error", error),
       refused: (error) => this.#setLost(error),
@@ -155,6 +158,7 @@ export class Group extends GroupRequests {
     this.#reading = new Reading(bytes, options.random, options.deferred, options.markLeft);
     this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
       me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
+      mayWatch: () => this.mayWatch,
     });
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.need(), read: () => this.info(), changed: options.set });
@@ -172,6 +176,13 @@ export class Group extends GroupRequests {
       if (own !== undefined) options.read(own);
     });
     this.on("members", () => this.#rows.readIfShrunk());
+    let joined: number | undefined;
+    // A watcher has joined in another tab or on another device.
+    this.on("members", (members) => {
+      const before = joined;
+      joined = members.get(this.me ?? "")?.joined;
+      if (this.watching && joined !== undefined && joined !== before && this.#session !== undefined) this.attach(this.#session);
+    });
     this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {});
   }
 
@@ -185,6 +196,7 @@ export class Group extends GroupRequests {
       for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
       void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view)); // they need their messages
       this.#responses.askNewest(this.#head.seq);
+      this.growIn(this.#view);
     }
     return this.#view;
   }
@@ -252,6 +264,7 @@ export class Group extends GroupRequests {
   }
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread(): number {
+    if (this.watching) return 0;
     const read = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
   }
@@ -521,8 +534,17 @@ export class Group extends GroupRequests {
     };
   }
 
+  /** @internal */
+  override want(options: OpenOptions): void {
+    const retries = options.watch && !this.wanted.watch && this.#outside;
+    super.want(options);
+    if (options.stayAtEnd) this.#timeline.limit(STAY_AT_END_ENTRIES);
+    if (retries && this.#session !== undefined) this.attach(this.#session);
+  }
+
   /** @internal Uses a new session. */
   attach(session: Session, activated?: Activated): void {
+    super.want({ watch: session.welcome.visitor });
     // While the home is unreachable, the attempts go on, and the questions of the application must not wait for them.
     let stop = (): void => {};
     const failed = new Promise((resolve) => (stop = this.on("error", resolve)));
@@ -548,14 +570,15 @@ export class Group extends GroupRequests {
   /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
   async #readState(session: Session, answer: Activated, opening?: Opening): Promise<void> {
     const { started } = this.#timeline;
+    this.setActive(session, answer);
     this.#setLost(undefined);
     if (this.#sync.waitsForKeys) this.#changed(); // no entry tells the list of this group
-    this.presence.attach(session);
-    this.opening.take(session, this.#head.seq, opening);
+    if (!answer.watching) this.presence.attach(session);
+    this.opening.take(session, this.#head.seq, opening, answer.watching);
     if (this.me !== undefined) this.#roster.cursor(this.me, answer.cursor);
-    this.#position.isKnown = true;
+    this.#position.isKnown = !answer.watching;
     this.markSeen(this.#deferred.waitingMark(this.id)); // the answer is older than a mark from before the opening
-    const read = this.#rows.activated(opening?.info, opening?.admins ?? [], started);
+    const read = this.#rows.activated(opening?.info, opening?.admins ?? [], started, answer.watching);
     this.emit("cursors", this.#roster.cursors);
     this.#outbox.kick();
     if (started && this.#computesRow) this.#advanced();
@@ -571,6 +594,7 @@ export class Group extends GroupRequests {
   /** @internal Stops using the session, which has ended. */
   detach(): void {
     this.#session = undefined;
+    this.setActive();
     this.opening.doubt();
     this.#reading.detach();
     this.requestQueue.detach();
@@ -586,7 +610,7 @@ export class Group extends GroupRequests {
       case "activated": {
         const answer = body.value as Activated;
         this.#sync.activated(answer);
-        if (!answer.resumed && answer.error === undefined && this.#session !== undefined) void this.#readState(this.#session, answer);
+        if ((!answer.resumed || answer.watching !== this.watching) && answer.error === undefined && this.#session !== undefined) void this.#readState(this.#session, answer);
         return;
       }
       case "deliver":
@@ -594,11 +618,12 @@ export class Group extends GroupRequests {
       case "gap":
         this.opening.doubt();
         this.threads.refresh();
+        this.missedPieces(Number((body.value as Gap).head?.seq ?? 0));
         void this.#refreshSettings(); // a Gap also stands for a dropped ProfileChanged
         return this.#sync.behind((body.value as Gap).head);
       case "bump":
         // Only members receive bumps, so this user has become a member.
-        if (this.#outside && this.#session !== undefined) return this.attach(this.#session);
+        if ((this.#outside || this.watching) && this.#session !== undefined) return this.attach(this.#session);
         return this.#sync.behind((body.value as Bump).head);
       case "rowsChanged": {
         const { rows } = body.value as RowsChanged;
@@ -619,6 +644,8 @@ export class Group extends GroupRequests {
         return this.#computesRow ? this.#advanced() : undefined;
       case "presenceChanged":
         return this.presence.told(body.value as Presences);
+      case "signals":
+        return this.takeSignals(body.value as Signals);
       case "tentative":
         return this.#tell(body.value as Tentative);
       case "accessLost":
@@ -628,6 +655,7 @@ export class Group extends GroupRequests {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
+    if (this.#outside) this.setActive();
     if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);
   }

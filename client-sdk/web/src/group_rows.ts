@@ -36,13 +36,18 @@ export class GroupRows {
    * Reads what an `Opening` does not have. `hasAllEntries`: the timeline continues without a gap, so it shows who has
    * left. The timeline works without members and cursors, so errors are ignored.
    */
-  async activated(info: GroupInfo | undefined, admins: readonly Member[], hasAllEntries: boolean): Promise<void> {
+  async activated(
+    info: GroupInfo | undefined,
+    admins: readonly Member[],
+    hasAllEntries: boolean,
+    isWatching: boolean,
+  ): Promise<void> {
     const roster = this.#roster;
     this.#wasLarge = false;
     const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= Role.ADMIN));
     if (info === undefined) await this.info().catch(() => {});
     else this.#take(info);
-    if (roster.count === undefined) return;
+    if (roster.count === undefined || isWatching) return;
     const isSmall = roster.count <= SMALL_GROUP;
     this.#wasLarge = !isSmall;
     const readAdmins = async (): Promise<void> => {

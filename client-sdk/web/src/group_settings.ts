@@ -75,6 +75,10 @@ export interface GroupSettings {
   /** Members pin messages, and not only admins. */
   readonly membersPin?: boolean | undefined;
   readonly callers?: Callers | undefined;
+  /** While the group is open, others can read it without joining: see `watch` of `client.group`. */
+  readonly watchable?: boolean | undefined;
+  /** Members call `group.sendValue` also if they are more than 200. */
+  readonly membersSendValues?: boolean | undefined;
   /** What the application has turned off for members. */
   readonly off?: readonly GroupFeature[] | undefined;
   /** The running call: the seq of its message, and whether it is a video call. `readCall` says who is in it. */
@@ -113,6 +117,9 @@ export interface SettingsChange {
   readonly threadsApart?: true | undefined;
   readonly membersPin?: boolean | undefined;
   readonly callers?: Callers | undefined;
+  /** Admins change these two. */
+  readonly watchable?: boolean | undefined;
+  readonly membersSendValues?: boolean | undefined;
 }
 
 const rulesOf = (rules: GroupRules | undefined): Rules => ({
@@ -143,7 +150,7 @@ export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepM
 }
 
 /** The change in an entry. */
-export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers }: WireChange): SettingsChange {
+export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin, callers, watchable, membersSendValues }: WireChange): SettingsChange {
   return {
     name, topic, announcement, open, memberCap,
     pin: Number(pin) || undefined,
@@ -151,6 +158,8 @@ export function changeFromWire({ name, topic, announcement, pin, unpin, open, me
     rules: rules && rulesOf(rules),
     ...(threadsApart && { threadsApart }),
     ...(membersPin !== undefined && { membersPin }),
+    ...(watchable !== undefined && { watchable }),
+    ...(membersSendValues !== undefined && { membersSendValues }),
     ...(callers !== undefined && { callers: CALLERS[callers] }),
     ...(keepMs !== undefined && { keepFor: Number(keepMs) }),
     ...(keepMessages !== undefined && { keepMessages: Number(keepMessages) }),
@@ -204,6 +213,8 @@ export class LiveSettings {
       threadsApart: value.threadsApart,
       membersPin: value.membersPin,
       callers: CALLERS[value.callers],
+      watchable: value.watchable,
+      membersSendValues: value.membersSendValues,
       off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
       version: profile.version,
       ...(value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }),

@@ -5,6 +5,7 @@ import type { Deferred } from "./deferred.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { GroupSettings } from "./group_settings.ts";
+import type { IncomingHost } from "./incoming/host.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { MediaKeys } from "./media.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -24,6 +25,25 @@ export interface GroupHead {
   readonly count: number;
   /** Number of messages that mention all members. */
   readonly atAll: number;
+}
+
+/** How `client.group` opens a group. Once an option is on, it stays on until `closeGroup`. */
+export interface OpenOptions {
+  /** A user who is no member reads the group without joining, if it is `watchable`. A visitor always does. */
+  readonly watch?: boolean | undefined;
+  /**
+   * For the chat of a live stream. If more than 50 entries were missed, the timeline begins again with the newest ones
+   * ("reset"). It keeps at most 500.
+   */
+  readonly stayAtEnd?: boolean | undefined;
+}
+
+/** Every member can send any value: check it before you use it. */
+export interface SignalValue {
+  /** User id; empty for the application. */
+  readonly sender: string;
+  readonly name: string;
+  readonly value: string;
 }
 
 export type GroupEvents = {
@@ -50,6 +70,14 @@ export type GroupEvents = {
   draft: string;
   /** There are other private notices. */
   notices: readonly Notice[];
+  /** The sums of `sendCount` since the last event, by name, with those of this user. At most four times a second. */
+  counts: ReadonlyMap<string, number>;
+  /** From `sendValue`, also of this user. */
+  value: SignalValue;
+  /** The new value of `group.viewers`. */
+  viewers: number;
+  /** The new value of `group.watching`. */
+  watching: boolean;
   /** The new value of `group.lost`. */
   lost: FolkmootError | undefined;
   error: FolkmootError;
@@ -111,6 +139,7 @@ export interface GroupOptions {
   threadMarks: ThreadMarks;
   deferred: Deferred;
   media: MediaKeys;
+  host: IncomingHost;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;
   /** Called when the list of conversations has to ask for this group. */

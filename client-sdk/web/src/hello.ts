@@ -7,7 +7,18 @@ import { isEncrypted } from "./ids.ts";
 import { canInflate } from "./inflate.ts";
 import { HELLO_GROUPS, HELLO_OPENINGS, VERSION_MAX, VERSION_MIN } from "./limits.ts";
 
-const FEATURES = ["rows", "bumps", "bump_lists", "tentative", "chat", "threads", "blanks", "faces", "mark_pauses"];
+const FEATURES = [
+  "rows",
+  "bumps",
+  "bump_lists",
+  "tentative",
+  "chat",
+  "threads",
+  "blanks",
+  "faces",
+  "mark_pauses",
+  "signals",
+];
 
 type Since = { since: bigint } | undefined;
 type Fields = Pick<Hello, "token" | "device" | "changedSince" | "away" | "keys"> & { own: Since; contacts: Since };

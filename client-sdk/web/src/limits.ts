@@ -226,6 +226,29 @@ export const ACTIVE_GROUPS_MAX = 1_000;
 export const WATCHED_USERS = 500;
 /** Unread messages with an ended timer that a group remembers. Further ones count as unread. */
 export const EXPIRED_UNREAD_MAX = 10_000;
+/** Longest body of an entry, in bytes. */
+export const BODY_MAX: number = 64 * 1024;
+/** Longest name and value of a signal, in bytes, and the highest count in one request. */
+export const SIGNAL_NAME_MAX = 64;
+export const SIGNAL_VALUE_MAX = 1_024;
+export const SIGNAL_COUNT_MAX = 100;
+/** Time between two requests with the counts of a group. */
+export const SIGNAL_INTERVAL_MS = 250;
+/** Names whose counts wait for a request, and the highest sum of each. Further counts are dropped. */
+export const WAITING_COUNT_NAMES = 16;
+export const WAITING_COUNT_MAX = 1_000;
+/** Longest text of a streamed message, in bytes. */
+export const STREAM_TEXT_MAX: number = 60 * 1024;
+/** Time between two requests with its pieces. */
+export const PIECE_INTERVAL_MS = 100;
+/** Time between two questions about it: of an idle writer, and of a reader who lacks a piece. */
+export const STREAM_ASK_MS = 1_000;
+/** An idle writer stops asking after this many questions. By then, its message is marked as interrupted. */
+export const STREAM_IDLE_ASKS = 65;
+/** Messages of a view that grow piece by piece at the same time. Further ones show the text of the log. */
+export const GROWING_TEXTS_MAX = 100;
+/** With `stayAtEnd`, the size of a timeline is at most this. */
+export const STAY_AT_END_ENTRIES = 500;
 /** Entries of a group that the stream of new messages reads before the next group has its turn. */
 export const INCOMING_PAGE = 50;
 /** Pages that it fetches at once, and the number of waiting pages at which it pauses. */

@@ -48,11 +48,11 @@ export class GroupOpening {
   }
 
   /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
-  take(session: Session, head: number, opening: Opening | undefined): void {
+  take(session: Session, head: number, opening: Opening | undefined, isWatching: boolean): void {
     this.#arrivedAt = opening === undefined ? -Infinity : Date.now();
     if (opening?.hasScheduled) this.outdate("nothingScheduled");
     this.#responses.attach(session, head, opening);
-    this.#threads.attach(session, opening);
+    this.#threads.attach(isWatching ? undefined : session, opening);
     if (this.#settings.opened(opening)) return;
     this.outdate("settings");
     if (this.#settings.known !== undefined) this.#settings.read(session).catch(() => {});

@@ -7,6 +7,8 @@ import type { Timeline } from "./timeline.ts";
 export interface PositionHooks {
   me(): string | undefined;
   isAway(): boolean;
+  /** A watcher has no position. */
+  mayWatch(): boolean;
   moved(): void;
   /** A server has accepted a position. */
   accepted(): void;
@@ -55,7 +57,7 @@ export class ReadPosition {
 
   async #send(seq: number, canWait: boolean): Promise<void> {
     const known = this.cursor?.seq ?? 0;
-    if (seq === 0 || (known >= seq && (canWait || this.#reading.unconfirmed < known))) return;
+    if (seq === 0 || this.#hooks.mayWatch() || (known >= seq && (canWait || this.#reading.unconfirmed < known))) return;
     const history = this.#histories;
     await this.#reading.upTo(seq, canWait);
     // The server may have replaced the history in the meantime.
@@ -65,6 +67,12 @@ export class ReadPosition {
 
   #move(seq: number): void {
     const [me, entry] = [this.#hooks.me(), this.#timeline.entries.findLast((one) => one.seq <= seq)];
-    if (me && entry && this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.#hooks.moved();
+    if (
+      me &&
+      entry &&
+      !this.#hooks.mayWatch() &&
+      this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })
+    )
+      this.#hooks.moved();
   }
 }

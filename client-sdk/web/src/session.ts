@@ -10,6 +10,7 @@ import {
   ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
   REQUEST_DEADLINE_MS, UNSENT_REQUESTS,
 } from "./limits.ts";
+import { refusalForVisitor } from "./visitor.ts";
 
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
 export interface Socket {
@@ -218,6 +219,8 @@ export class Session {
   #request(request: Request, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#dead !== undefined) return reject(this.#dead);
+      const refusal = this.#welcome?.visitor && refusalForVisitor(request.case);
+      if (refusal) return reject(refusal);
       // A Ping that waits or fails would end a session that is only busy.
       const isPing = request.case === "ping";
       if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));

@@ -8,6 +8,7 @@ import {
   ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { OpenOptions } from "./group_types.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
@@ -21,6 +22,7 @@ export interface SyncHooks {
   /** Called before each request for an `Opening`. Undefined: the group wants none. */
   opening(): Omit<GetOpening, "$typeName"> | undefined;
   activated(isResumed: boolean): void;
+  wanted(): OpenOptions;
   /** Entries expire at another age than before. */
   periodChanged(): void;
   /** The timeline has new entries at its end. */
@@ -64,6 +66,7 @@ export class Sync {
   /** The timeline has got its first messages, or the client has given up looking for them. */
   #isFilled = false;
   #broken = 0;
+  #askedToWatch = false;
   /** Pushed entries that wait for the page before them. */
   #ahead: Batch[] = [];
 
@@ -77,7 +80,9 @@ export class Sync {
   resume(withOpening: boolean): Resume {
     const point = this.timeline.resume;
     const opening = withOpening ? this.#hooks.opening() : undefined;
+    this.#askedToWatch = this.#hooks.wanted().watch === true;
     return create(ResumeSchema, {
+      watch: this.#askedToWatch,
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
       chain: point?.chain ?? new Uint8Array(),
@@ -134,6 +139,7 @@ export class Sync {
         const error = asError(thrown);
         activated = undefined;
         if (error.code === LocalCode.Disconnected) return undefined;
+        if (!this.#askedToWatch && this.#hooks.wanted().watch) continue; // the wish is newer than the request
         // A session ends its requests with its own error, such as an expired token.
         if (!error.temporary && session.alive) return void this.#hooks.refused(error);
         this.#hooks.error(error);
@@ -343,8 +349,10 @@ export class Sync {
 
   /** Fetches the newest page for an empty timeline, otherwise the page after its last entry. */
   async #page(session: Session): Promise<void> {
-    if (this.timeline.started && this.#target - this.timeline.tip > CATCH_UP_ENTRIES) this.#reset();
-    if (!this.timeline.started) {
+    const missing = this.timeline.started ? this.#target - this.timeline.tip : 0;
+    const skips = this.#hooks.wanted().stayAtEnd && missing > FIRST_PAGE;
+    if (!skips && missing > CATCH_UP_ENTRIES) this.#reset();
+    if (skips || !this.timeline.started) {
       if (this.#target === 0) {
         this.timeline.start({ from: 1, to: 0, entries: [] });
         return;
@@ -353,6 +361,7 @@ export class Sync {
       if (this.#session !== session) return;
       const batch = batchOf(slice);
       if (batch.from < 1 || batch.to < batch.from) return;
+      if (this.timeline.started) this.#reset(); // only now, so that the screen is never empty
       if (slice.gone) this.#floor = Math.max(this.#floor, batch.from - 1);
       this.#appended(batch, this.timeline.start(batch));
       return;

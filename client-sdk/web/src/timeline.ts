@@ -99,7 +99,7 @@ export class Timeline {
   #tip = 0; // the last seq
   #tipChain: Uint8Array | undefined; // undefined if the server left out the entry at the tip
   #resume: Point | undefined;
-  readonly #max: number;
+  #max: number;
 
   constructor(max: number = TIMELINE_ENTRIES) {
     this.#max = max;
@@ -116,6 +116,10 @@ export class Timeline {
   /** Beyond this number of entries, a new one drops the oldest. */
   get capacity(): number {
     return this.#max;
+  }
+  /** Lowers `capacity`, from the next entry on. */
+  limit(max: number): void {
+    this.#max = Math.min(this.#max, max);
   }
   /** The first seq of the timeline. */
   get first(): number {

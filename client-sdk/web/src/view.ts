@@ -13,6 +13,11 @@ import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
 import { NO_REACTIONS, NO_REPLIES, Responses, sameReactions, type Asked, type Reaction } from "./responses.ts";
 
+/** In the order of their numbers in the protocol, from 1. */
+const STREAM_STATES = ["writing", "finished", "stopped", "interrupted"] as const;
+/** `stopped`: by the asker or an admin. `interrupted`: the writer has fallen silent, and can continue. */
+export type StreamState = (typeof STREAM_STATES)[number];
+
 /** A message, or another entry that users see, such as a join. A changed message is a new object. */
 export interface Message {
   /** Position in the log; identifies the message in its group. */
@@ -46,8 +51,12 @@ export interface Message {
   readonly packet: Packet | undefined;
   /** The call that this message has begun. Its text is only for applications that show no calls. */
   readonly call?: CallSummary | undefined;
-  /** Seq of the latest edit. */
+  /** Seq of the latest edit. Those that write a streamed message do not count. */
   readonly edited: number | undefined;
+  /** Of a streamed message, until an ordinary edit. While it is "writing", `text` grows from a placeholder. */
+  readonly streaming?: StreamState | undefined;
+  /** @internal The text is from pieces, and not from the log. */
+  readonly isGrown?: boolean;
   readonly recalled: boolean;
   /** It is encrypted, and this device cannot open it or its latest edit. Show a line that says why. */
   readonly unreadable?: Unreadable | undefined;
@@ -80,6 +89,8 @@ export type Change =
   | { readonly kind: "added"; readonly seq: number }
   /** The message has another text. */
   | { readonly kind: "edited"; readonly seq: number }
+  /** A message that is being written has more text, or another one. Only the screen needs it: "edited" follows. */
+  | { readonly kind: "streamed"; readonly seq: number }
   /** The message has no text anymore. Applications with a store of their own delete it there too. */
   | { readonly kind: "recalled"; readonly seq: number }
   /** The message has other reactions, votes or shares, another number of replies, or its call has another state. */
@@ -104,7 +115,7 @@ const set = (seq: bigint): number | undefined => (seq === 0n ? undefined : Numbe
 const NOT_OPENED = { unreadable: undefined, proof: undefined };
 const withdrawn = (message: Message): Message => ({
   ...message, text: "", ...NO_EXTRAS, poll: undefined, packet: undefined, recalled: true, reactions: NO_REACTIONS, ...(opened(message) && NOT_OPENED),
-  ...(message.call && { call: undefined }),
+  ...(message.call && { call: undefined }), ...(message.streaming && { streaming: undefined }),
   entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: undefined, erased: true, ...(opened(message) && NOT_OPENED) },
 });
 
@@ -124,6 +135,7 @@ export function messageOf(entry: Entry): Message {
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, repliers: NO_REPLIES.repliers, entry,
     forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, mentionsAll: entry.mentionsAll, alsoInGroup: entry.header.alsoInGroup, ...opened(entry),
     ...(beginsCall(entry) && !entry.erased && { call: summaryOf(), text: entry.text }),
+    ...(entry.header.streaming > 0 && !entry.erased && { streaming: STREAM_STATES[entry.header.streaming - 1] }),
   };
 }
 
@@ -145,7 +157,14 @@ function changed(message: Message, by: Entry): Message {
   const removed = by.header.removedMentions.map(userIdText);
   const mentions = [...new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
   const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
-  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt };
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq, ...opened(by), ...doubt, ...streamed(message, by) };
+}
+
+/** What an edit of a streamed message does differently. The text that it saves meanwhile is older than the pieces. */
+function streamed(message: Message, by: Entry): Partial<Message> | undefined {
+  const streaming = STREAM_STATES[by.header.streaming - 1];
+  const isGrown = streaming === "writing" && message.isGrown === true && !by.text.startsWith(message.text);
+  return (streaming ?? message.streaming) && { streaming, isGrown, ...(streaming && { edited: message.edited }), ...(isGrown && { text: message.text }) };
 }
 
 /** @internal */
@@ -280,6 +299,14 @@ export class View extends Emitter<ViewEvents> {
     this.#messages = [...messages, ...this.#messages];
     this.#refresh(messages.map((message) => message.seq));
     this.emit("change", [{ kind: "older" }]);
+  }
+
+  /** @internal Shows the text so far of a message that is being written. */
+  grow(seq: number, text: string): void {
+    for (const view of this.#linked) view.grow(seq, text);
+    if (this.#place(this.#messages, seq) === undefined) return;
+    this.#messages = this.#messages.map((message) => (message.seq === seq ? { ...message, text, isGrown: true } : message));
+    this.emit("change", [{ kind: "streamed", seq }]);
   }
 
   /** @internal The `since` of a request for reactions and replies. */

@@ -204,7 +204,7 @@ test("the list of conversations shows the drafts", async () => {
 test("the list of conversations shows each page at once, and drops groups that the user has left after the last one", async () => {
   const page = (n: number, next: number[]) => ({ groups: [create(GroupSummarySchema, { group: groupIdBytes(groupOf(n)) })], next: Uint8Array.from(next) });
   const answers: ((answer: unknown) => void)[] = [];
-  const session = { request: () => new Promise((resolve) => answers.push(resolve)) } as unknown as Session;
+  const session = { welcome: {}, request: () => new Promise((resolve) => answers.push(resolve)) } as unknown as Session;
   const conversations = new Conversations(() => session, undefined, new Own(undefined, () => {}));
   const shows = async (...groups: number[]): Promise<void> => {
     await until(() => conversations.list.map((one) => one.group).sort().join() === groups.map(groupOf).join(), `the groups ${groups.join()}`);

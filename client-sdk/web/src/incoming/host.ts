@@ -43,7 +43,7 @@ async function connectionChange(host: IncomingHost, signal: IncomingOptions["sig
     signal?.addEventListener("abort", end);
     if (signal?.aborted) end();
   });
-  if (signal?.aborted) throw closedError("the signal of incoming() was aborted");
+  if (signal?.aborted) throw closedError("the signal was aborted");
 }
 
 /** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. After `signal`, it is not repeated. */

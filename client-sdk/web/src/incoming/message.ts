@@ -6,11 +6,14 @@ import { HistorySchema, type Send } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Post } from "../group_types.ts";
 import { groupIdBytes, hex, newClientMsgId } from "../ids.ts";
 import { LARGE_PAGE, MESSAGES_AT_ONCE, PAGE_MESSAGES, SCANNED_ENTRIES } from "../limits.ts";
+import type { StreamPost, StreamWriter } from "../live/types.ts";
+import { beginStream, type Persist } from "../live/writer.ts";
 import { readMessages, readThread, type ThreadPage, type ThreadQuery } from "../messages.ts";
 import { checkPost, extrasOf, sendOf } from "../posts.ts";
 import { fillsPage, type Message, messageOf } from "../view.ts";
 import { type IncomingHost, persist } from "./host.ts";
 import { answerId } from "./rules.ts";
+import { endedMessages } from "./streamed.ts";
 import type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingMessage, IncomingOptions } from "./types.ts";
 
 const isWritten = (entry: Entry): boolean => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
@@ -39,9 +42,10 @@ export class Delivery {
     this.#ownIds = ownIds;
     this.#signal = signal;
     this.message = {
-      ...messageOf(entry),
+      ...(endedMessages.get(entry) ?? messageOf(entry)),
       group,
       answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
+      stream: (post = {}, options) => this.#stream(post, options?.key),
       history: (query = {}) => this.#history(query),
       readThread: (query = {}) => this.#thread(query),
     };
@@ -85,6 +89,17 @@ export class Delivery {
       const clientMsgId = await this.#persist(async ({ stamp }) => newClientMsgId(stamp));
       return this.#send({ ...value, clientMsgId }, true);
     }
+  }
+
+  #stream(post: StreamPost, key = `#${++this.#answersWithoutKey}`): Promise<StreamWriter> {
+    const inOrder: Persist = (work) => {
+      const done = this.#answers.then(() => this.#persist(work));
+      this.#answers = done.catch(() => {});
+      return done;
+    };
+    const { entry, seq, thread } = this.message;
+    const answer = { clientMsgId: answerId(entry.header, key), replyTo: seq, thread };
+    return beginStream(this.#group, post, { ...answer, host: this.#host, first: inOrder, last: inOrder });
   }
 
   async #history({ before = this.message.seq, limit = PAGE_MESSAGES }: HistoryQuery): Promise<HistoryPage> {

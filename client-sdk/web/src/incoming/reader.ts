@@ -21,6 +21,7 @@ import { batchOf, verifyOlder } from "../timeline.ts";
 import { type IncomingHost, type NewsListener, retryPause } from "./host.ts";
 import type { SavedPositions } from "./positions.ts";
 import { advance, BEGINNING, isDue, originOf, resumeAt, type Step, takePage } from "./rules.ts";
+import { withEndedMessages } from "./streamed.ts";
 import type { IncomingStart, Position } from "./types.ts";
 
 /** A group of the user. */
@@ -354,9 +355,10 @@ export class Reader implements NewsListener {
     const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
     const delay = step.messages.find(({ unreadable }) => unreadable && unreadable.next !== "ask_sender")?.unreadable;
     if (delay !== undefined) throw encryptionError(delay.reason, "this device does not have their key yet", true);
+    const messages = await withEndedMessages(this.session, group.id, me, step.messages);
     group.newest = Math.max(group.newest, Number(head.seq));
     const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
-    return { ...step, group, from, ownIds };
+    return { ...step, messages, group, from, ownIds };
   }
 
   #history(id: string, after: number, limit: number) {

@@ -2,6 +2,7 @@
 import type { Entry } from "../entry.ts";
 import type { LogSlice } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Head } from "../gen/folkmoot/v1/entry_pb.ts";
+import { Streaming } from "../gen/folkmoot/v1/live_pb.ts";
 import { hex, hlcText, newClientMsgId } from "../ids.ts";
 import type { IncomingGap, IncomingStart, Position } from "./types.ts";
 
@@ -46,6 +47,12 @@ function isOtherHistory(position: Position, { head, covers, chainBefore }: Page)
   return Number(covers?.from) === position.seq + 1 && hasOtherChain(position, chainBefore);
 }
 
+/** A streamed message counts with the edit that ends it. Only the message says whose stream was stopped. */
+function bringsMessage({ kind, sender, header: { streaming } }: Entry, me: string): boolean {
+  if (kind === "edit") return streaming === Streaming.STOPPED || (streaming === Streaming.FINISHED && sender !== me);
+  return (kind === "message" || kind === "action") && streaming === Streaming.NONE && sender !== me;
+}
+
 /** Takes the page after `position` for the user `me`. */
 export function takePage(position: Position, origin: number, me: string, page: Page): Step {
   if (isOtherHistory(position, page)) {
@@ -55,12 +62,8 @@ export function takePage(position: Position, origin: number, me: string, page: P
   const { floor } = page.head;
   const isCut = page.gone && floor !== undefined && position.seq < floor.seq;
   const entries = page.entries.filter(({ seq }) => seq > position.seq);
-  const isNew = ({ kind, sender, erased, header, hlc }: Entry): boolean =>
-    (kind === "message" || kind === "action") &&
-    sender !== me &&
-    !erased &&
-    header.saidMs === 0n &&
-    hlcText(hlc) > position.hlc;
+  const isNew = (entry: Entry): boolean =>
+    bringsMessage(entry, me) && !entry.erased && entry.header.saidMs === 0n && hlcText(entry.hlc) > position.hlc;
   const last = entries.reduce<Position>(advance, isCut ? advance(position, { seq: floor.seq }) : position);
   const covered = Number(page.covers?.to ?? 0);
   return {

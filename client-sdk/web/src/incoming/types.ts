@@ -1,5 +1,6 @@
 /** What the stream of new messages takes and gives. */
 import type { Post } from "../group_types.ts";
+import type { StreamPost, StreamWriter } from "../live/types.ts";
 import type { ThreadPage, ThreadQuery } from "../messages.ts";
 import type { Signal } from "../platform/platform.ts";
 import type { Message } from "../view.ts";
@@ -58,7 +59,10 @@ export interface AnswerReceipt {
   readonly seq: number | undefined;
 }
 
-/** A message of somebody else, as it was first sent. Its calls wait for a connection, and open no group. */
+/**
+ * A message of somebody else, as it was first sent; a streamed one comes when it is finished or stopped, with that text.
+ * Its calls wait for a connection, and open no group.
+ */
 export interface IncomingMessage extends Message {
   /** Id of its group. */
   readonly group: string;
@@ -71,6 +75,12 @@ export interface IncomingMessage extends Message {
     post: string | Omit<Post, "handoverId">,
     options?: { readonly key?: string },
   ): Promise<AnswerReceipt | undefined>;
+  /**
+   * Begins an answer whose text grows, and which names this message in `replyTo`, so that its sender can stop it. `key`
+   * is as for `answer`: a later run gets the same message, as `repeated`. The loop waits for an `end` that was called.
+   * Otherwise the writer goes on beside the loop, but after a crash this message then does not come again.
+   */
+  stream(post?: StreamPost, options?: { readonly key?: string }): Promise<StreamWriter>;
   /** Reads earlier messages of its group, without events, recalled messages and replies in threads. */
   history(query?: HistoryQuery): Promise<HistoryPage>;
   /** Reads the thread that it is in, or that it begins. The oldest page also has the thread's first message. */

@@ -25,8 +25,9 @@ export class StoreOwner {
 
   /** Ends the session and throws if the store belongs to another user. */
   check(session: Session): void {
-    const { cluster, user } = session.welcome;
-    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
+    const { cluster, user, visitor } = session.welcome;
+    // A visitor has another id in each session.
+    const owner = { cluster, user: user.length === 0 || visitor ? "" : userIdText(user) };
     const known = this.#known;
     if (known === undefined) {
       this.#known = owner;

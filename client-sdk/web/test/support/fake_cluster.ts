@@ -5,6 +5,7 @@ import {
   ContentSchema, EntryHeaderSchema, HeadSchema, JoinBodySchema, Kind, MemberStatus, RenameBodySchema, RowSchema,
   type Head, type SealedEntry,
 } from "../../src/gen/folkmoot/v1/entry_pb.ts";
+import type { Signals, Streaming } from "../../src/gen/folkmoot/v1/live_pb.ts";
 import { groupIdBytes, sameBytes, userIdBytes } from "../../src/ids.ts";
 import { FakeReactions } from "./fake_reactions.ts";
 
@@ -22,6 +23,7 @@ export interface Said {
   /** Seq of the first message of the thread. */
   thread?: number;
   replyTo?: number;
+  streaming?: Streaming;
 }
 
 export interface Own {
@@ -38,6 +40,7 @@ export interface Pushed {
   user?: string;
   /** The user who reacted to the message `seq`. */
   reactor?: string;
+  signals?: Signals;
 }
 
 /** One group's log and rows. */
@@ -67,6 +70,8 @@ export class FakeLog {
   archived = 0;
   /** Only members can open the group. */
   hidden = false;
+  /** Others can watch it all the same. */
+  watchable = false;
   #hlc = 1_300_000_000_000n << 16n;
   readonly listeners = new Set<(pushed: Pushed) => void>();
 
@@ -112,6 +117,7 @@ export class FakeLog {
       mentions: (said.mentions ?? []).map(userIdBytes),
       subject: said.subject === undefined ? new Uint8Array() : userIdBytes(said.subject),
       target: BigInt(said.target ?? 0), thread: BigInt(said.thread ?? 0), replyTo: BigInt(said.replyTo ?? 0),
+      streaming: said.streaming,
     }));
     const salt = new Uint8Array(16).fill(seq);
     this.entries.push(seal(this.chain(seq - 1), header, salt, body));

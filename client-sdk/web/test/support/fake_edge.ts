@@ -6,9 +6,11 @@ import {
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
+import { Streaming } from "../../src/gen/folkmoot/v1/live_pb.ts";
 import { clientMsgIdText, groupIdText, hex, sameBytes, userIdBytes, userIdText } from "../../src/ids.ts";
 import { answerChat, type Context } from "./fake_chat.ts";
 import type { FakeCluster, FakeLog, Pushed } from "./fake_cluster.ts";
+import { FakeLive, answerLive, stateOf } from "./fake_live.ts";
 import { answerSingly, infoOf, openingOf, welcomeParts } from "./fake_opening.ts";
 
 type Body = Exclude<ServerFrame["body"], { case: undefined }>;
@@ -22,6 +24,9 @@ export class EdgeSettings {
   /** User ids by token. Other tokens are refused. */
   users = new Map<string, string>();
   nicks = new Map<string, string>();
+  /** The tokens of visitors. */
+  visitors = new Set<string>();
+  live = new FakeLive();
   /** Number of the next new entries that are lost on the way. */
   dropPushes = 0;
   /** Number of times that each new entry is sent. */
@@ -127,10 +132,11 @@ export class FakeSession {
         this.#user = user;
         settings.aways.push(request.value.away);
         settings.hellos.push(request.value);
-        const active = settings.answersHello ? request.value.active.map((r) => this.#activate(r)) : [];
+        const active = settings.answersHello ? request.value.active.map((r) => this.#activateInHello(r)) : [];
         return answer({ case: "welcome", value: create(WelcomeSchema, {
           version: 1, user: userIdBytes(user), node: settings.node, region: settings.region,
           stamp: settings.stamp, heartbeatMs: 30_000, active, maxFrame: 262_144, cluster: settings.cluster,
+          visitor: settings.visitors.has(request.value.token),
           ...(settings.edges === undefined ? {} : { edges: settings.edges }),
           ...(settings.isOlder ? {} : welcomeParts(request.value, this.#context)),
         }) });
@@ -254,16 +260,26 @@ export class FakeSession {
       case "goodbye":
         return this.#hangUp();
       default: {
-        const body = answerSingly(request, this.#context, (group) => this.#log(group)) ?? answerChat(request, this.#context);
+        const body = answerSingly(request, this.#context, (group) => this.#log(group)) ?? answerLive(request, this.#context, settings.live) ?? answerChat(request, this.#context);
         if (request.case === "getResponses" && settings.pageDelay > 0) setTimeout(() => answer(body), settings.pageDelay);
         else answer(body);
       }
     }
   }
 
+  #activateInHello(resume: Resume): Activated {
+    try {
+      return this.#activate(resume);
+    } catch (error) {
+      const { code, name, message } = error as FolkmootError;
+      return create(ActivatedSchema, { group: resume.group, error: { code, name, message } });
+    }
+  }
+
   #activate(resume: Resume): Activated {
     const log = this.#log(resume.group);
-    if (log.hidden && !log.members.has(this.#user)) throw FolkmootError.of(Code.NotFound);
+    const watching = resume.watch && log.watchable && !log.members.has(this.#user);
+    if (log.hidden && !log.members.has(this.#user) && !watching) throw FolkmootError.of(Code.NotFound);
     const seq = Number(resume.seq);
     const resumed = seq <= log.entries.length && (seq === 0 || sameBytes(log.chain(seq), resume.chain));
     this.#active.get(log)?.();
@@ -272,7 +288,7 @@ export class FakeSession {
     this.#active.set(log, () => log.listeners.delete(listener));
     return create(ActivatedSchema, {
       group: log.bytes, head: log.head(), resumed, liveFrom: BigInt(log.entries.length),
-      cursor: log.cursorValue(this.#user), visibleFrom: 1n,
+      cursor: log.cursorValue(this.#user), visibleFrom: 1n, watching,
       ...(resume.opening && !this.#settings.isOlder && { opening: openingOf(log, this.#user, resume.opening) }),
     });
   }
@@ -284,8 +300,9 @@ export class FakeSession {
     });
   }
 
-  #live({ log, seq, rows, user, reactor }: Pushed): void {
+  #live({ log, seq, rows, user, reactor, signals }: Pushed): void {
     const settings = this.#settings;
+    if (signals !== undefined) return this.push({ case: "signals", value: signals });
     if (reactor !== undefined) {
       const { own, ...all } = log.reactions.of(seq, this.#user);
       const messages = [reactor === this.#user ? { ...all, own } : all];
@@ -354,6 +371,9 @@ export class FakeSession {
     const key = this.#user + hex(send.clientMsgId);
     let seq = log.byClientMsgId.get(key);
     const duplicate = seq !== undefined;
+    if (!duplicate && send.streaming === Streaming.FINISHED && stateOf(log, Number(send.target)) === Streaming.STOPPED) {
+      throw FolkmootError.of(Code.Conflict);
+    }
     const lose = settings.loseAnswers > 0;
     if (lose) {
       settings.loseAnswers--;
@@ -365,7 +385,7 @@ export class FakeSession {
       seq = log.append({
         kind: send.kind, sender: this.#user, nick: settings.nicks.get(this.#user) ?? "someone", body: send.body,
         mentions: send.mentions.map(userIdText), clientMsgId: send.clientMsgId, target: Number(send.target),
-        thread: Number(send.thread),
+        thread: Number(send.thread), replyTo: Number(send.replyTo), streaming: send.streaming,
       });
     }
     if (lose) return this.#hangUp();

@@ -1,0 +1,36 @@
+/**
+ * A streamed message of somebody else arrives once: with the edit that ends it for good. That edit is its position, so
+ * a restart needs to remember nothing about messages that are still being written.
+ */
+import { create } from "@bufbuild/protobuf";
+import { type Entry, readEntry } from "../entry.ts";
+import { GetMessagesSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { groupIdBytes } from "../ids.ts";
+import type { Session } from "../session.ts";
+import { type Message, View } from "../view.ts";
+
+/** The message that an edit has ended. */
+export const endedMessages = new WeakMap<Entry, Message>();
+
+/** Reads the messages of the edits among `entries`. Leaves out those that are no news for the user `me`. */
+export async function withEndedMessages(
+  session: Session,
+  group: string,
+  me: string,
+  entries: readonly Entry[],
+): Promise<readonly Entry[]> {
+  const read = async (edit: Entry): Promise<void> => {
+    const value = create(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
+    const found = await session.request({ case: "getMessages", value }, "messages");
+    const recalls = found.changes.map(readEntry).filter(({ kind }) => kind === "recall");
+    const view = new View();
+    view.append([...found.entries.map(readEntry), edit, ...recalls], 0);
+    const [message] = view.messages;
+    if (message === undefined || message.recalled || message.sender === me) return;
+    // It was stopped before its first piece.
+    if (message.streaming === "stopped" && message.text === message.entry.text) return;
+    endedMessages.set(edit, message);
+  };
+  await Promise.all(entries.filter(({ kind }) => kind === "edit").map(read));
+  return entries.filter((entry) => entry.kind !== "edit" || endedMessages.has(entry));
+}

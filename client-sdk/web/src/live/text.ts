@@ -1,0 +1,21 @@
+/** Measures texts as the protocol does: in bytes of UTF-8. */
+import { Code, FolkmootError } from "../errors.ts";
+
+const utf8 = new TextEncoder();
+
+export const byteLength = (text: string): number => utf8.encode(text).length;
+
+/** The rest of a text after its first bytes, which end with a whole character. */
+export function afterBytes(text: string, bytes: number): string {
+  let [at, left] = [0, bytes];
+  for (const character of text) {
+    if (left <= 0) break;
+    const code = character.codePointAt(0) ?? 0;
+    left -= code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+    at += character.length;
+  }
+  return text.slice(at);
+}
+
+export const tooLarge = (what: string, most: number): FolkmootError =>
+  new FolkmootError(Code.TooLarge, "too_large", `${what} can have at most ${most} bytes`, false);

@@ -1,0 +1,10 @@
+/** What the session of a visitor may ask for. Each part of the client learns of the rest without a request. */
+import { Code, FolkmootError } from "./errors.ts";
+
+const ALLOWED =
+  /^(ping|findEdges|findGroup|(de)?activate|history|get(Messages|Group|Settings|Responses|People|StreamText)|sendSignal)$/;
+
+export function refusalForVisitor(request: string): FolkmootError | undefined {
+  if (ALLOWED.test(request)) return undefined;
+  return new FolkmootError(Code.Forbidden, "forbidden", "a visitor only watches: connect with a user's token", false);
+}
