@@ -63,7 +63,7 @@ async function fill(): Promise<void> {
     head: { seq: BigInt(MESSAGES), hlc: hlcOf(n), chain: new Uint8Array(32), count: BigInt(MESSAGES) },
     last: { seq: BigInt(MESSAGES), hlc: hlcOf(n), kind: Kind.MESSAGE, sender: id(4, n % 20), nick: `user ${n % 20}`, text: TEXT },
   }));
-  const session = { request: async () => ({ groups, next: new Uint8Array() }) } as unknown as Session;
+  const session = { welcome: {}, request: async () => ({ groups, next: new Uint8Array() }) } as unknown as Session;
   const conversations = new Conversations(() => session, store, new Own(store, () => {}));
   await listed(conversations, (list) => list.length === GROUPS);
   await written(store);

@@ -8,7 +8,7 @@ import { eventually } from "../../web/test/support/harness.ts";
 import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
   FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useInbox, useMembers, useThreads, useTimeline,
-  useBlocked, useModeratorNotices, type Timeline,
+  useBlocked, useCounts, useModeratorNotices, useViewers, type Timeline,
 } from "../src/index.ts";
 import { OpenGroups } from "../src/open_groups.ts";
 
@@ -202,6 +202,24 @@ test("blocks and the notices of moderators follow the user", async (t) => {
   await eventually(() => screen.current.blocked.has(idOf(mo)) && screen.current.notices[0]?.decision === "acted", "both");
   screen.update(mo, hook);
   await eventually(() => screen.current.blocked.size === 0 && screen.current.notices[0]?.decision === "remove", "those of the author");
+});
+
+test("a watcher sees the messages, viewers and counts of a live room, and then joins it", async (t) => {
+  const [nia, oz] = [await node.connect("nia"), await node.connect("oz")];
+  const room = await nia.createGroup({ name: "live", nick: "nia", open: true });
+  await eventually(() => room.set({ watchable: true }).then(() => true, () => false), "the setting");
+  await room.send("hello").done;
+  // The first hook opens the group without the wish to watch.
+  const hook = () => ({ viewers: useViewers(room.id), counts: useCounts(room.id), ...useTimeline(room.id, { watch: true, stayAtEnd: true }) });
+  const screen = await mount(t, oz, hook);
+  await eventually(() => screen.current.watching && texts(screen.current) === "hello" && screen.current.viewers === 2, "the room");
+  for (const sum of [2, 4]) {
+    screen.current.group.sendCount("heart", 2);
+    await eventually(() => screen.current.counts.get("heart") === sum, "the hearts");
+  }
+  const { group } = screen.current;
+  await oz.joinGroup(room.id, "oz");
+  await eventually(() => !screen.current.watching && screen.current.group === group, "the membership");
 });
 
 test("a hook without a provider says what is missing", async (t) => {

@@ -71,7 +71,7 @@ async function viewerOf(subject: string) {
 
 /** The row of a list that has no open group. */
 async function serversRow(client: Folkmoot): Promise<Conversation | undefined> {
-  const session = { request: client.request.bind(client) } as Session;
+  const session = { request: client.request.bind(client), welcome: client.welcome } as Session;
   const list = new Conversations(() => session, undefined, new Own(undefined, () => {}));
   await list.whenLoaded();
   return list.list[0];
