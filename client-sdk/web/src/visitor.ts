@@ -2,7 +2,7 @@
 import { Code, FolkmootError } from "./errors.ts";
 
 const ALLOWED =
-  /^(ping|findEdges|findGroup|(de)?activate|history|get(Messages|Group|Settings|Responses|People|StreamText)|sendSignal)$/;
+  /^(ping|findEdges|findGroup|(de)?activate|history|get(Messages|Group|Settings|Profile|Responses|People|StreamText)|sendSignal)$/;
 
 export function refusalForVisitor(request: string): FolkmootError | undefined {
   if (ALLOWED.test(request)) return undefined;

@@ -110,19 +110,19 @@ test("a visitor finds the group of a key and watches it, and no other", async ()
   const other = await room("flo");
   const headers = { authorization: `Bearer ${await node.key("groups", "users")}`, "content-type": "application/json" };
   const create = async (): Promise<string> => {
-    const body = JSON.stringify({ name: "stream", owner: "flo", open: true });
+    const body = JSON.stringify({ name: "stream", owner: "flo", open: true, watchable: true });
     const response = await fetch(`http://${node.local}/v1/group-keys/stream-7`, { method: "PUT", headers, body });
     const text = await response.text();
     assert.ok(response.ok, text);
-    return JSON.parse(text).group;
+    return JSON.parse(text).id;
   };
   const id = await create();
   assert.deepEqual([await create(), await other.client.findGroup("stream-7")], [id, id]);
   assert.equal(await other.client.findGroup("stream-8"), undefined);
   const group = other.client.group(id);
-  await group.set({ watchable: true });
 
-  const visitor = node.client({ token: await node.visitorToken("key:stream-7") });
+  const { token } = await node.post("/v1/client-token", { watch: ["key:stream-7"] });
+  const visitor = node.client({ token });
   const refused = visitor.group(other.id, { watch: true });
   await visitor.ready;
   assert.deepEqual([visitor.isVisitor, await visitor.findGroup("stream-7")], [true, id]);

@@ -176,17 +176,9 @@ export class RealNode {
 
   /** Returns a token that the node accepts for about this many seconds. */
   async shortToken(subject: string, seconds: number): Promise<string> {
-    return this.#changedToken(subject, { exp: Math.floor(Date.now() / 1000) - LEEWAY + seconds });
-  }
-
-  /** Returns the token of a visitor, as the server of an application would sign it. Each group is an id, or `key:` and a key. */
-  visitorToken(...groups: readonly string[]): Promise<string> {
-    return this.#changedToken("nobody", { sub: undefined, folkmoot_watch: groups });
-  }
-
-  async #changedToken(subject: string, changes: object): Promise<string> {
     const [header, claims] = (await this.token(subject)).split(".") as [string, string];
-    const changed = { ...JSON.parse(Buffer.from(claims, "base64url").toString()), ...changes };
+    const changed = JSON.parse(Buffer.from(claims, "base64url").toString()) as { exp: number };
+    changed.exp = Math.floor(Date.now() / 1000) - LEEWAY + seconds;
     const signed = `${header}.${Buffer.from(JSON.stringify(changed)).toString("base64url")}`;
     const identity = JSON.parse(readFileSync(path.join(this.#folder, "identity.json"), "utf8")) as { jwt_secret: string };
     return `${signed}.${createHmac("sha256", identity.jwt_secret).update(signed).digest("base64url")}`;
