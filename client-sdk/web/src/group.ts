@@ -15,10 +15,10 @@ import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { outboxOf } from "./group_outbox.ts";
 import { changeOwn, leaveOutHidden } from "./group_own.ts";
-import { GroupLive } from "./group_live.ts";
+import { GroupLive, type LiveOptions } from "./group_live.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupHead, GroupOptions, OpenOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
+import type { GroupHead, OpenOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
@@ -93,7 +93,7 @@ export class Group extends GroupLive {
   #outside = false;
 
   /** Use `Folkmoot.group` instead. */
-  constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]) {
+  constructor(bytes: Uint8Array, options: LiveOptions, incoming: Group["incoming"]) {
     super(bytes, options);
     this.incoming = incoming;
     this.#bytes = bytes;

@@ -5,16 +5,20 @@ import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import { GroupRequests } from "./group_requests.ts";
 import type { GroupOptions, OpenOptions } from "./group_types.ts";
 import { userIdText } from "./ids.ts";
+import type { IncomingHost } from "./incoming/host.ts";
 import type { GrowingTexts } from "./live/growing_texts.ts";
 import type { CountSender } from "./live/requests.ts";
 import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.ts";
 import type { Session } from "./session.ts";
 import type { View } from "./view.ts";
 
+/** A writer outlasts its group, so it uses the client's sessions. */
+export type LiveOptions = GroupOptions & { readonly host: IncomingHost };
+
 /** A part of `Group`. */
 export abstract class GroupLive extends GroupRequests {
   readonly #bytes: Uint8Array;
-  readonly #options: GroupOptions;
+  readonly #host: IncomingHost;
   #wanted: OpenOptions = {};
   /** The session in which the group is active. */
   #session: Session | undefined;
@@ -27,10 +31,10 @@ export abstract class GroupLive extends GroupRequests {
   /** The newest seq at the last time when pieces may have been missed. */
   #missedTo = 0;
 
-  constructor(bytes: Uint8Array, options: GroupOptions) {
+  constructor(bytes: Uint8Array, options: LiveOptions) {
     super(bytes, options);
     this.#bytes = bytes;
-    this.#options = options;
+    this.#host = options.host;
   }
 
   abstract flush(): Promise<void>;
@@ -73,13 +77,7 @@ export abstract class GroupLive extends GroupRequests {
 
   /** Begins a message whose text grows, after the messages that wait. It waits for a connection, but no store keeps it. */
   async stream(post: StreamPost = {}, { signal }: StreamOptions = {}): Promise<StreamWriter> {
-    return (await import("./live/writer.ts")).streamInGroup(
-      this.#options.host,
-      this.#bytes,
-      post,
-      this.flush(),
-      signal,
-    );
+    return (await import("./live/writer.ts")).streamInGroup(this.#host, this.#bytes, post, this.flush(), signal);
   }
 
   /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */

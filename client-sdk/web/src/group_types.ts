@@ -5,7 +5,6 @@ import type { Deferred } from "./deferred.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { GroupSettings } from "./group_settings.ts";
-import type { IncomingHost } from "./incoming/host.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { MediaKeys } from "./media.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -139,7 +138,6 @@ export interface GroupOptions {
   threadMarks: ThreadMarks;
   deferred: Deferred;
   media: MediaKeys;
-  host: IncomingHost;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;
   /** Called when the list of conversations has to ask for this group. */
