@@ -26,6 +26,25 @@ export interface GroupHead {
   readonly atAll: number;
 }
 
+/** How `client.group` opens a group. Once an option is on, it stays on until `closeGroup`. */
+export interface OpenOptions {
+  /** A user who is no member reads the group without joining, if it is `watchable`. A visitor always does. */
+  readonly watch?: boolean | undefined;
+  /**
+   * For the chat of a live stream. If more than 50 entries were missed, the timeline begins again with the newest ones
+   * ("reset"). It keeps at most 500.
+   */
+  readonly stayAtEnd?: boolean | undefined;
+}
+
+/** Every member can send any value: check it before you use it. */
+export interface SignalValue {
+  /** User id; empty for the application. */
+  readonly sender: string;
+  readonly name: string;
+  readonly value: string;
+}
+
 export type GroupEvents = {
   /** New entries at the end of the timeline: in order, and each only once. */
   entries: readonly Entry[];
@@ -50,6 +69,14 @@ export type GroupEvents = {
   draft: string;
   /** There are other private notices. */
   notices: readonly Notice[];
+  /** The sums of `sendCount` since the last event, by name, with those of this user. At most four times a second. */
+  counts: ReadonlyMap<string, number>;
+  /** From `sendValue`, also of this user. */
+  value: SignalValue;
+  /** The new value of `group.viewers`. */
+  viewers: number;
+  /** The new value of `group.watching`. */
+  watching: boolean;
   /** The new value of `group.lost`. */
   lost: FolkmootError | undefined;
   error: FolkmootError;
