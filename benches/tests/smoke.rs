@@ -136,15 +136,14 @@ fn viewers_like_the_app_go_through_all_phases_of_a_room() {
 }
 
 /// A run fails at a commit that is no message, a lost message, lost taps, or a wrong number of
-/// viewers. Four frames with signals, the answer to a tap and the chat make 5.5 frames a second,
-/// and so short a run can have one more of each.
+/// viewers. It also fails at more than five frames a second. Signals and the chat make 4.5, and a
+/// shorter run would leave no room for a heartbeat and a late frame.
 #[test]
 fn visitors_in_three_regions_watch_and_tap() {
-    let size = ["--watchers=120", "--regions=3", "--seconds=4"];
-    let report = report(&[&["room", "--max-frames=7"], &size[..]].concat());
+    let report = report(&["room", "--watchers=120", "--regions=3", "--seconds=10"]);
     let (arrive, tap) = (&report["rows"][0], &report["rows"][3]);
     assert_eq!(arrive["commits"], 0, "{report}");
-    assert_eq!(tap["entries"], 3, "{report}");
+    assert_eq!(tap["entries"], 6, "{report}");
     assert!(tap["frames"].as_f64() > Some(1.0), "{report}");
     assert!(tap["hearts"]["fewest"].as_u64() > Some(0), "{report}");
 }

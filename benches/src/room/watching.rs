@@ -49,7 +49,7 @@ pub(super) struct Audience {
     #[arg(long, default_value_t = 1, requires = "watchers")]
     regions: usize,
     /// The run fails if a watcher gets more frames in a second. All count: signals, messages, and
-    /// the answers to its taps and heartbeats
+    /// the answers to its heartbeats
     #[arg(long, default_value_t = 5, requires = "watchers")]
     max_frames: u32,
 }

@@ -121,7 +121,7 @@ impl Row {
     /// The counts that miss their targets. Times never do.
     pub(super) fn misses(&self, watchers: usize, max_frames: u32) -> Vec<String> {
         let (messages, entries, commits) = (self.messages, self.entries, self.commits);
-        let (frames, requests) = (self.window.most_frames, self.window.requests);
+        let frames = self.window.most_frames;
         let (Viewers { fewest, most }, watchers) = (self.window.viewers, watchers as u64);
         let off = fewest.abs_diff(watchers).max(most.abs_diff(watchers));
         let has_arrived = self.phase != Phase::Arrive;
@@ -133,7 +133,7 @@ impl Row {
         }
         if has_arrived && frames > f64::from(max_frames) {
             misses.push(format!(
-                "a watcher got {frames:.2} frames a second, and may get {max_frames}; about {requests:.2} of them were answers"
+                "a watcher got {frames:.2} frames a second, and may get {max_frames}"
             ));
         }
         if has_arrived && off * 100 > watchers * VIEWERS_OFF {
