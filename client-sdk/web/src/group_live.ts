@@ -51,7 +51,7 @@ export abstract class GroupLive extends GroupRequests {
 
   /**
    * Adds to a count that all viewers get as "counts", such as hearts. Call it for each tap: the client sends the sums.
-   * Nothing is stored, and without a connection it is lost. `name` has at most 64 bytes. A refusal is an "error" event.
+   * Nothing is stored, and it is lost without a connection or if the server refuses it. A `name` above 64 bytes is an "error" event.
    */
   sendCount(name: string, count: number = 1): void {
     if (!name || !Number.isInteger(count) || count < 1)

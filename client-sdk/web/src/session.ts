@@ -188,6 +188,11 @@ export class Session {
     return this.#request(request, undefined) as Promise<PushBody>;
   }
 
+  /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
+  sendUnanswered(request: Extract<Request, { case: "sendSignal" }>): void {
+    if (this.alive) this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { request })));
+  }
+
   /** Tells the server not to send the entries of these groups any more. */
   async deactivate(groups: Uint8Array[]): Promise<void> {
     // All at once: a later request could undo the activation of a group that was opened again meanwhile.

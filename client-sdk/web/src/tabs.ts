@@ -179,6 +179,7 @@ export class Tabs {
     const session = this.#hooks.session();
     const other = this.#others.get(tab);
     if (session === undefined || other === undefined) return this.#tell({ kind: "close", tab });
+    if (id === 0n && request.case === "sendSignal") return session.sendUnanswered(request);
     const { groups } = other;
     try {
       switch (request.case) {

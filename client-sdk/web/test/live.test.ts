@@ -72,7 +72,7 @@ test("taps leave as four sums a second, the names in turn, and a flood is cut of
     ["heart", 100],
   ]);
   await pass(10_000);
-  assert.equal(edge.live.counts.length, 12);
+  assert.deepEqual([edge.live.counts.length, edge.live.unanswered], [12, 12]);
 
   for (const name of range(1, 100)) group.sendCount(`name ${name}`);
   await pass(10_000);
@@ -121,7 +121,7 @@ test("no value of an encrypted conversation reaches a session", async () => {
 });
 
 test("all tabs that share a session get its signals", async (t) => {
-  const { connect, network, log } = room(t);
+  const { connect, edge, network, log } = room(t);
   browser(t);
   const groups: Group[] = [];
   for (const _ of range(1, 2)) {
@@ -135,6 +135,7 @@ test("all tabs that share a session get its signals", async (t) => {
   pushSignals(log, { viewers: 5n });
   assert.deepEqual(await Promise.all(heard), [new Map([["heart", 2]]), new Map([["heart", 2]])]);
   assert.deepEqual([network.sockets.size, ...groups.map(({ viewers }) => viewers)], [1, 5, 5]);
+  assert.equal(edge.live.unanswered, 1);
 });
 
 test("a watcher only reads, keeps nothing, and becomes a member in the same group", async (t) => {

@@ -45,7 +45,7 @@ mod scheduled;
 mod screening;
 mod send;
 mod settings;
-mod signals;
+pub(crate) mod signals;
 mod stickers;
 mod streamed;
 pub(crate) mod table;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::live::{SIGNAL_COUNT_MAX, SIGNAL_INTERVAL};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{SendSignal, send_signal};
+use folkmoot_wire::proto::{ClientFrame, SendSignal, send_signal};
 
 use super::{Engine, Open};
 
@@ -59,6 +59,7 @@ impl Engine {
             return;
         }
         self.counts.not_before = now + SIGNAL_INTERVAL;
+        let has_signals = self.greeting.as_ref().is_some_and(|edge| edge.has_signals);
         for _ in 0..SUMS_AT_ONCE {
             if let Some(sum) = self.counts.sums.pop_front()
                 && self.follows.is_active(&sum.group)
@@ -68,7 +69,13 @@ impl Engine {
                     name: sum.name,
                     signal: Some(send_signal::Signal::Count(sum.count)),
                 });
-                self.request(request, Open::Count, now);
+                if has_signals {
+                    // Id 0 asks for no answer. An older edge would end the session.
+                    let request = Some(request);
+                    self.push_frame(&ClientFrame { id: 0, request });
+                } else {
+                    self.request(request, Open::Count, now);
+                }
             }
         }
     }

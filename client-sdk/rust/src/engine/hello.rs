@@ -21,6 +21,8 @@ pub(crate) struct Greeting {
     pub(crate) user: UserId,
     /// The address of the edge, if it recommends itself.
     pub(crate) address: Option<String>,
+    /// Whether the edge has agreed to the feature "signals".
+    pub(crate) has_signals: bool,
 }
 
 impl Engine {
@@ -120,6 +122,7 @@ impl Engine {
             node: NodeId(welcome.node),
             user,
             address: own.map(|own| own.address.clone()),
+            has_signals: welcome.features.iter().any(|it| it == version::SIGNALS),
         });
         self.output.edges = welcome.edges;
         self.prepared.own.answer = welcome.own.map(|own| Body::Own(*own));

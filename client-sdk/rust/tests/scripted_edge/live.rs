@@ -126,6 +126,21 @@ async fn taps_become_few_sums_and_bad_signals_stay_in_the_client() {
     }
     assert_eq!(sums.iter().sum::<u32>(), 200);
     assert!(sums.len() <= 7, "{sums:?}");
+    assert_eq!(edge.state().live.unanswered, 0, "without the feature");
+}
+
+#[tokio::test(start_paused = true)]
+async fn with_the_feature_a_count_waits_for_no_answer() {
+    let edge = Edge::start(LATENCY);
+    let room = with_signals(&edge).await.group(group());
+    room.activate().await.expect("active");
+    sleep(IDLE).await;
+    edge.state().live.requests.clear();
+    room.send_count("heart", 1).await.expect("taken");
+    sleep(IDLE).await;
+    // An open request would have caused a ping.
+    let state = edge.state();
+    assert_eq!((state.live.unanswered, state.live.requests.len()), (1, 1));
 }
 
 #[tokio::test(start_paused = true)]

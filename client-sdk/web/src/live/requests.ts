@@ -24,7 +24,9 @@ export function refuseEncrypted(group: Uint8Array): void {
 async function sendSignal(session: Session, group: Uint8Array, name: string, signal: SendSignal["signal"]) {
   refuseEncrypted(group);
   if (byteLength(name) > SIGNAL_NAME_MAX) throw tooLarge("the name of a signal", SIGNAL_NAME_MAX);
-  await session.request({ case: "sendSignal", value: create(SendSignalSchema, { group, name, signal }) }, "ok");
+  const request = { case: "sendSignal", value: create(SendSignalSchema, { group, name, signal }) } as const;
+  if (signal.case === "count" && session.welcome.features.includes("signals")) session.sendUnanswered(request);
+  else await session.request(request, "ok");
 }
 
 export async function sendValue(

@@ -85,7 +85,8 @@ export class FakeSession {
   receive(bytes: Uint8Array): void {
     const frame = fromBinary(ClientFrameSchema, bytes);
     this.#settings.requests.push(frame.request.case ?? "none");
-    const answer = (body: Body) => this.#reply(frame.id, body);
+    const answer = (body: Body) => (frame.id === 0n ? undefined : this.#reply(frame.id, body));
+    if (frame.id === 0n) this.#settings.live.unanswered++;
     try {
       this.#handle(frame.request, answer);
     } catch (error) {

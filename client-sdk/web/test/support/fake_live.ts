@@ -20,6 +20,8 @@ export class FakeLive {
   readonly texts = new Map<number, { revision: bigint; bytes: Buffer }>();
   readonly pieces: { seq: number; offset: number; text: string }[] = [];
   readonly counts: [string, number][] = [];
+  /** How many requests asked for no answer. */
+  unanswered = 0;
   revision = 0n;
 
   textOf(seq: number): string | undefined {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_transport::{FrameRecv, TransportError};
+use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, server_frame};
 use folkmoot_wire::{Code, Fault};
 use prost::Message;
@@ -13,7 +14,7 @@ use tokio::time::{Instant, timeout};
 use super::End;
 use crate::frames::encode;
 use crate::requests::cost::Cost;
-use crate::requests::table;
+use crate::requests::{signals, table};
 use crate::session::pending_request::NotAccepted;
 use crate::session::{Greeting, PendingRequest, Session};
 use crate::stats::Counters;
@@ -56,7 +57,7 @@ impl Session {
         let len = frame.len();
         let frame = ClientFrame::decode(frame)
             .map_err(|error| close(Code::MalformedFrame, error.to_string()))?;
-        if frame.id == 0 {
+        if frame.id == 0 && !matches!(frame.request, Some(Request::SendSignal(_))) {
             return Err(close(
                 Code::MalformedFrame,
                 "a request needs an id other than 0",
@@ -64,8 +65,14 @@ impl Session {
         }
         Counters::add(&self.core.counters.requests);
         let needs = frame.request.as_ref().map(table::needs).unwrap_or_default();
-        let bytes = self.open.room(len + needs.list_bytes);
-        let pending = match PendingRequest::new(self, frame.id, bytes.await) {
+        let bytes = self.open.room(len + needs.list_bytes).await;
+        if frame.id == 0 {
+            if let Some(request) = frame.request {
+                signals::send_unanswered(self, request, bytes).await;
+            }
+            return Ok(());
+        }
+        let pending = match PendingRequest::new(self, frame.id, bytes) {
             Ok(pending) => pending,
             Err(NotAccepted::TooMany) => {
                 self.refuse_too_many(frame.id).await;

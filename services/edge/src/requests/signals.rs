@@ -1,13 +1,41 @@
 //! Handles the signals of clients.
 
+use std::sync::Arc;
+
+use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{Ok as Done, SendSignal, server_frame};
 use folkmoot_wire::{Code, Fault};
+use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 
 use super::arguments::{group_id, invalid, too_many};
+use super::encrypted::refuse_plain;
 use crate::session::Session;
 use crate::signals;
 use crate::stats::Counters;
+
+/// Handles a signal whose sender wants no answer. Never waits, so the session reads on: the signal
+/// is dropped if too many handlers run. `bytes` is the memory of its frame.
+pub(crate) async fn send_unanswered(
+    session: &Arc<Session>,
+    request: Request,
+    bytes: Option<OwnedSemaphorePermit>,
+) {
+    let (Ok(()), Request::SendSignal(signal)) = (refuse_plain(&request), request) else {
+        return;
+    };
+    let owner = Arc::clone(session);
+    let mut work = Box::pin(async move {
+        let _bytes = bytes;
+        let Ok(_permit) = owner.concurrent.try_acquire() else {
+            return;
+        };
+        let _ = send(&owner, signal).await;
+    });
+    if futures_util::poll!(work.as_mut()).is_pending() {
+        session.spawn(work);
+    }
+}
 
 pub(super) async fn send(
     session: &Session,

@@ -18,11 +18,12 @@ use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    Append, GroupViewers, OpenDirect, Outcome, RuleReport, SendSignal, SignalRequest, Signals,
-    StreamPiece, UpdateContact, ViewerReport,
+    Append, ClientFrame, GroupViewers, OpenDirect, Outcome, RuleReport, SendSignal, SignalRequest,
+    Signals, StreamPiece, UpdateContact, ViewerReport,
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId, version};
 use futures_util::future::join_all;
+use prost::Message;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::client::{Client, error, hello};
@@ -136,6 +137,34 @@ async fn a_crowd_gets_every_tap_in_four_frames_a_second_without_a_commit() {
     }
     assert_eq!(world.calls.lock().len(), proposals);
     assert_eq!(world.edge().stats().signals, CROWD * SECONDS);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_signal_with_id_0_gets_no_answer_and_keeps_the_limits() {
+    let world = World::new();
+    let (group, mut ann, mut bob) = room(&world).await;
+    frames(&mut ann, 3).await;
+    // The edge refuses the first one, and the end of the flood.
+    for name in std::iter::once("").chain(["heart"; 100]) {
+        let request = Some(Request::SendSignal(SendSignal {
+            group: group.to_bytes(),
+            name: name.into(),
+            signal: Some(HEART),
+        }));
+        let frame = ClientFrame { id: 0, request };
+        ann.raw(frame.encode_to_vec().into()).await;
+    }
+    let (mut got, end) = (Vec::new(), Instant::now() + Duration::from_secs(3));
+    while let Ok(frame) = timeout_at(end, ann.frame()).await {
+        match frame.expect("the session goes on").body {
+            Some(Body::Signals(signals)) => got.push(signals),
+            other => panic!("{other:?} has no signals"),
+        }
+    }
+    let taken = hearts(&got);
+    assert!((1..100).contains(&taken), "{taken}");
+    assert_eq!(hearts(&frames(&mut bob, 1).await), taken);
+    assert_eq!(world.edge().stats().too_many_requests, 100 - taken);
 }
 
 #[tokio::test(start_paused = true)]

@@ -17,6 +17,8 @@ use super::{Edge, group, peer};
 pub struct Live {
     /// All requests, in the order of arrival.
     pub requests: Vec<Request>,
+    /// How many requests asked for no answer.
+    pub unanswered: usize,
     /// The user of the next Welcome, who is a visitor.
     pub visitor: Option<UserId>,
     /// Whether the user is no member.

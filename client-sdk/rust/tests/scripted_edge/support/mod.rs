@@ -479,6 +479,7 @@ impl Edge {
             region: "here".into(),
             stamp: session << 16,
             heartbeat_ms: 30_000,
+            features: hello.features.clone(),
             active: hello
                 .active
                 .iter()

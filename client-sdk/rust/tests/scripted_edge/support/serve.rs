@@ -57,6 +57,10 @@ impl Edge {
                     let Some(frame) = frame else { return };
                     let ClientFrame { id, request } = ClientFrame::decode(frame).expect("a frame");
                     self.state().live.requests.extend(request.clone());
+                    if id == 0 {
+                        self.state().live.unanswered += 1;
+                        continue;
+                    }
                     let body = match request.expect("a known request") {
                         Request::Hello(hello) => Some(self.welcome(node, &hello, &mut live)),
                         Request::Ping(_) => Some(Body::Pong(Pong::default())),

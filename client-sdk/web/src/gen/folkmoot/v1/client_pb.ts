@@ -57,7 +57,7 @@ export const file_folkmoot_v1_client: GenFile = /*@__PURE__*/
  */
 export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
   /**
-   * repeated in the reply; unique among the open requests of the session
+   * Repeated in the reply; unique among the open requests of the session. Only SendSignal may have 0.
    *
    * @generated from field: uint64 id = 1;
    */

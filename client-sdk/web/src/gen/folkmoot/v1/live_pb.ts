@@ -17,6 +17,8 @@ export const file_folkmoot_v1_live: GenFile = /*@__PURE__*/
 /**
  * Sends a signal to the viewers of a group. The answer Ok says that the edge has taken it. It may
  * still be lost. Encrypted conversations refuse it.
+ * In a ClientFrame with id 0 it gets no answer, not even an error. Send it so only if Welcome has
+ * the feature "signals": an older edge ends the session.
  *
  * @generated from message folkmoot.v1.SendSignal
  */
