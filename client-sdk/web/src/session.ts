@@ -10,6 +10,7 @@ import {
   ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
   REQUEST_DEADLINE_MS, UNSENT_REQUESTS,
 } from "./limits.ts";
+import { refusalForVisitor } from "./visitor.ts";
 
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
 export interface Socket {
@@ -187,6 +188,11 @@ export class Session {
     return this.#request(request, undefined) as Promise<PushBody>;
   }
 
+  /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
+  sendUnanswered(request: Extract<Request, { case: "sendSignal" }>): void {
+    if (this.alive) this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { request })));
+  }
+
   /** Tells the server not to send the entries of these groups any more. */
   async deactivate(groups: Uint8Array[]): Promise<void> {
     // All at once: a later request could undo the activation of a group that was opened again meanwhile.
@@ -218,6 +224,8 @@ export class Session {
   #request(request: Request, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#dead !== undefined) return reject(this.#dead);
+      const refusal = this.#welcome?.visitor && refusalForVisitor(request.case);
+      if (refusal) return reject(refusal);
       // A Ping that waits or fails would end a session that is only busy.
       const isPing = request.case === "ping";
       if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
