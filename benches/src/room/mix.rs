@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::Context;
 use clap::ValueEnum;
 use folkmoot_wire::limits;
-use folkmoot_wire::version::{FACES, MARK_PAUSES};
+use folkmoot_wire::version::{FACES, MARK_PAUSES, SIGNALS};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -82,7 +82,7 @@ pub(super) enum Mix {
 impl Mix {
     pub(super) fn features(self) -> Vec<String> {
         let newer: &[&str] = match self {
-            Self::App => &[FACES, MARK_PAUSES],
+            Self::App => &[FACES, MARK_PAUSES, SIGNALS],
             Self::Released => &[],
         };
         let all = RELEASED_FEATURES.iter().chain(newer);
