@@ -29,8 +29,9 @@ use crate::keyring::{Keyring, Parts};
 use crate::keys::Keys;
 use crate::open_groups::OpenGroups;
 use crate::own_state::Own;
+use crate::rooms::Rooms;
 use crate::store::{LocalStore, MemoryStore};
-use crate::token::{StaticToken, TokenFn, TokenProvider};
+use crate::token::{StaticToken, TokenError, TokenFn, TokenProvider};
 use crate::unsent::Unsents;
 
 /// The port of the edges if the application names none.
@@ -79,6 +80,7 @@ pub struct ClientBuilder {
     is_in_front: bool,
     is_visit: bool,
     wants_faces: bool,
+    wants_signals: bool,
     /// The name of this device, if it has encrypted conversations.
     #[cfg(feature = "encryption")]
     encryption: Option<String>,
@@ -113,6 +115,7 @@ impl Default for ClientBuilder {
             is_in_front: true,
             is_visit: false,
             wants_faces: false,
+            wants_signals: false,
             #[cfg(feature = "encryption")]
             encryption: None,
             #[cfg(feature = "encryption")]
@@ -175,14 +178,26 @@ impl ClientBuilder {
         self
     }
 
-    /// Gets a new token for each session from this function.
+    /// Gets a new token from this function for each session, and shortly before a token expires. After
+    /// an error, the client asks again later.
     #[must_use]
     pub fn token_with<F, R>(mut self, provide: F) -> Self
     where
         F: Fn() -> R + Send + Sync + 'static,
         R: Future<Output = std::result::Result<String, String>> + Send,
     {
-        self.token = Some(Arc::new(TokenFn(provide)));
+        self.token = Some(Arc::new(TokenFn::new(provide)));
+        self
+    }
+
+    /// Like [`ClientBuilder::token_with`], with a function that can also refuse for good.
+    #[must_use]
+    pub fn token_source<F, R>(mut self, provide: F) -> Self
+    where
+        F: Fn() -> R + Send + Sync + 'static,
+        R: Future<Output = std::result::Result<String, TokenError>> + Send,
+    {
+        self.token = Some(Arc::new(TokenFn::new(provide)));
         self
     }
 
@@ -351,6 +366,14 @@ impl ClientBuilder {
         self
     }
 
+    /// Sets whether the edge pushes [signals](crate::Group::signals), the number of viewers, and the
+    /// pieces of streamed messages. Without them, a view shows such a text as the log gets it.
+    #[must_use]
+    pub fn signals(mut self, wants_signals: bool) -> Self {
+        self.wants_signals = wants_signals;
+        self
+    }
+
     /// Sets the time between two signs of life of an idle session: 1 to 30 seconds, by default 5.
     /// Client and edge notice a broken connection 10 seconds after a missing sign. On phones, use
     /// [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
@@ -446,6 +469,7 @@ impl ClientBuilder {
         let expiry = Arc::<Expiry>::default();
         let open = Arc::<OpenGroups>::default();
         let faces = Arc::<Faces>::default();
+        let rooms = Arc::new(Rooms::new(self.wants_signals));
         #[cfg(feature = "encryption")]
         let keyring = match self.encryption {
             Some(name) => {
@@ -487,6 +511,7 @@ impl ClientBuilder {
             own: own.clone(),
             open_groups: Arc::clone(&open),
             faces: Arc::clone(&faces),
+            rooms: Arc::clone(&rooms),
             archive: archive.clone(),
             keys: keys.clone(),
         };
@@ -535,6 +560,7 @@ impl ClientBuilder {
             expiry,
             open,
             faces,
+            rooms,
             archive,
             files,
             keys,

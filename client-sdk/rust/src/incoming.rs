@@ -5,8 +5,10 @@
 
 mod message;
 mod positions;
+mod postponement;
 mod schedule;
 mod source;
+mod streamed_answer;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -19,19 +21,22 @@ use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
-pub use message::IncomingMessage;
+pub use message::{Answered, IncomingMessage};
 pub use positions::{PositionFiles, Positions};
+use postponement::{Overdue, Postponement, committed};
 use schedule::{Listed, Schedule};
 use source::Source;
 
 use crate::client::Client;
 use crate::conversations::AT_ONCE;
 use crate::core::incoming::{Gap, IncomingStart, Position, Turn};
+use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::open_groups::RowChange;
+use crate::receipt::Sent;
 
 /// The pause after the list could not be read, or lacked a group with news.
 const LIST_RETRY: Duration = Duration::from_millis(500);
@@ -82,7 +87,9 @@ pub enum Arrival {
 }
 
 /// Each message of others at least once, and in the order of its group. A message can take a second
-/// longer than in a view. Imported and recalled messages are left out.
+/// longer than in a view. Imported and recalled messages are left out. A streamed message comes when
+/// it is finished, stopped or interrupted, with its text so far. If its writer continues an interrupted
+/// one, that comes again at its next end: see [`Message::streaming`].
 ///
 /// ```no_run
 /// # async fn run(client: folkmoot_client::Client) -> folkmoot_client::Result<()> {
@@ -106,6 +113,10 @@ pub struct Incoming {
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
     current: Option<CurrentTurn>,
+    /// For each group that is set aside, the wait for its overdue answers.
+    aside: JoinSet<(GroupId, Vec<Sent>)>,
+    /// Their results, until the application has finished the postponed message.
+    late: BTreeMap<GroupId, Vec<Sent>>,
     /// At most one request for the list, with the groups that it must have if the user is in them.
     listing: JoinSet<(Vec<GroupId>, Result<Vec<Listed>>)>,
     /// Groups with news that the schedule lacks: when to ask for each, and the attempts left.
@@ -118,7 +129,10 @@ struct CurrentTurn {
     group: GroupId,
     gap: Option<Gap>,
     messages: VecDeque<Entry>,
-    own_ids: Arc<BTreeSet<ClientMsgId>>,
+    streamed: BTreeMap<u64, Message>,
+    own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
+    /// That of the message that the application has.
+    overdue: Option<Overdue>,
     saved: Position,
     /// After the message that the application has.
     given: Position,
@@ -174,6 +188,8 @@ impl Incoming {
             schedule: Schedule::default(),
             fetches: JoinSet::new(),
             current: None,
+            aside: JoinSet::new(),
+            late: BTreeMap::new(),
             listing: JoinSet::new(),
             unlisted: BTreeMap::new(),
             list_all_at: Instant::now() + LIST_EVERY,
@@ -227,6 +243,12 @@ impl Incoming {
                     let (group, turn) = output(task)?;
                     self.fetched(group, turn)?;
                 }
+                Some(task) = self.aside.join_next() => {
+                    let (group, late) = output(task)?;
+                    self.late.entry(group).or_default().extend(late);
+                    self.late.retain(|group, _| self.schedule.has(*group));
+                    self.schedule.resume(group);
+                }
                 () = sleep_until(wake_at) => {}
             }
         }
@@ -236,6 +258,16 @@ impl Incoming {
         let Some(turn) = &mut self.current else {
             return Ok(None);
         };
+        if let Some(overdue) = turn.overdue.take() {
+            let (group, receipts) = (turn.group, overdue.into_receipts());
+            if !receipts.is_empty() {
+                self.schedule.set_aside(group, turn.saved);
+                (self.aside).spawn(async move { (group, committed(receipts).await) });
+                self.current = None;
+                return Ok(None);
+            }
+            self.late.remove(&group);
+        }
         if !self.schedule.has(turn.group) {
             turn.messages.clear();
             turn.end = turn.given;
@@ -258,11 +290,17 @@ impl Incoming {
             return Ok(None);
         };
         turn.given = turn.given.after(&entry);
+        let streamed = turn.streamed.remove(&entry.seq());
+        let late = self.late.get(&turn.group).cloned().unwrap_or_default();
+        let (postponement, overdue) = Postponement::new(late);
+        // The stream of one group has nothing else to give.
+        turn.overdue = self.source.only.is_none().then_some(overdue);
         Ok(Some(Arrival::Message(Box::new(IncomingMessage {
             group: self.source.client.group(turn.group),
-            message: entry.into(),
+            message: streamed.unwrap_or_else(|| entry.into()),
             own_ids: Arc::clone(&turn.own_ids),
             answers: Arc::default(),
+            postponement: Arc::new(postponement),
         }))))
     }
 
@@ -356,7 +394,9 @@ impl Incoming {
                     group,
                     gap: turn.gap,
                     messages: turn.messages.into(),
+                    streamed: turn.streamed,
                     own_ids: Arc::new(turn.own_ids),
+                    overdue: None,
                     saved: position,
                     given: position,
                     end: turn.end,

@@ -1,9 +1,10 @@
-//! Does the tasks of the ledger, posts scheduled messages, and checks calls.
+//! Does the tasks of the ledger, posts scheduled messages, and checks calls and streamed messages.
 
 use std::sync::Arc;
 
 use folkmoot_chat::settlement;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::streamed::interrupt_if_abandoned;
 use folkmoot_wire::proto::{Command, PacketState, Payment, PaymentStep, StoredDue, command};
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -30,6 +31,7 @@ impl Work for LedgerTasks {
         match task.scheduled {
             Some(_) => "a scheduled message",
             None if task.call.is_some() => "the check of a call",
+            None if task.interrupts => "the interruption of a streamed message",
             None => "a payment for a red packet",
         }
     }
@@ -42,6 +44,10 @@ impl Work for LedgerTasks {
         }
         if let Some(check) = task.call {
             return call_checks::check(&self.port, &task.group, task.seq, check).await;
+        }
+        if task.interrupts {
+            let now_ms = self.stamps.wall_ms();
+            return interrupt_if_abandoned(&*self.port, task, now_ms).await;
         }
         let Some(payment) = &task.payment else {
             return Ok(());

@@ -45,9 +45,12 @@ mod scheduled;
 mod screening;
 mod send;
 mod settings;
+mod signals;
 mod stickers;
+mod streamed;
 pub(crate) mod table;
 mod threads;
+mod watching;
 
 use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
 use folkmoot_wire::{Code, Fault};

@@ -12,13 +12,14 @@ use folkmoot_wire::proto::client_frame::Request;
 use super::answer::{Handler, ReplySize, answer};
 use super::arguments::invalid;
 use super::cost::{
-    Cost, FREE, adds, draft_sends, list, message_sends, rekey_cost, rekey_lists, replaces,
+    Cost, FREE, STOP_SENDS, adds, draft_sends, list, rekey_cost, rekey_lists, replaces, send_cost,
     sends_by_size,
 };
+use super::streamed;
 use super::{
     activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
-    profile, push, receipts, responses, send, settings,
+    profile, push, receipts, responses, send, settings, signals,
 };
 use super::{bans, calls, directory, keys, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
@@ -42,6 +43,7 @@ requests! {
         CreateGroup(r): CREATE, adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
         OpenDirect(r): BY_CONTENT, adds(1, r), 0, Small, create::open_direct(session, &r);
         GetGroup(r): ALL, FREE, 0, Small, groups::get_group(session, &r.group);
+        FindGroup(r): BY_CONTENT, FREE, 0, Small, super::watching::find_group(session, &r);
         ListGroups(r): ALL, FREE, list(&r.groups), Large, groups::list_groups(session, &r);
         GetUnread(r): ALL, FREE, 0, Large, groups::get_unread(session, &r);
         GetProfile(r): ALL, FREE, 0, Large, profile::get_profile(session, &r.group);
@@ -54,6 +56,7 @@ requests! {
         UpdateSelf(r): ALL, replaces(1), 0, Small, profile::update_self(session, r);
         WatchPresence(r): BY_CONTENT, FREE, list(&r.users), Small, presence::watch(session, &r);
         Typing(r): ALL, FREE, 0, Small, presence::typing(session, &r);
+        SendSignal(r): ALL, FREE, 0, Small, signals::send(session, r);
 
         // Read cursors. `MarkRead` is free because the edge commits those of all users together.
         MarkRead(r): ALL, FREE, 0, Small, cursors::mark_read(session, &r);
@@ -89,6 +92,11 @@ requests! {
         EditScheduled(r): ALL, replaces(NOTE_SENDS), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
             Small, scheduled::edit(session, r);
         Reschedule(r): ALL, replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
+
+        // Streamed messages. A piece pays for its bytes in the handler.
+        AppendPiece(r): ALL, FREE, 0, Small, streamed::append(session, &r);
+        GetStreamText(r): ALL, FREE, 0, Large, streamed::get_text(session, &r);
+        StopStream(r): ALL, adds(STOP_SENDS, r), 0, Small, streamed::stop(session, &r);
 
         // Red packets
         SendPacket(r): ALL, adds(1, r), 0, Small, packets::send(session, r);
@@ -159,7 +167,7 @@ requests! {
     // of users, except for the entries that `send` checks.
     // Rare handlers with large futures are boxed, because every frame allocates the largest one.
     in_order {
-        Send(r): adds(message_sends(r), r), list(&r.mentions) + list(&r.removed_mentions) + list(&r.files),
+        Send(r): send_cost(r), list(&r.mentions) + list(&r.removed_mentions) + list(&r.files),
             send::send(session, pending, r).await;
         UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
             Box::pin(send::update_profile(session, pending, r)).await;
@@ -211,7 +219,8 @@ macro_rules! requests {
             $pending: PendingRequest,
             request: Request,
         ) -> ControlFlow<()> {
-            if let Err(fault) = super::encrypted::refuse_plain(&request) {
+            let admitted = super::watching::admit($session, &request);
+            if let Err(fault) = admitted.and_then(|()| super::encrypted::refuse_plain(&request)) {
                 $pending.reply_first(Err(fault)).await;
                 return ControlFlow::Continue(());
             }

@@ -1,6 +1,7 @@
 //! A small edge for tests: one group, a log in memory, and a script of faults.
 //! It runs on the simulated network and in virtual time.
 
+mod live;
 mod serve;
 pub mod store;
 
@@ -37,6 +38,11 @@ pub fn group() -> GroupId {
 
 pub fn user() -> UserId {
     UserId::new(RegionId(1), Slot(2), [2; 11])
+}
+
+/// The other user of the group.
+pub fn peer() -> UserId {
+    UserId::new(RegionId(1), Slot(2), [3; 11])
 }
 
 /// What happens to one message.
@@ -104,6 +110,15 @@ pub struct State {
     pub round_trips: Vec<RoundTrip>,
     /// The reactions to the messages of the log.
     pub responses: Vec<MessageResponses>,
+    /// The length of the log at each reaction or vote that the edge took.
+    pub reactions: Vec<usize>,
+    /// The answer to all reactions and votes, if it is an error.
+    pub reaction_refusal: Option<Code>,
+    /// The seqs of the read marks, in the order of arrival.
+    pub marks: Vec<u64>,
+    /// The name of the group in the list.
+    pub name: String,
+    pub live: live::Live,
 }
 
 #[derive(Clone)]
@@ -229,11 +244,18 @@ impl Edge {
             Some(last) => last.chain[..].try_into().expect("32 bytes"),
             None => genesis(&CLUSTER, &group()),
         };
+        let sender = match send.client_msg_id.is_empty() {
+            true => peer(),
+            false => user(),
+        };
         let header = EntryHeader {
             seq,
             hlc: seq << 16,
             kind: send.kind,
-            sender: user().to_bytes(),
+            sender: state.live.sender.unwrap_or(sender).to_bytes(),
+            target: send.target,
+            reply_to: send.reply_to,
+            streaming: send.streaming,
             nick: "ann".into(),
             client_msg_id: send.client_msg_id.clone(),
             ..EntryHeader::default()
@@ -275,10 +297,17 @@ impl Edge {
 
     fn conversations(&self) -> Groups {
         self.state().lists += 1;
+        let (head, name) = (self.head(), self.state().name.clone());
+        let read = self.state().marks.last().copied().unwrap_or(0);
+        let seq = head.seq;
         let summary = GroupSummary {
             group: group().to_bytes(),
-            head: Some(self.head()),
+            name,
+            peer: peer().to_bytes(),
+            unread: seq.saturating_sub(read),
+            head: Some(head),
             last: self.texts().last().map(|text| LastMessage {
+                seq,
                 text: text.clone(),
                 ..LastMessage::default()
             }),
@@ -303,11 +332,13 @@ impl Edge {
             resume.seq > 0 && resume.seq <= head.seq && resume.chain == self.chain(resume.seq);
         let live_from = if resumed { resume.seq } else { head.seq };
         *live = Some(live_from);
+        let watching = resume.watch && self.state().live.is_outsider;
         Activated {
             group: group().to_bytes(),
             head: Some(head),
             resumed,
             live_from,
+            watching,
             ..Activated::default()
         }
     }
@@ -439,9 +470,11 @@ impl Edge {
         if let Some(code) = refusal {
             return Body::Error(Error::from(Fault::from(code)));
         }
+        let visitor = self.state().live.visitor;
         Body::Welcome(Welcome {
             version: 1,
-            user: user().to_bytes(),
+            user: visitor.unwrap_or_else(user).to_bytes(),
+            visitor: visitor.is_some(),
             node: node.into(),
             region: "here".into(),
             stamp: session << 16,

@@ -22,6 +22,16 @@ impl Edge {
         }
     }
 
+    fn react(&self) -> Body {
+        let mut state = self.state();
+        if let Some(code) = state.reaction_refusal {
+            return Body::Error(Fault::from(code).into());
+        }
+        let length = state.log.len();
+        state.reactions.push(length);
+        Body::Ok(proto::Ok {})
+    }
+
     pub(super) async fn serve(self, node: u8, connection: Arc<dyn Connection>) {
         let Ok(Some(stream)) = connection.accept().await else {
             return;
@@ -46,6 +56,7 @@ impl Edge {
                 frame = incoming.recv() => {
                     let Some(frame) = frame else { return };
                     let ClientFrame { id, request } = ClientFrame::decode(frame).expect("a frame");
+                    self.state().live.requests.extend(request.clone());
                     let body = match request.expect("a known request") {
                         Request::Hello(hello) => Some(self.welcome(node, &hello, &mut live)),
                         Request::Ping(_) => Some(Body::Pong(Pong::default())),
@@ -58,6 +69,11 @@ impl Edge {
                             None
                         }
                         Request::SetAway(request) => Some(self.set_away(request.away)),
+                        Request::ReactTo(_) | Request::VoteIn(_) => Some(self.react()),
+                        Request::MarkRead(mark) => {
+                            self.state().marks.push(mark.seq);
+                            Some(Body::Ok(proto::Ok {}))
+                        }
                         Request::History(history) => Some(self.history(&history)),
                         Request::ListGroups(_) => Some(Body::Groups(self.conversations())),
                         Request::GetResponses(request) => {
@@ -85,7 +101,7 @@ impl Edge {
                             Some(None) => None,
                             None => return connection.close(Code::Internal as u32, "cut"),
                         },
-                        _ => None,
+                        other => self.live_answer(other),
                     };
                     let first = self.state().first.take();
                     if let Some(first) = first {
