@@ -30,7 +30,7 @@ while IFS= read -r -d '' file; do
     if [[ $file =~ \.[cm]?[jt]sx?$ ]]; then
         scripts+=("$file")
         # A package checks the types of its own TypeScript, with its own settings.
-        is_test "$file" || [[ $file =~ ^(web/src|client-sdk/(web|react)/src|docs/examples/(phones/expo|support))/.*\.tsx?$ ]] ||
+        is_test "$file" || [[ $file =~ ^(web/src|client-sdk/(web|react)/src|docs/examples/(assistant|live|phones/expo|support))/.*\.tsx?$ ]] ||
             script_sources+=("$file")
     elif [[ $file =~ \.pyi?$ ]]; then
         python+=("$file")

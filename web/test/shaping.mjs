@@ -31,10 +31,10 @@ test("no public text disappears or changes its parameters", () => {
   );
 });
 
-test("the shop and the support chat fit the package's types", () => {
+test("the shop, the assistant and the support chat fit the package's types", () => {
   const ts = require("typescript");
   const example = ["page.tsx", "server.ts", "bot.ts"].map((name) => `../../docs/examples/support/${name}`);
-  const files = ["shaping_page.tsx", ...example].map(place);
+  const files = ["shaping_page.tsx", "../../docs/examples/assistant/bot.ts", ...example].map(place);
   const program = ts.createProgram(files, {
     strict: true,
     noEmit: true,
