@@ -54,7 +54,7 @@ sdks: deps-build deps-node
 
 artifacts: sdks package
 
-install-test: deps-node
+install-test: deps-node $(if $(filter vite next,$(or $(INSTALLS),vite)),deps-npm deps-web)
 	@scripts/install-test.sh $(INSTALLS)
 
 api-fuzz: deps

@@ -5,6 +5,8 @@
 #   a path, such as ./folkmoot the same for any other program, for example one that Cargo has installed
 #   npm, tags, python, kotlin, swift
 #                              an empty project installs the SDK, and sends a message to the program of the archive
+#   vite, next                 an example of docs/examples/ compiles the components, and people chat in Chromium
+#                              With FOLKMOOT, these two use that program, and need only the npm packages in artifacts/.
 # Without a part, it runs all. The projects are in tests/installs/.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -14,6 +16,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 downloads=$folder/downloads
 platform=linux-$(uname -m)
+program=${FOLKMOOT:+$(realpath -e "$FOLKMOOT")}
 
 fail() {
     echo "$1" >&2
@@ -96,6 +99,23 @@ part_tags() {
     npm_project "git+file://$folder/folkmoot.git#npm-"{client,react}-"$version"
 }
 
+# EXAMPLE TEST
+web_example() {
+    local packages=$downloads
+    [ -z "$program" ] || packages=$root/artifacts
+    cp -R "$root/docs/examples/$1/." .
+    npm install --no-audit --no-fund "$packages"/folkmoot-{client,react}-"$version".tgz
+    FOLKMOOT=${program:-$archived} NEXT_TELEMETRY_DISABLED=1 node --test-reporter=spec "$projects/$2"
+}
+
+part_vite() {
+    web_example support vite.mjs
+}
+
+part_next() {
+    web_example live next.mjs
+}
+
 part_python() {
     python3 -m venv venv
     venv/bin/pip install --quiet --disable-pip-version-check --no-index --find-links "$downloads" "folkmoot==$version"
@@ -132,7 +152,7 @@ part_swift() {
     first_message "$archived" "$root/scripts/swift.sh" . run --skip-build Hello
 }
 
-[ $# -gt 0 ] || set -- package archive npm tags python kotlin swift
+[ $# -gt 0 ] || set -- package archive npm tags vite next python kotlin swift
 parts=()
 for part in "$@"; do
     if [[ $part = */* && -f $part && -x $part ]]; then
@@ -140,7 +160,7 @@ for part in "$@"; do
     elif declare -F "part_$part" >/dev/null; then
         parts+=("$part")
     else
-        fail "usage: $0 [package|archive|npm|tags|python|kotlin|swift|PATH/OF/PROGRAM]…"
+        fail "usage: $0 [package|archive|npm|tags|vite|next|python|kotlin|swift|PATH/OF/PROGRAM]…"
     fi
 done
 hide_rust
@@ -149,6 +169,8 @@ for part in "${parts[@]}"; do
     cd "$(mktemp -d -p "$folder" project-XXXXXX)"
     if [[ $part = /* ]]; then
         first_message "$part"
+    elif [[ -n $program && ($part = vite || $part = next) ]]; then
+        "part_$part"
     else
         download
         [[ $part = package || $part = archive || -d $downloads/maven ]] || fail "artifacts/ has no SDKs: run \`make sdks\` first."
