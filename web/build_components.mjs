@@ -1,11 +1,11 @@
 // Bundles the app's conversation and list as `@folkmoot/react/web`. Usage: node build_components.mjs OUT
 // The application brings React, the client and the hooks. Everything else is in the bundle, so that apps for phones install none of it.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
-import { copyAutomerge } from "./automerge.mjs";
+import { automergeAddress, copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
 import { textTypes } from "./text_types.mjs";
 
@@ -34,7 +34,7 @@ mkdirSync(out, { recursive: true });
 const styles = await build({ ...options, entryPoints: ["src/components/embedded.css"], minify: true, write: false });
 const { metafile } = await build({
   ...options, entryPoints: [ENTRY], outdir: out, format: "esm", jsx: "automatic", splitting: true, chunkNames: "part-[hash]",
-  external: ["react", "react-dom", "@folkmoot/react"], plugins: [sharedClient], alias: { entities: "./src/app/character_references.ts" },
+  external: ["react", "react-dom", "@folkmoot/react"], plugins: [sharedClient, automergeAddress], alias: { entities: "./src/app/character_references.ts" },
   define: { STYLES: JSON.stringify(withPageVariables(styles.outputFiles[0].text)) }, legalComments: "none", metafile: true,
 });
 for (const file of ["route.ts", "session.ts", "appearance.ts"]) {
@@ -44,6 +44,12 @@ for (const file of ["route.ts", "session.ts", "appearance.ts"]) {
 writeFileSync(join(out, "index.js"), `"use client";\n${readFileSync(join(out, "index.js"), "utf8")}`);
 copyAutomerge(out);
 for (const file of writeEmoji(out)) metafile.inputs[file] = {};
+// Next.js and webpack stop at the address of a file that the package lacks.
+for (const file of readdirSync(out).filter((name) => name.endsWith(".js"))) {
+  for (const [, name] of readFileSync(join(out, file), "utf8").matchAll(/\bURL\(\s*"([^"]+)",\s*import\.meta\.url/g)) {
+    if (!existsSync(join(out, name))) throw new Error(`${file} names ${name}, which is not in the package`);
+  }
+}
 writeFileSync(join(out, "licenses.txt"), notices(root, metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));
 
 for (const [name, file] of [["index", ENTRY], ["props", "src/components/props.ts"]]) {
