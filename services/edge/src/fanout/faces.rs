@@ -44,7 +44,8 @@ impl Fanout {
     }
 
     /// Keeps a changed face for [`Fanout::push_changed_faces`]. A large group gets only those of
-    /// recent senders, because hardly any client shows the other members.
+    /// recent senders, because hardly any client shows the other members. A group that is
+    /// only in lists here can count as small.
     pub(crate) fn face_changed(&self, change: &FaceChange) {
         let (Ok(user), Some(person)) = (UserId::from_slice(&change.user), &change.person) else {
             return;
@@ -57,7 +58,7 @@ impl Fanout {
             };
             let is_wanted = match self.stripe(&group).lock().groups.get(&group) {
                 Some(_) if group.is_direct() => true,
-                Some(state) => state.senders.is_some() && (is_sender || state.is_small()),
+                Some(state) => is_sender || state.is_small(),
                 None => false,
             };
             if is_wanted {
@@ -84,8 +85,9 @@ impl Fanout {
             let sessions = state.active.len();
             let live = state.active.values().filter(|one| one.is_live());
             let mut recipients: Vec<_> = live.map(|one| &one.recipient).collect();
-            // The list of groups shows a direct group with the face of the other user.
-            if group.is_direct() {
+            // The list of groups shows the other user of a direct group, and the sender of a last
+            // line. The latter is not worth a push to a crowd.
+            if group.is_direct() || state.passive.len() <= limits::SMALL_GROUP as usize {
                 recipients.extend(state.passive.values().map(|one| &one.recipient));
             }
             recipients.retain(|one| one.faces && one.outbound.shows(group));

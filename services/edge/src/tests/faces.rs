@@ -224,6 +224,8 @@ async fn a_changed_face_reaches_each_session_once() {
     in_both.join(group, "in both").await;
     open(&mut in_both, group).await;
     let mut in_square = viewer(&world, group, "in square").await;
+    let mut in_list = with_faces(&world, "in list").await;
+    in_list.join(tea, "in list").await;
     open(&mut ann, tea).await;
     let mut friend = with_faces(&world, "friend").await;
     let direct = Request::OpenDirect(OpenDirect {
@@ -265,6 +267,7 @@ async fn a_changed_face_reaches_each_session_once() {
     assert_eq!(seen(&mut in_tea).await, ["Robert", "erased"]);
     assert_eq!(seen(&mut in_square).await, ["Bo", "Robert", "erased"]);
     assert_eq!(seen(&mut in_both).await, ["Bo", "Robert", "erased"]);
+    assert_eq!(seen(&mut in_list).await, ["Bo", "Robert", "erased"]);
     assert!(seen(&mut ann).await.is_empty());
     assert!(seen(&mut friend).await.is_empty());
 }
