@@ -84,8 +84,8 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
   test("returns pages without gaps, and forgets one group", async (t) => {
     const store = prepare(t)();
     const { entries } = logOf(numbered(12));
-    await store.keep(GROUP, entries.slice(0, 4));
     await store.keep(GROUP, entries.slice(6));
+    await store.keep(GROUP, entries.slice(0, 4));
     await store.keep(groupOf(2), logOf(["other"], groupOf(2)).entries);
     assert.deepEqual([await seqs(store), await seqs(store, undefined, 2), await seqs(store, 5, 3), await seqs(store, 7)], [range(7, 12), [11, 12], [2, 3, 4], []]);
     await store.keep(GROUP, entries.slice(4, 6));
@@ -115,6 +115,17 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
       for (const [from, to] of batches) await store.keep(GROUP, log.entries.slice(from, to));
       assert.deepEqual(await texts(store), ["", "stays", "", ""], JSON.stringify(batches));
     }
+  });
+
+  test("keeps no text from before skipped entries, which may have recalled it", async (t) => {
+    const store = prepare(t)();
+    const log = logOf(["secret", "second"]);
+    change(log, Kind.RECALL, 1);
+    log.append({ sender: BOB, nick: "bob", text: "newest" });
+    await store.keep(groupOf(2), logOf(["another secret"], groupOf(2)).entries);
+    await store.keep(GROUP, log.entries.slice(0, 2));
+    await store.keep(GROUP, log.entries.slice(3));
+    assert.deepEqual([(await store.search("secret")).map(({ group }) => group), await texts(store)], [[groupOf(2)], ["newest"]]);
   });
 
   test("removes the nicks of an erased person, also from what was recalled before", async (t) => {

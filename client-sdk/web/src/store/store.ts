@@ -194,7 +194,7 @@ export abstract class Store {
     return this.#database.write(this.#ownerWrite((this.#owner = owner)));
   }
 
-  /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. */
+  /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. After a gap, it deletes the earlier ones. */
   keep(group: string, entries: readonly SealedEntry[]): Promise<void> {
     return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
   }
@@ -204,7 +204,8 @@ export abstract class Store {
     if (rows.length === 0) return;
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
-    if (isOther) await db.deleteEntries(group);
+    // The entries that the client has skipped may have recalled any earlier message.
+    if (isOther || (await db.lastSeq(group)) < from - 1) await db.deleteEntries(group);
     // One write: if the app ends meanwhile, the store must not have a recall and still the recalled text.
     const bySeq = new Map(rows.map((row) => [row.seq, row]));
     const recalls = [...rows, ...(await db.changes(group, from, to))].filter((row) => row.recalls);
