@@ -235,3 +235,11 @@ export function readEntry(sealed: SealedEntry): Entry {
     header,
   };
 }
+
+/** Whether somebody has written it as a message. Edits, recalls and events such as joins are none. */
+export const isMessage = ({ kind }: Entry): boolean => kind === "message" || kind === "action" || kind === "notice";
+
+/** Whether a message looks the same without an edit, if it has this later change. Files and mentions outlast their edit. */
+export const isOverwritten = (edit: Entry, later: Entry): boolean =>
+  edit.kind === "edit" && later.kind === "edit" && !later.erased && edit.sender === later.sender && edit.signer === later.signer
+  && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;

@@ -188,7 +188,7 @@ export class Group extends GroupRequests {
     }
     return this.#view;
   }
-  /** The loaded part of the log: without gaps, and oldest first. */
+  /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are thousands. */
   get entries(): readonly Entry[] {
     return this.#timeline.entries;
   }

@@ -12,7 +12,7 @@ import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAG
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
 import { Timeline, batchOf, verifyOlder, type Batch } from "./timeline.ts";
-import { fillsPage } from "./view.ts";
+import { fillsPage, isEvent } from "./view.ts";
 
 /** `visibleFrom` of a member who has not been let into an encrypted conversation. */
 const WAITING = 2 ** 52;
@@ -192,17 +192,19 @@ export class Sync {
     return this.#loadMessages(Math.min(limit, PAGE_MESSAGES), limit, SCANNED_ENTRIES);
   }
 
-  /** Gives a new timeline its first messages, if its newest entries are mostly edits, recalls and replies. */
+  /** Gives a new timeline its first messages, if its newest entries are mostly events, edits, recalls and replies. */
   async fill(): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       while (this.#older !== undefined) await this.#older.catch(() => {});
-      const { entries, started, capacity } = this.timeline;
+      const { entries, started, room } = this.timeline;
       if (this.#isFilled || !started) return;
       const session = this.#session;
-      const wanted = PAGE_MESSAGES - entries.filter(fillsPage).length;
-      const most = Math.min(SCANNED_ENTRIES, capacity) - entries.length;
+      // Events may take half of the page, or one leave would cost each viewer of a room a second, larger one.
+      const events = Math.min(entries.filter(isEvent).length, PAGE_MESSAGES / 2);
+      const wanted = Math.min(PAGE_MESSAGES - entries.filter(fillsPage).length - events, room);
+      const most = SCANNED_ENTRIES - entries.length;
       try {
-        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, PAGE, most));
+        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, Math.min(PAGE, room), most));
         // Without a session, only the store was read. After a reset, the new first page begins again.
         this.#isFilled = (hasMore || this.complete) && this.timeline.started;
         return;

@@ -2,12 +2,12 @@
  * The timeline of one group: a part of its log without gaps, from `first` to `tip`. The chain values prove that each
  * entry follows the previous one. This module does no I/O.
  */
-import { follows, readEntry, type Entry } from "./entry.ts";
+import { follows, isMessage, isOverwritten, readEntry, type Entry } from "./entry.ts";
 import { FolkmootError, LocalCode } from "./errors.ts";
 import type { LogSlice } from "./gen/folkmoot/v1/client_pb.ts";
 import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { sameBytes } from "./ids.ts";
-import { TIMELINE_ENTRIES } from "./limits.ts";
+import { SCANNED_ENTRIES, TIMELINE_ENTRIES } from "./limits.ts";
 
 /** Consecutive entries. The server may leave out some entries between `from` and `to`. */
 export interface Batch {
@@ -91,6 +91,17 @@ export async function verifyOlder(batch: Batch, pause: () => Promise<void>): Pro
 const chainOf = (bytes: Uint8Array | undefined): Uint8Array | undefined =>
   bytes !== undefined && bytes.length > 0 ? bytes : undefined;
 
+/** A full timeline drops a quarter at once, so that it does not move all its entries for each new one. */
+const keptOf = (max: number): number => Math.floor((max * 3) / 4);
+
+function withoutOverwrittenEdits(entries: readonly Entry[]): Entry[] {
+  const latest = new Map(entries.map((entry) => [entry.header.target, entry]));
+  return entries.filter((entry) => {
+    const later = latest.get(entry.header.target) as Entry;
+    return later === entry || !isOverwritten(entry, later);
+  });
+}
+
 export class Timeline {
   #entries: Entry[] = [];
   #started = false;
@@ -113,9 +124,9 @@ export class Timeline {
   get started(): boolean {
     return this.#started;
   }
-  /** Beyond this number of entries, a new one drops the oldest. */
-  get capacity(): number {
-    return this.#max;
+  /** Number of older messages that it can take without dropping them soon. */
+  get room(): number {
+    return keptOf(this.#max) - this.#entries.filter(isMessage).length;
   }
   /** The first seq of the timeline. */
   get first(): number {
@@ -193,9 +204,20 @@ export class Timeline {
     if (last !== undefined) this.#resume = { seq: last.seq, chain: last.chain };
     this.#tipChain = last?.seq === to ? last.chain : to === this.#tip ? this.#tipChain : undefined;
     this.#tip = to;
-    // Drop a quarter at once, so that a full timeline does not move all its entries for each new one.
-    if (this.#entries.length > this.#max) {
-      const cut = this.#entries.length - Math.floor((this.#max * 3) / 4);
+    if (this.#entries.length > this.#max) this.#trim();
+  }
+
+  /** The limit counts messages. Other entries have their own, at which the edits that nobody sees any more go first. */
+  #trim(): void {
+    const most = this.#max + SCANNED_ENTRIES;
+    let cut = 0;
+    if (this.#entries.length > most) {
+      this.#entries = withoutOverwrittenEdits(this.#entries);
+      cut = this.#entries.length - keptOf(most);
+    }
+    const messages = this.#entries.filter(isMessage);
+    if (messages.length > this.#max) cut = Math.max(cut, this.#entries.indexOf(messages.at(-keptOf(this.#max) - 1) as Entry) + 1);
+    if (cut > 0) {
       const edge = this.#entries[cut - 1] as Entry;
       this.#entries = this.#entries.slice(cut);
       this.#base = edge.seq;

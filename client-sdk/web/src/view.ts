@@ -3,7 +3,7 @@ import type { AppData } from "./app_data.ts";
 import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { beginsCall, summaryOf, type CallSummary } from "./calls/summary.ts";
 import { Emitter } from "./emitter.ts";
-import type { Entry, EntryKind } from "./entry.ts";
+import { isMessage, isOverwritten, type Entry, type EntryKind } from "./entry.ts";
 import { userIdText } from "./ids.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
@@ -155,8 +155,10 @@ const isReply = (message: Message): message is Message & { readonly thread: numb
 /** Entries of newer kinds, those for programs, and messages whose timer has ended. */
 const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
 
-/** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
-export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
+/** Whether an entry counts for the size of a page: events, edits, recalls and replies in threads do not. */
+export const fillsPage = (entry: Entry): boolean => isMessage(entry) && !isHidden(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
+/** @internal Whether users see it as a line such as "Ann left". */
+export const isEvent = (entry: Entry): boolean => !isMessage(entry) && !isHidden(entry) && !isChange(entry);
 
 export class View extends Emitter<ViewEvents> {
   #messages: readonly Message[] = [];
@@ -248,7 +250,7 @@ export class View extends Emitter<ViewEvents> {
         continue;
       }
       const target = Number(entry.header.target);
-      this.#changes.set(target, [...(this.#changes.get(target) ?? []), entry]);
+      this.#changes.set(target, [...(this.#changes.get(target) ?? []).filter((earlier) => !isOverwritten(earlier, entry)), entry]);
       const at = this.#place(messages, target);
       const before = at === undefined ? undefined : messages[at];
       if (at === undefined || before === undefined) continue;

@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { EntryHeaderSchema, Kind, SealedEntrySchema } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { userIdBytes } from "../src/ids.ts";
+import { SCANNED_ENTRIES } from "../src/limits.ts";
 import { Timeline, type Batch } from "../src/timeline.ts";
 import { FakeCluster, type FakeLog } from "./support/fake_cluster.ts";
 import { ANN, GROUP } from "./support/harness.ts";
@@ -72,4 +76,30 @@ test("a full timeline drops its oldest entries, which can be loaded again", () =
   assert.equal(first, seqs(timeline)[0]);
   timeline.prepend(slice(log, first - 5, first - 1));
   assert.equal(timeline.first, first - 5);
+});
+
+/** Entries from seq 1 on. They have no chain, which would take seconds. */
+function unchained(...runs: [count: number, header: MessageInitShape<typeof EntryHeaderSchema>][]): Batch {
+  const headers = runs.flatMap(([count, header]) => Array<typeof header>(count).fill(header));
+  const entries = headers.map((header, at) =>
+    create(SealedEntrySchema, { header: toBinary(EntryHeaderSchema, { ...create(EntryHeaderSchema, header), seq: BigInt(at + 1) }) }));
+  return { from: 1, to: entries.length, entries, proven: true };
+}
+
+test("events displace messages only beyond a limit of their own", () => {
+  const timeline = new Timeline(40);
+  const full = 40 + SCANNED_ENTRIES;
+  const log = unchained([40, { kind: Kind.MESSAGE }], [SCANNED_ENTRIES + 1, { kind: Kind.LEAVE }]);
+  timeline.start({ ...log, to: full, entries: log.entries.slice(0, full) });
+  assert.equal(timeline.first, 1);
+  timeline.append({ ...log, from: full + 1, entries: log.entries.slice(full) });
+  assert.deepEqual([timeline.entries.length, timeline.first], [(full * 3) / 4, seqs(timeline)[0]]);
+});
+
+test("of too many edits, a timeline keeps those that still show", () => {
+  const timeline = new Timeline(4);
+  const edit = { kind: Kind.EDIT, target: 2n };
+  const log = unchained([2, { kind: Kind.MESSAGE }], [1, { ...edit, target: 1n }], [1, { ...edit, mentions: [userIdBytes(ANN)] }], [SCANNED_ENTRIES + 1, edit]);
+  timeline.start(log);
+  assert.deepEqual([timeline.first, seqs(timeline)], [1, [1, 2, 3, 4, log.to]]);
 });

@@ -4,7 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import { ResponsesSchema } from "../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { View } from "../src/view.ts";
-import { BOB, GROUP, until, world } from "./support/harness.ts";
+import { ANN, BOB, GROUP, range, until, world } from "./support/harness.ts";
 import { entryOf } from "./vectors/view.ts";
 
 test("a recalled message keeps no text, and unchanged messages stay the same objects", () => {
@@ -90,3 +90,31 @@ test("a group's view follows its timeline", async () => {
   await until(() => group.view.get(said)?.recalled === true, "the recall");
   w.close();
 });
+
+const textsOf = (view: View): string[] => view.messages.filter(({ kind }) => kind === "message").map(({ text }) => text);
+
+test("edits push neither a question nor its answer out of a view, also for those who come later", async (t) => {
+  const w = world();
+  t.after(w.close);
+  const group = w.connect({ maxEntries: 20 }).group(GROUP);
+  w.log.append({ sender: ANN, nick: "ann", text: "why?" });
+  const target = w.log.append({ sender: BOB, nick: "bob", text: "…" });
+  await until(() => group.view.get(target) !== undefined, "the answer");
+  for (const n of range(1, 100)) w.log.append({ kind: Kind.EDIT, sender: BOB, nick: "bob", text: `because ${n}`, target });
+  for (const { view } of [group, w.connect({ maxEntries: 20 }).group(GROUP)]) {
+    await until(() => textsOf(view).join() === "why?,because 100", "both messages");
+  }
+});
+
+for (const [leaves, pages, messages] of [[5, 1, 45], [150, 2, 100]] as const) {
+  test(`after ${leaves} leaves, a group opens with ${messages} messages`, async (t) => {
+    const w = world(300);
+    t.after(w.close);
+    for (const _ of range(1, leaves)) w.log.append({ kind: Kind.LEAVE, sender: BOB, nick: "bob" });
+    const client = w.connect();
+    const { view } = client.group(GROUP);
+    await until(() => textsOf(view).length > 0, "the messages");
+    await client.unread(); // the server has handled all earlier requests then
+    assert.deepEqual([w.edge.requests.filter((name) => name === "history").length, textsOf(view).length], [pages, messages]);
+  });
+}
