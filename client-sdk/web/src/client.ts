@@ -42,7 +42,7 @@ import { StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
 import { ThreadMarks } from "./thread_marks.ts";
-import { newToken } from "./token.ts";
+import { laterTokens, newToken } from "./token.ts";
 
 /** Milliseconds that a session must last before the client reconnects without a longer wait. */
 const SETTLED_MS = 5_000;
@@ -437,6 +437,11 @@ export class Folkmoot extends ClientRequests {
     this.#wake?.();
   }
 
+  /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
+  async flush(): Promise<void> {
+    await this.#background.flush();
+  }
+
   /** Disconnects and closes all groups. The client cannot be used again. */
   close(): void {
     if (this.#state === "closed") return;
@@ -467,16 +472,16 @@ export class Folkmoot extends ClientRequests {
   }
 
   /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
-  async #open(url: string, Sockets: readonly SocketConstructor[]): Promise<Session | undefined> {
+  async #open(url: string, Sockets: readonly SocketConstructor[], knownToken?: string): Promise<Session | undefined> {
     // Get the token before connecting: the server closes connections that send no Hello in time.
-    const token = await this.#token();
+    const token = knownToken ?? (await this.#token());
     // They continue after what the store has.
     await Promise.all([...this.#groups.values(), this.#kept, this.people.contacts].map(({ restored }) => restored));
     let failure: unknown;
     for (const Socket of Sockets) {
       if (this.#mayNotConnect()) return undefined;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { gate: this.#gate, push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
+      const hooks = { gate: this.#gate, edges: this.#edges, push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
@@ -509,32 +514,31 @@ export class Folkmoot extends ClientRequests {
     return isBlocked ? all : all.slice(0, 1);
   }
 
-  /** Uses a session until it ends, and replaces it when another node is nearer. Returns the last one and why it ended. */
+  /** Uses a session until it ends, and replaces it without an outage where it can. Returns the last one and why it ended. */
   async #serve(session: Session): Promise<[Session, FolkmootError]> {
     for (;;) {
       this.#begin(session);
-      const next = await Promise.race([session.ended, this.#nearer(session)]);
+      const next = await Promise.race([session.ended, ...this.#replacements(session)]);
       this.#session = undefined;
-      this.#tabs?.offline();
+      if (next instanceof FolkmootError) this.#tabs?.offline();
       for (const group of this.#groups.values()) group.detach();
       this.people.contacts.detach();
       this.#kept.detach();
       if (next instanceof FolkmootError) return [session, next];
-      session.goodbye();
+      if (next !== session) session.goodbye();
       session = next;
     }
   }
 
-  /** Resolves with a session at a nearer node if there is one. Otherwise it stays pending. */
-  async #nearer(session: Session): Promise<Session> {
-    const Socket = this.#Socket as SocketConstructor;
-    while (session.alive) {
-      const url = await this.#finder.nearer(session, Socket);
-      const next = await this.#open(url, [Socket]).catch(() => undefined);
-      if (next !== undefined && session.alive) return next;
-      next?.goodbye();
-    }
-    return new Promise(() => {});
+  /** A session at a nearer node, and one with a later token. A tab that follows begins its own again when the leading tab has one. */
+  #replacements(session: Session): Promise<Session>[] {
+    if (this.#tabs?.leads === false) return [this.#tabs.replaced().then(() => session)];
+    const [url, Socket] = [this.#url as string, this.#Socket as SocketConstructor];
+    const laterToken = laterTokens(session, () => this.#token(), this.#random);
+    return [
+      session.replacement(async () => this.#open(await this.#finder.nearer(session, Socket), [Socket])),
+      session.replacement(async () => this.#open(url, [Socket], await laterToken())),
+    ];
   }
 
   async #run(): Promise<void> {

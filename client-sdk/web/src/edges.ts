@@ -19,6 +19,8 @@ const MEASUREMENTS = 3;
 export class EdgeList {
   /** Whether nodes recommend others to this client. */
   readonly follows: boolean;
+  /** When the client has last left a node because it was silent. */
+  leftSilentAt: number = -Infinity;
   readonly #configured: readonly string[];
   readonly #url: (edge?: EdgeInfo) => string;
   readonly #key: string | undefined;
@@ -129,7 +131,7 @@ export class EdgeFinder {
         continue;
       }
       // The clients of a node that has failed arrive at others together. They do not look at the same moment.
-      await pause(session, this.#random() * LOOK_SPREAD_MS);
+      await session.pause(this.#random() * LOOK_SPREAD_MS);
       const first = edges.edges[0];
       if (edges.measure && !measured) {
         measured = true;
@@ -138,7 +140,7 @@ export class EdgeFinder {
         this.#staysUntil = Date.now() + STAY_MS;
         return this.#list.url(first);
       } else {
-        await pause(session, STAY_MS, new Promise((resolve) => (this.#look = resolve)));
+        await session.pause(STAY_MS, new Promise((resolve) => (this.#look = resolve)));
         measured = false;
         edges = await find(session, []);
       }
@@ -179,14 +181,6 @@ async function shortest(session: Session, node: number, measure: () => Promise<n
 async function find(session: Session, roundTrips: RoundTrip[]): Promise<Edges | undefined> {
   const value = create(FindEdgesSchema, { roundTrips });
   return session.request({ case: "findEdges", value }, "edges").catch(() => undefined);
-}
-
-/** Waits for a time, for the end of the session or for `until`. */
-async function pause(session: Session, ms: number, until?: Promise<void>): Promise<void> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const time = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
-  await Promise.race([session.ended, time, ...(until === undefined ? [] : [until])]);
-  clearTimeout(timer);
 }
 
 /** Opens a connection and closes it again. Returns the milliseconds of one round trip. */

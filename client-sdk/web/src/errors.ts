@@ -16,8 +16,8 @@ export class FolkmootError extends Error {
   /** Milliseconds to wait before a retry; 0 if the server does not say. */
   readonly retryAfterMs: number;
 
-  constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs = 0) {
-    super(message);
+  constructor(code: number, name: string, message: string, temporary: boolean, retryAfterMs = 0, options?: { cause: unknown }) {
+    super(message, options);
     this.code = code;
     this.name = name;
     this.temporary = temporary;
@@ -63,5 +63,5 @@ export function ignorable<T>(result: Promise<T>): Promise<T> {
 export function asError(thrown: unknown): FolkmootError {
   if (thrown instanceof FolkmootError) return thrown;
   const text = thrown instanceof Error ? thrown.message : String(thrown);
-  return new FolkmootError(Code.Internal, "internal", text, false);
+  return new FolkmootError(Code.Internal, "internal", text, false, 0, { cause: thrown });
 }

@@ -11,6 +11,14 @@ export const CARRIER_DEADLINE_MS = 4_000;
 export const HTTP_STREAM_MS = 3_000;
 /** The application's token function is called again if it does not settle within this time. */
 export const TOKEN_DEADLINE_MS = 30_000;
+/** The client first asks for the next token between this time and half of it before the present one expires. */
+export const TOKEN_LEAD_MS = 60_000;
+/** Shortest time between two such attempts. */
+export const TOKEN_PAUSE_MS = 2_000;
+/** A session that is being replaced has this time to get the answers to its open requests. */
+export const HANDOVER_MS = 5_000;
+/** Time between two looks whether it has them. */
+export const HANDOVER_CHECK_MS = 50;
 /** A request fails with `deadline` if it is not answered within this time. */
 export const REQUEST_DEADLINE_MS = 15_000;
 /** Port of the nodes if the application names none. */
@@ -25,6 +33,10 @@ export const HEARTBEAT_MS = 30_000;
 export const PONG_DEADLINE_MS = 10_000;
 /** The same for a Ping that follows a sleep of the device or a change of its network. */
 export const CHECK_DEADLINE_MS = 5_000;
+/** The client sends such a Ping if nothing arrives for this time while a request is open. */
+export const UNANSWERED_MS = 2_000;
+/** For this time after it has left a silent node, that Ping may take as long as any request: the network may only be slow. */
+export const PATIENT_MS = 60_000;
 /** In the background of a phone, the client has this time to send what waits. */
 export const BACKGROUND_MS = 10_000;
 /** The user has turned away from a visible page after this time without input. */
@@ -54,9 +66,9 @@ export const FIRST_PAGE = 50;
 export const PAGE_MESSAGES = 50;
 /** Entries of the further pages that it loads for this. */
 export const LARGE_PAGE = 500;
-/** Most entries that it loads for this at a time. */
+/** Most entries that it loads for this at a time. A timeline holds as many beside its messages. */
 export const SCANNED_ENTRIES = 5_000;
-/** Default number of entries in a timeline. A full timeline drops its oldest entries. */
+/** Default number of messages in a timeline. A full timeline drops its oldest entries. */
 export const TIMELINE_ENTRIES = 5_000;
 /**
  * Missing entries that a timeline fetches after an absence. If more are missing, the timeline starts again with the
@@ -232,7 +244,11 @@ export const INCOMING_PAGE = 50;
 export const INCOMING_AHEAD = 3;
 /** After this time, a fetch no longer holds up the next one. */
 export const INCOMING_SLOW_MS = 1_000;
-/** Time after which it reads the list of groups again, in case that a bump was lost. */
+/** After this time, and again after each further one, a call that waits for its group gives way to groups with news. */
+export const INCOMING_CALL_MS = 5_000;
+/** Most groups whose messages a loop can handle at once. */
+export const INCOMING_CONCURRENCY_MAX = 1_000;
+/** Time after which the stream reads the list of groups again, in case that a bump was lost. */
 export const INCOMING_LIST_MS = 60_000;
 /** Groups for which a session gets bumps. With more, the stream fails. */
 export const INCOMING_GROUPS_MAX = 10_000;

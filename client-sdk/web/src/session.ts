@@ -7,8 +7,8 @@ import {
 import { hlcMillis, isEncrypted } from "./ids.ts";
 import { inflate } from "./inflate.ts";
 import {
-  ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
-  REQUEST_DEADLINE_MS, UNSENT_REQUESTS,
+  ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HANDOVER_CHECK_MS, HANDOVER_MS,
+  HEARTBEAT_MS, OPEN_REQUESTS, PATIENT_MS, PONG_DEADLINE_MS, REQUEST_DEADLINE_MS, UNANSWERED_MS, UNSENT_REQUESTS,
 } from "./limits.ts";
 
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
@@ -52,6 +52,8 @@ export function closeError(close: number, text: string): FolkmootError {
   return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
 }
 
+const PING: Request = { case: "ping", value: { $typeName: "folkmoot.v1.Ping" } };
+
 /** Programs that send MarkRead themselves expect `ok`, also in a session with the feature "mark_pauses". */
 const isReply = (name: ReplyCase | undefined, expect: ReplyCase): boolean => name === expect || (name === "marked" && expect === "ok");
 
@@ -79,6 +81,8 @@ export interface SessionGate {
 export interface SessionHooks {
   /** Without it, no request for an encrypted conversation leaves. */
   readonly gate?: SessionGate | undefined;
+  /** What the sessions of one client share. */
+  readonly edges?: { leftSilentAt: number };
   /** Called for each message that the server sends without a request. */
   push(body: Body): void;
   /** Called before the handshake, so that the caller can end it. */
@@ -107,6 +111,13 @@ export class Session {
   /** What the server was told last. */
   #isAway = false;
   #awayRetry: ReturnType<typeof setTimeout> | undefined;
+  #token = "";
+  /** Number of frames that have arrived. */
+  #received = 0;
+  /** Set while the session watches whether its requests are answered. */
+  #watching: ReturnType<typeof setTimeout> | undefined;
+  /** The session that sends the further requests. */
+  #successor: Session | undefined;
   /** The nodes to which the server sent this client when it ended the session. */
   others: readonly EdgeInfo[] = [];
 
@@ -143,6 +154,7 @@ export class Session {
       });
       const value = hello();
       session.#isAway = value.away;
+      session.#token = value.token;
       const welcome = await session.request({ case: "hello", value }, "welcome");
       session.#welcome = welcome;
       session.#takeStamp(welcome.stamp);
@@ -161,6 +173,10 @@ export class Session {
     if (this.#welcome === undefined) throw new TypeError("the session has no Welcome yet");
     return this.#welcome;
   }
+  /** The token of Hello. */
+  get token(): string {
+    return this.#token;
+  }
   /** The latest stamp of the server: new client message ids begin with it. */
   get stamp(): bigint {
     return this.#stamp;
@@ -172,6 +188,32 @@ export class Session {
   /** Whether the connection is still open. */
   get alive(): boolean {
     return this.#dead === undefined;
+  }
+
+  /** Waits for a time, for the end of the session or for `until`. */
+  async pause(ms: number, until?: Promise<void>): Promise<void> {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const time = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
+    await Promise.race([this.ended, time, until ?? time]);
+    clearTimeout(timer);
+  }
+
+  /**
+   * Resolves with a session from `open` that can replace this one without a failed request: it sends the new ones, and
+   * this one has its answers. Stays pending if this one ends first.
+   */
+  async replacement(open: () => Promise<Session | undefined>): Promise<Session> {
+    while (this.alive) {
+      const next = await open().catch(() => undefined);
+      if (next === undefined) continue;
+      if (this.alive && this.#successor === undefined) {
+        this.#successor = next;
+        for (let ms = 0; this.#open.size > 0 && ms < HANDOVER_MS; ms += HANDOVER_CHECK_MS) await this.pause(HANDOVER_CHECK_MS);
+        if (this.alive) return next;
+      }
+      next.goodbye();
+    }
+    return new Promise(() => {});
   }
 
   /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
@@ -216,6 +258,7 @@ export class Session {
   }
 
   #request(request: Request, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
+    if (this.#successor !== undefined && request !== PING) return this.#successor.#request(request, expect, deadlineMs);
     return new Promise((resolve, reject) => {
       if (this.#dead !== undefined) return reject(this.#dead);
       // A Ping that waits or fails would end a session that is only busy.
@@ -234,7 +277,26 @@ export class Session {
       if (isPing) this.#send(bytes);
       else this.#unsent.set(id, bytes);
       this.#sendUnsent();
+      if (!isPing && this.#welcome !== undefined) this.#watch();
     });
+  }
+
+  /** Ends the session if nothing arrives while a request is open, not even a Pong. Any frame shows that the node works. */
+  #watch(): void {
+    const received = this.#received;
+    const isSilent = (): boolean => received === this.#received && this.alive;
+    this.#watching ??= setTimeout(async () => {
+      if (this.#open.size > 0 && isSilent()) {
+        const { edges = { leftSilentAt: -Infinity } } = this.#hooks;
+        await this.#request(PING, "pong", Date.now() < edges.leftSilentAt + PATIENT_MS ? REQUEST_DEADLINE_MS : CHECK_DEADLINE_MS).catch(() => {});
+        this.#watching = undefined;
+        if (!isSilent()) return; // a request that waits for another node causes only one Ping
+        edges.leftSilentAt = Date.now();
+        return this.end(disconnected("the node does not answer"));
+      }
+      this.#watching = undefined;
+      if (this.#open.size > 0) this.#watch();
+    }, UNANSWERED_MS);
   }
 
   #forget(id: bigint): void {
@@ -283,6 +345,7 @@ export class Session {
     this.#dead = why;
     clearInterval(this.#heartbeat);
     clearTimeout(this.#awayRetry);
+    clearTimeout(this.#watching);
     for (const open of this.#open.values()) {
       clearTimeout(open.timer);
       open.reject(why);
@@ -310,7 +373,7 @@ export class Session {
   }
 
   #ping(deadlineMs: number): void {
-    this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
+    this.request(PING, "pong", deadlineMs).then(
       (pong) => this.#takeStamp(pong.stamp),
       (error) => this.end(disconnected(asError(error).message)),
     );
@@ -323,6 +386,7 @@ export class Session {
 
   #receive(data: unknown): void {
     if (this.#dead !== undefined) return;
+    this.#received++;
     let frame: ServerFrame;
     try {
       if (!isArrayBuffer(data)) throw new TypeError("it sent a message that is not binary");

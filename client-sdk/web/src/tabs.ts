@@ -18,8 +18,8 @@ type Note =
   /** The answer to `open` of a leading tab that has no session. */
   | { readonly kind: "wait"; readonly tab: string }
   | { readonly kind: "frame"; readonly tab: string; readonly to: "leader" | "tab"; readonly data: Uint8Array }
-  /** The leading tab has a session. */
-  | { readonly kind: "online" }
+  /** The leading tab has a session. `continues`: it replaces one without a pause, so the other tabs stay connected. */
+  | { readonly kind: "online"; readonly continues?: boolean }
   /** The leading tab has no session any more. */
   | { readonly kind: "offline" };
 
@@ -48,6 +48,7 @@ export class Tabs {
   readonly #sockets = new Map<string, TabSocket>();
   readonly #lead: Lead;
   #isClosed = false;
+  #replaced: (() => void) | undefined;
 
   private constructor(name: string, hooks: TabsHooks) {
     this.#hooks = hooks;
@@ -85,7 +86,12 @@ export class Tabs {
 
   /** The session of this tab began. */
   online(): void {
-    if (this.leads) this.#tell({ kind: "online" });
+    if (this.leads) this.#tell({ kind: "online", continues: this.#others.size > 0 });
+  }
+
+  /** Resolves when the leading tab has replaced its session. The groups of this tab are not active in the new one. */
+  replaced(): Promise<void> {
+    return new Promise((resolve) => (this.#replaced = resolve));
   }
 
   /** The session of this tab ended. */
@@ -144,6 +150,7 @@ export class Tabs {
 
   #hear(note: Note): void {
     if (note.kind === "online") {
+      if (note.continues && this.#hooks.session() !== undefined) return this.#replaced?.();
       this.#end("the leading tab has another session");
       return this.#hooks.connect();
     }

@@ -155,16 +155,21 @@ test("when a fixed token expires, everything that waits fails with the reason", 
   await assert.rejects(client.createGroup({ name: "none", nick: "bob" }), isExpired);
 });
 
-test("with a token function, the client continues when its token expires", async () => {
+test("with a token function, the client has the next session before its token expires", async () => {
   const ann = await node.connect("ann");
   const lounge = await ann.createGroup({ name: "lounge", nick: "ann", open: true });
   let asked = 0;
-  const client = node.client({ token: () => (asked++ === 0 ? node.shortToken("bob", 6) : node.token("bob")) });
+  const client = node.client({ token: () => (asked++ === 0 ? node.shortToken("bob", 20) : node.token("bob")) });
+  let welcomes = 0;
+  const seen: string[] = [];
+  client.on("welcome", () => welcomes++);
+  client.on("error", (error) => seen.push(error.name));
+  client.on("state", (state) => seen.push(state));
   await client.ready;
   const group = await client.joinGroup(lounge.id, "bob");
-  const errors: string[] = [];
-  client.on("error", (error) => errors.push(error.name));
-  await eventually(() => errors.length > 0, "the end of the session");
+  await eventually(() => welcomes === 2, "the next session");
+  const seq = await lounge.send("still there?").done;
+  await eventually(() => group.tip?.seq === seq, "the message");
   await group.send("still here").done;
-  assert.deepEqual(errors, ["token_expired"]);
+  assert.deepEqual([seen, asked], [["online"], 2]);
 });
