@@ -6,6 +6,7 @@ import { SavedPositions } from "./incoming/positions.ts";
 import { Reader, type Turn } from "./incoming/reader.ts";
 import { advance } from "./incoming/rules.ts";
 import type { IncomingGap, IncomingMessage, IncomingOptions, IncomingStart } from "./incoming/types.ts";
+import { INCOMING_CONCURRENCY_MAX } from "./limits.ts";
 
 function warn({ group, reason }: IncomingGap): void {
   const what = reason === "expired" ? "has deleted old entries" : "was restored from a backup";
@@ -34,30 +35,78 @@ function checkStream({ options, streams }: IncomingHost, start: IncomingStart, o
   }
 }
 
+/** A message that waits for the loop. */
+interface Offer {
+  readonly turn: Turn;
+  readonly message: IncomingMessage;
+  /** True: the loop has had it, and asks for the next one. */
+  resolve(isHandled: boolean): void;
+}
+
 /** Reads the group `only`, or all groups of the user. */
 export async function* readIncoming(
   host: IncomingHost,
-  { start = "joined", onGap = warn, signal }: IncomingOptions,
+  { start = "joined", onGap = warn, signal, concurrency = 1 }: IncomingOptions,
   only: string | undefined,
 ): AsyncGenerator<IncomingMessage, void> {
   checkStream(host, start, only);
+  if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > INCOMING_CONCURRENCY_MAX) {
+    throw new TypeError(`\`concurrency\` must be 1 to ${INCOMING_CONCURRENCY_MAX}`);
+  }
   let reader: Reader | undefined;
   let positions: SavedPositions | undefined;
+  /** One for each page that is being worked on. */
+  const tasks = new Set<Promise<void>>();
+  /** The groups of these pages, and those whose message is postponed. */
+  const taken = new Set<string>();
+  /** For each group with a postponed message: see `DeliveryOptions`. */
+  const unconfirmedIds = new Map<string, Set<string>>();
+  /** The loop has the first one now, or gets it next. */
+  const offers: Offer[] = [];
+  let failure: { readonly error: unknown } | undefined;
+  let hasEnded = false;
   let resume = (): void => {};
   const wake = (): void => resume();
-  const isOver = (): boolean => signal?.aborted === true || host.stopped() !== undefined;
+  const isOver = (): boolean =>
+    hasEnded || failure !== undefined || signal?.aborted === true || host.stopped() !== undefined;
+  // A reader whose session has ended does not know what waits.
+  const holdsUpOthers = (): boolean =>
+    only === undefined && !isOver() && (offers.length > 1 || reader?.hasTurn === true || !reader?.session.alive);
 
-  async function* deliver(turn: Turn, saved: SavedPositions): AsyncGenerator<IncomingMessage, void> {
-    const { group, gap, from, end } = turn;
+  /** Returns the message at which it has stopped, if that is unfinished. */
+  async function deliver(turn: Turn, saved: SavedPositions): Promise<Delivery | undefined> {
+    const { group, gap, from, end, ownIds } = turn;
     if (gap !== undefined) await onGap({ group: group.id, reason: gap });
     for (const entry of turn.messages) {
-      if (isOver() || group.isLost) return;
-      const delivery = new Delivery(host, group.id, entry, turn.ownIds, signal);
-      yield delivery.message;
-      if (!(await delivery.isFinished())) return;
+      if (isOver()) return undefined;
+      const unconfirmed = unconfirmedIds.get(group.id) ?? new Set();
+      const delivery = new Delivery(host, group.id, entry, { ownIds, unconfirmed, signal, holdsUpOthers });
+      const isHandled = await new Promise((resolve) => {
+        offers.push({ turn, message: delivery.message, resolve });
+        wake();
+      });
+      if (!isHandled || !(await delivery.isFinished())) {
+        if (unconfirmed.size > 0) unconfirmedIds.set(group.id, unconfirmed);
+        return delivery;
+      }
+      unconfirmedIds.delete(group.id);
       await saved.save(group.id, advance(from, entry));
     }
     if (!group.isLost) await saved.save(group.id, end);
+    return undefined;
+  }
+
+  async function work(turn: Turn, source: Reader, saved: SavedPositions): Promise<void> {
+    const { id } = turn.group;
+    taken.add(id);
+    const postponement = (await deliver(turn, saved))?.postponement;
+    const release = (): void => {
+      taken.delete(id);
+      if (source === reader && !postponement && !turn.group.isLost) source.finished(turn);
+      else reader?.readAgain(turn);
+    };
+    if (postponement === undefined) release();
+    else void postponement.then(release);
   }
 
   host.streams.set(only, {
@@ -72,24 +121,42 @@ export async function* readIncoming(
       if (session?.alive && session !== reader?.session) {
         await reader?.close();
         positions ??= await SavedPositions.load(host.options, userIdText(session.welcome.user));
-        reader = new Reader(session, { host, positions, start, only, wake });
+        reader = new Reader(session, { host, positions, start, only, taken, wake });
         continue;
       }
-      const turn = reader?.take();
-      if (turn === undefined || positions === undefined) {
+      const [offer] = offers;
+      if (offer !== undefined) {
+        const { isLost } = offer.turn.group;
+        if (!isLost) yield offer.message;
+        offers.shift()?.resolve(!isLost);
+        continue;
+      }
+      const turn = tasks.size < concurrency ? reader?.take() : undefined;
+      if (turn === undefined || reader === undefined || positions === undefined) {
         await new Promise<void>((resolve) => {
           resume = resolve;
         });
         continue;
       }
-      yield* deliver(turn, positions);
-      reader?.finished(turn);
+      const task = work(turn, reader, positions)
+        .catch((error) => {
+          failure ??= { error };
+        })
+        .then(() => {
+          tasks.delete(task);
+          wake();
+        });
+      tasks.add(task);
     }
-    if (!signal?.aborted && !host.isClosed()) throw host.stopped();
   } finally {
+    hasEnded = true;
+    for (const offer of offers) offer.resolve(false);
     for (const stop of stops) stop();
     signal?.removeEventListener("abort", wake);
-    await reader?.close();
+    // The next stream of this client must find the positions of what is still being finished.
+    await Promise.all([reader?.close(), ...tasks]);
     host.streams.delete(only);
   }
+  if (failure !== undefined) throw failure.error;
+  if (!signal?.aborted && !host.isClosed()) throw host.stopped();
 }

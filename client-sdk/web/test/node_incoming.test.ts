@@ -24,7 +24,7 @@ import {
   type Position,
   Role,
 } from "../src/index.ts";
-import { INCOMING_GROUPS_MAX, INCOMING_LIST_MS } from "../src/limits.ts";
+import { INCOMING_CALL_MS, INCOMING_GROUPS_MAX, INCOMING_LIST_MS } from "../src/limits.ts";
 import { eventually, range } from "./support/harness.ts";
 import { idOf, RealNode } from "./support/real_node.ts";
 import { answersIn, HIGH_LIMITS, say } from "./support/tickets.ts";
@@ -224,10 +224,49 @@ describe("incoming", { concurrency: 6 }, () => {
     for (const again of [twin, await read({ device: 7n })]) {
       const repeated = [again.answer("c", { key: "c" }), again.answer("a"), again.answer("other words")];
       assert.deepEqual(await Promise.all(repeated), [undefined, undefined, undefined]);
+      const earlier = ["c", "other words"].map((text) => again.answer(text, { key: "c", orEarlier: true }));
+      assert.deepEqual(await Promise.all(earlier), Array(2).fill({ seq: first.seq + 3, repeated: true }));
     }
+    assert.deepEqual(await first.answer("d", { orEarlier: true }), { seq: first.seq + 4, repeated: false });
     await group.moderation.dissolve();
     await assert.rejects(first.answer("bye"), { name: "dissolved" });
-    assert.deepEqual(await answersIn(ann, group.id), ["a", "b", "c"]);
+    assert.deepEqual(await answersIn(ann, group.id), ["a", "b", "c", "d"]);
+  });
+
+  test("`concurrency` groups are unfinished at once, each in its order, also across sessions", async () => {
+    const { bot, ticket } = await shop();
+    await Promise.all(range(1, 3).map(() => ticket("one", "two")));
+    const sockets: { close(): void }[] = [];
+    class WebSocket extends node.WebSocket {
+      constructor(url: string) {
+        super(url);
+        sockets.push(this);
+      }
+    }
+    const client = bot({ WebSocket, random: () => 0 });
+    const started: { group: string; text: string; finish(): void; fail(error: Error): void }[] = [];
+    const loop = (async () => {
+      for await (const { group, text, waitUntil } of client.incoming({ concurrency: 2 })) {
+        waitUntil(new Promise<void>((finish, fail) => started.push({ group, text, finish, fail })));
+      }
+    })();
+    await eventually(() => started.length === 2, "two groups");
+    sockets[0]?.close();
+    await new Promise((resolve) => client.on("welcome", resolve));
+    for (const [step, finished] of [0, 1, 2, 4].entries()) {
+      await client.groups(); // time for a message too many
+      assert.equal(started.length, step + 2);
+      started[finished]?.finish();
+      await eventually(() => started.length === step + 3, "the next message");
+    }
+    const byGroup = (id: string) => started.filter(({ group }) => group === id).map(({ text }) => text);
+    for (const { group } of started) assert.deepEqual(byGroup(group), ["one", "two"]);
+
+    started[5]?.fail(new Error("the model is down"));
+    started[3]?.finish();
+    await assert.rejects(loop, /the model is down/);
+    const again = await next(client.incoming());
+    assert.deepEqual([again.group, again.text], [started[5]?.group, "two"]);
   });
 
   test("the signal ends an answer that waits, and only then the question comes again", async () => {
@@ -401,6 +440,7 @@ describe("incoming", { concurrency: 6 }, () => {
     );
     await fails({ WebSocket }, /with hooks/);
     const client = bot();
+    await assert.rejects(client.incoming({ concurrency: 0 }).next(), /`concurrency`/);
     await next(client.incoming());
     await assert.rejects(client.group(id).incoming().next(), /another loop/);
     writeFileSync(join(folder, botId, `${id}.json`), "");
@@ -441,3 +481,34 @@ test("groups that have left the list do not count against the limit", async (t) 
   for await (const { text } of bot({ WebSocket }).incoming()) if (text === "question") break;
   assert.ok(lists > 1);
 });
+
+for (const stuck of ["send", "getMessages"]) {
+  test(`a group whose home answers no ${stuck} is set aside, and a bot that catches nothing gets its message again`, async (t) => {
+    const { bot, ticket, ann } = await shop();
+    const [away, healthy] = [await ticket("one", "two"), await ticket()];
+    let isAway = true;
+    const WebSocket = intercepting(({ case: name, value }) =>
+      isAway && name === stuck && groupIdText((value as { group: Uint8Array }).group) === away.id
+        ? { case: "error", value: { code: Code.Unavailable, temporary: true, retryAfterMs: 50n } }
+        : undefined,
+    );
+    const usual = setInterval;
+    // Only the calls for that group look this often.
+    let current = "";
+    t.mock.method(globalThis, "setInterval", (run: () => void, ms: number) =>
+      usual(run, ms === INCOMING_CALL_MS && isAway && current === away.id ? 500 : ms),
+    );
+    const handled: string[] = [];
+    for await (const message of bot({ WebSocket, random: () => 0 }).incoming()) {
+      current = message.group;
+      if (handled.length === 0) healthy.send("elsewhere");
+      await message.history();
+      const receipts = [await message.answer(`${message.text} a`), await message.answer(`${message.text} b`)];
+      handled.push(`${message.text} ${message.postponed ? "postponed" : receipts.every((one) => one?.seq)}`);
+      if (message.group === healthy.id) isAway = false;
+      if (message.text === "two") break;
+    }
+    assert.deepEqual(handled, ["one postponed", "elsewhere true", "one true", "two true"]);
+    assert.deepEqual(await answersIn(ann, away.id), ["one a", "one b", "two a", "two b"]);
+  });
+}

@@ -1,11 +1,11 @@
 /** A message that the loop has now: its answers, and the messages around it. */
 import { create } from "@bufbuild/protobuf";
 import { type Entry, readEntry } from "../entry.ts";
-import { asError, Code, LocalCode } from "../errors.ts";
+import { asError, Code, FolkmootError, ignorable, LocalCode } from "../errors.ts";
 import { HistorySchema, type Send } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Post } from "../group_types.ts";
 import { groupIdBytes, hex, newClientMsgId } from "../ids.ts";
-import { LARGE_PAGE, MESSAGES_AT_ONCE, PAGE_MESSAGES, SCANNED_ENTRIES } from "../limits.ts";
+import { INCOMING_CALL_MS, LARGE_PAGE, MESSAGES_AT_ONCE, PAGE_MESSAGES, SCANNED_ENTRIES } from "../limits.ts";
 import { readMessages, readThread, type ThreadPage, type ThreadQuery } from "../messages.ts";
 import { checkPost, extrasOf, sendOf } from "../posts.ts";
 import { fillsPage, type Message, messageOf } from "../view.ts";
@@ -13,74 +13,140 @@ import { type IncomingHost, persist } from "./host.ts";
 import { answerId } from "./rules.ts";
 import type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingMessage, IncomingOptions } from "./types.ts";
 
-const isWritten = (entry: Entry): boolean => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
+export interface DeliveryOptions {
+  /** The seqs of this user's entries on the same page, by their client message ids in hex. */
+  readonly ownIds: ReadonlyMap<string, number>;
+  /** The ids of the answers that were on their way when the message was postponed. The program has not learnt their seqs. */
+  readonly unconfirmed: Set<string>;
+  readonly signal: IncomingOptions["signal"];
+  /** Whether other groups may be waiting for the loop. */
+  holdsUpOthers(): boolean;
+}
+
+type Receipt = AnswerReceipt & { readonly repeated: boolean };
 
 export class Delivery {
   readonly message: IncomingMessage;
+  /** Set if the message is postponed. Resolves when the call that has caused this has ended. */
+  postponement: Promise<unknown> | undefined;
   readonly #host: IncomingHost;
   readonly #group: Uint8Array;
-  readonly #ownIds: ReadonlySet<string>;
-  readonly #signal: IncomingOptions["signal"];
+  readonly #options: DeliveryOptions;
   #answersWithoutKey = 0;
   /** Answers leave in the order of the calls. */
   #answers: Promise<unknown> = Promise.resolve();
+  /** From `waitUntil`. */
+  readonly #work: Promise<unknown>[] = [];
   #isInterrupted = false;
+  /** The loop no longer waits for this message. */
+  #isOver = false;
 
-  /** `ownIds`: the client message ids of this user's entries on the same page, in hex. */
-  constructor(
-    host: IncomingHost,
-    group: string,
-    entry: Entry,
-    ownIds: ReadonlySet<string>,
-    signal: IncomingOptions["signal"],
-  ) {
+  constructor(host: IncomingHost, group: string, entry: Entry, options: DeliveryOptions) {
     this.#host = host;
     this.#group = groupIdBytes(group);
-    this.#ownIds = ownIds;
-    this.#signal = signal;
+    this.#options = options;
+    const isPostponed = (): boolean => this.postponement !== undefined;
+    const answer = (post: string | Post, options?: { key?: string; orEarlier?: boolean }) =>
+      this.#answer(typeof post === "string" ? { text: post } : post, options?.key, options?.orEarlier);
     this.message = {
       ...messageOf(entry),
       group,
-      answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
-      history: (query = {}) => this.#history(query),
-      readThread: (query = {}) => this.#thread(query),
+      get postponed() {
+        return isPostponed();
+      },
+      waitUntil: (work) => {
+        if (this.#isOver) throw new TypeError("call `waitUntil` before the loop asks for the next message");
+        this.#work.push(ignorable(Promise.resolve(work)));
+      },
+      answer: answer as IncomingMessage["answer"],
+      history: (query = {}) => this.#orPostpone(() => this.#history(query), { messages: [], next: undefined }),
+      readThread: (query = {}) =>
+        this.#orPostpone(() => this.#thread(query), { messages: [this.message], more: false }),
     };
   }
 
-  /** Waits for the answers. False if the signal or the end of the client has cut a call short, caught or not. */
+  /**
+   * Waits for the work and the answers. False if the message is postponed, or if the signal or the end of the client has
+   * cut a call short, caught or not.
+   */
   async isFinished(): Promise<boolean> {
-    await this.#answers;
-    return !this.#isInterrupted;
+    try {
+      for (const work of this.#work) await work;
+      await this.#answers;
+    } catch (error) {
+      if (!this.#isInterrupted) throw error;
+    } finally {
+      this.#isOver = true;
+    }
+    return !this.#isInterrupted && this.postponement === undefined;
   }
 
   async #persist<T>(work: Parameters<typeof persist<T>>[1]): Promise<T> {
     try {
-      return await persist(this.#host, work, this.#signal);
+      return await persist(this.#host, work, this.#options.signal);
     } catch (error) {
       this.#isInterrupted ||= this.#host.stopped() !== undefined || asError(error).code === LocalCode.Closed;
       throw error;
     }
   }
 
-  async #answer(post: Post, key = `#${++this.#answersWithoutKey}`): Promise<AnswerReceipt | undefined> {
-    checkPost(post);
-    const clientMsgId = answerId(this.message.entry.header, key);
-    if (this.#ownIds.has(hex(clientMsgId))) return undefined;
-    const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
-    const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
-    const sent = this.#answers.then(() => this.#send(send));
-    this.#answers = sent.catch(() => {});
-    return sent;
+  /** Resolves with `instead` if the call holds up other groups. A rejection would end the programs that catch nothing. */
+  async #orPostpone<T>(call: () => Promise<T>, instead: T): Promise<T> {
+    if (this.postponement !== undefined) return instead;
+    const result = call();
+    let timer: ReturnType<typeof setInterval> | undefined;
+    const postponed = new Promise<T>((resolve) => {
+      let before = this.#host.session();
+      timer = setInterval(() => {
+        // Without a connection, no other group would get on either.
+        const wasConnected = before?.alive === true;
+        before = this.#host.session();
+        if (wasConnected && !this.#isOver && this.#options.holdsUpOthers()) this.#postpone(result);
+        if (this.postponement !== undefined) resolve(instead);
+      }, INCOMING_CALL_MS);
+    });
+    return Promise.race([result, postponed]).finally(() => clearInterval(timer));
   }
 
-  async #send(value: Send, hasNewId = false): Promise<AnswerReceipt | undefined> {
+  #postpone(call: Promise<unknown>): void {
+    if (this.postponement !== undefined) return;
+    this.postponement = call.catch(() => {});
+    const text = `${this.message.group} does not answer for now: its message comes again later`;
+    this.#host.report(new FolkmootError(Code.Unavailable, "unavailable", text, true));
+  }
+
+  async #answer(
+    post: Post,
+    key = `#${++this.#answersWithoutKey}`,
+    orEarlier = false,
+  ): Promise<Receipt | AnswerReceipt | undefined> {
+    checkPost(post);
+    const { ownIds, unconfirmed } = this.#options;
+    const clientMsgId = answerId(this.message.entry.header, key);
+    const id = hex(clientMsgId);
+    let receipt: Receipt = { seq: ownIds.get(id), repeated: true };
+    if (receipt.seq === undefined) {
+      const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
+      const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
+      const waiting: Receipt = { seq: undefined, repeated: false };
+      const sent = this.#answers.then(() => this.#orPostpone(() => this.#send(send), waiting));
+      this.#answers = sent.catch(() => {});
+      receipt = await sent;
+      if (receipt === waiting) unconfirmed.add(id);
+    }
+    if (orEarlier) return receipt;
+    return receipt.repeated && !unconfirmed.has(id) ? undefined : { seq: receipt.seq };
+  }
+
+  async #send(value: Send, hasNewId = false): Promise<Receipt> {
     try {
       const sent = await this.#persist((session) => session.request({ case: "send", value }, "sent"));
-      return sent.duplicate && !hasNewId ? undefined : { seq: Number(sent.seq) || undefined };
+      return { seq: Number(sent.seq) || undefined, repeated: sent.duplicate && !hasNewId };
     } catch (error) {
       const { code, message } = asError(error);
       // The earlier answer had other words. If it was refused, older nodes name no entry.
-      if (code === Code.Conflict && message.includes("entry ")) return undefined;
+      const earlier = code === Code.Conflict && /entry (\d+)/.exec(message);
+      if (earlier) return { seq: Number(earlier[1]), repeated: true };
       if (code !== Code.Expired || hasNewId) throw error;
       const clientMsgId = await this.#persist(async ({ stamp }) => newClientMsgId(stamp));
       return this.#send({ ...value, clientMsgId }, true);
@@ -99,7 +165,7 @@ export class Delivery {
       const value = create(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
       const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));
       const entries = page.entries.map(readEntry);
-      seqs.unshift(...entries.filter((entry) => isWritten(entry) && fillsPage(entry)).map(({ seq }) => seq));
+      seqs.unshift(...entries.filter((entry) => fillsPage(entry) && !entry.erased).map(({ seq }) => seq));
       first = entries[0]?.seq ?? 1;
       scanned += entries.length;
     }

@@ -41,8 +41,8 @@ interface Followed {
 export interface Turn extends Step {
   readonly group: Followed;
   readonly from: Position;
-  /** The client message ids of this user's entries, in hex. */
-  readonly ownIds: ReadonlySet<string>;
+  /** The seqs of this user's entries, by their client message ids in hex. */
+  readonly ownIds: ReadonlyMap<string, number>;
 }
 
 /** Groups that wait for a fetch, and how many more fetches may begin. */
@@ -57,6 +57,8 @@ export interface ReaderOptions {
   readonly start: IncomingStart;
   /** The group of a stream that has only one. */
   readonly only: string | undefined;
+  /** The groups of which the loop has a page, also from an earlier session. */
+  readonly taken: ReadonlySet<string>;
   /** `take` may have a result now. */
   wake(): void;
 }
@@ -94,12 +96,16 @@ export class Reader implements NewsListener {
     return !this.#isClosed && this.#failure === undefined && this.session.alive;
   }
 
+  get hasTurn(): boolean {
+    return this.#turns.length > 0;
+  }
+
   /** The next fetched page. Throws if the stream cannot continue. */
   take(): Turn | undefined {
     if (this.#failure !== undefined) throw this.#failure.error;
     const turn = this.#turns.shift();
     this.#fetchMore();
-    return turn;
+    return turn?.group.isLost ? this.take() : turn;
   }
 
   /** The loop is done with a page. If its group has more, it waits behind the others. */
@@ -114,6 +120,13 @@ export class Reader implements NewsListener {
     group.isBusy = false;
     group.failures = 0;
     if (isBehind) this.#queue(group, this.#due);
+  }
+
+  /** The loop has left a page unfinished, or has finished one from an earlier session. */
+  readAgain({ group }: Turn): void {
+    group.isBusy = false;
+    const current = this.#groups.get(group.id);
+    if (current !== undefined) this.#queue(current, this.#due);
   }
 
   heard(id: string, seq?: number): void {
@@ -280,7 +293,7 @@ export class Reader implements NewsListener {
   }
 
   #queue(group: Followed, lane: Lane): void {
-    if (!group.isBusy) lane.waiting.add(group);
+    if (!group.isBusy && !this.#options.taken.has(group.id)) lane.waiting.add(group);
     this.#fetchMore();
   }
 
@@ -341,7 +354,7 @@ export class Reader implements NewsListener {
       end: advance(BEGINNING, { seq }),
       gap: undefined,
       messages: [],
-      ownIds: new Set(),
+      ownIds: new Map(),
     };
   }
 
@@ -355,7 +368,8 @@ export class Reader implements NewsListener {
     const delay = step.messages.find(({ unreadable }) => unreadable && unreadable.next !== "ask_sender")?.unreadable;
     if (delay !== undefined) throw encryptionError(delay.reason, "this device does not have their key yet", true);
     group.newest = Math.max(group.newest, Number(head.seq));
-    const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
+    const own = entries.filter(({ sender }) => sender === me);
+    const ownIds = new Map(own.map(({ clientMsgId, seq }) => [hex(clientMsgId), seq]));
     return { ...step, group, from, ownIds };
   }
 

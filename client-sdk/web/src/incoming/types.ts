@@ -37,6 +37,8 @@ export interface IncomingOptions {
   readonly onGap?: (gap: IncomingGap) => unknown;
   /** Ends the loop after the current message. If a call of that message has to wait, it fails, and the message comes again. */
   readonly signal?: Signal;
+  /** Groups whose messages can be unfinished at once, 1 to 1,000: see `waitUntil`. Each group keeps its order. Default: 1. */
+  readonly concurrency?: number;
 }
 
 export interface HistoryQuery {
@@ -54,14 +56,32 @@ export interface HistoryPage {
 }
 
 export interface AnswerReceipt {
-  /** Undefined if the answer is not in the log: it waits in this region for the group's home, or was a bot's command. */
+  /** Undefined if the answer is not in the log: it waits for the group's home, or was a bot's command. */
   readonly seq: number | undefined;
 }
 
-/** A message of somebody else, as it was first sent. Its calls wait for a connection, and open no group. */
+/**
+ * A message of somebody else, as it was first sent. Its calls wait for a connection, and open no group. If one of them
+ * waits for seconds while other groups have news, the message is `postponed`.
+ */
 export interface IncomingMessage extends Message {
   /** Id of its group. */
   readonly group: string;
+  /**
+   * Its group does not answer for now, so the message will come again. Its calls resolve at once meanwhile: `answer`
+   * without a seq, and the others without earlier messages.
+   */
+  readonly postponed: boolean;
+  /**
+   * The message is finished only when `work` is, while the loop goes on with other groups: see `concurrency`. Call it
+   * before the loop asks for the next message. If `work` rejects, the loop throws, and the message comes again.
+   */
+  waitUntil(work: Promise<unknown>): void;
+  /** As without `orEarlier`, but it also resolves with the seq of an answer that was sent before. */
+  answer(
+    post: string | Omit<Post, "handoverId">,
+    options: { readonly key?: string; readonly orEarlier: true },
+  ): Promise<AnswerReceipt & { readonly repeated: boolean }>;
   /**
    * Sends a message to its group, and into its thread if it is in one. Resolves with undefined if the answer with this
    * `key` was sent before. Without keys, the order of the calls identifies the answers. Rejects if the group
