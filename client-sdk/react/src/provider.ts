@@ -3,7 +3,7 @@ import { createContext, createElement, useContext, type ReactElement, type React
 import { OpenGroups } from "./open_groups.ts";
 
 export interface FolkmootProviderProps {
-  /** The application makes it, and closes it when the user signs out. Without one, as on a server, all is empty. */
+  /** From `useConnect`, or one that the application makes and closes. Without one, as on a server, all is empty. */
   readonly client: Folkmoot | undefined;
   /** Milliseconds for which a group stays open after its last component; `Infinity`: the hooks close none. Default: 30 seconds. */
   readonly keepOpenMs?: number;

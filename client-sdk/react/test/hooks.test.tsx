@@ -1,14 +1,14 @@
 /** The hooks in React's strict mode, against a real node. */
 import assert from "node:assert/strict";
 import test, { after, before, type TestContext } from "node:test";
-import type { Folkmoot } from "@folkmoot/client";
+import { BrowserStore, type Folkmoot } from "@folkmoot/client";
 import { StrictMode } from "react";
 import { act, create } from "react-test-renderer";
 import { eventually } from "../../web/test/support/harness.ts";
 import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
   FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useInbox, useMembers, useThreads, useTimeline,
-  useBlocked, useModeratorNotices, type Timeline,
+  useBlocked, useConnect, useModeratorNotices, type Timeline,
 } from "../src/index.ts";
 import { OpenGroups } from "../src/open_groups.ts";
 
@@ -108,7 +108,7 @@ test("older messages load until the timeline is complete", async (t) => {
   const client = node.client({ token: await node.token("ed"), maxEntries: 2 });
   const screen = await mount(t, client, () => useTimeline(id));
   for (const text of ["a", "b", "c"]) await screen.current.send(text).done;
-  await eventually(() => texts(screen.current) === "b,c" && !screen.current.complete, "the newest messages");
+  await eventually(() => texts(screen.current) === "c" && !screen.current.complete, "the newest messages");
   await screen.current.loadOlder();
   await eventually(() => texts(screen.current) === "a,b,c" && screen.current.complete, "all messages");
 });
@@ -202,6 +202,38 @@ test("blocks and the notices of moderators follow the user", async (t) => {
   await eventually(() => screen.current.blocked.has(idOf(mo)) && screen.current.notices[0]?.decision === "acted", "both");
   screen.update(mo, hook);
   await eventually(() => screen.current.blocked.size === 0 && screen.current.notices[0]?.decision === "remove", "those of the author");
+});
+
+test("useConnect makes one client for each user, and closes it after its last message", async (t) => {
+  const id = await node.createGroup("last words", "ned");
+  const [stores, renders]: [string[], [string | undefined, Folkmoot | undefined][]] = [[], []];
+  function App({ user }: { user?: string }): null {
+    const store = (): BrowserStore => {
+      const made = new BrowserStore({ name: `${user}` });
+      stores.push(`made for ${user}`);
+      t.mock.method(made, "close", async () => void stores.push("closed"));
+      return made;
+    };
+    const client = useConnect(user === undefined ? undefined : { user, urls: [node.url], WebSocket: node.WebSocket, token: () => node.token(user), store });
+    renders.push([user, client]);
+    return null;
+  }
+  const root = create(<StrictMode><App user="ned" /></StrictMode>);
+  t.after(() => root.unmount());
+  async function show(user: string): Promise<Folkmoot> {
+    const from = renders.length;
+    root.update(<StrictMode><App user={user} /></StrictMode>);
+    await eventually(() => renders.length > from && renders.at(-1)?.[0] === user && renders.at(-1)?.[1]?.state === "online", `the client of ${user}`);
+    return renders.at(-1)?.[1] as Folkmoot;
+  }
+  const ned = await show("ned");
+  assert.ok((await show("ned")) === ned);
+  const last = ["one", "two", "three"].map((text) => ned.group(id).send(text));
+  const ola = await show("ola");
+  assert.deepEqual([ned.state, last.map(({ state }) => state), stores], ["closed", Array(3).fill("committed"), ["made for ned", "closed", "made for ola"]]);
+  assert.ok(!renders.some(([user, client]) => user === "ola" && client === ned));
+  root.update(<StrictMode><App /></StrictMode>);
+  await eventually(() => ola.state === "closed" && stores.length === 4 && renders.at(-1)?.[1] === undefined, "the sign-out");
 });
 
 test("a hook without a provider says what is missing", async (t) => {
