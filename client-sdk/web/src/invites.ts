@@ -73,8 +73,8 @@ export interface GroupPreview {
   readonly member: boolean;
   /** This user has asked to join, and no admin has answered yet. */
   readonly asked: boolean;
-  /** Users can read it without joining: see the option `watch` of `client.group`. */
-  readonly watchable: boolean;
+  /** This user can read the group without joining it: see `watch` of `client.group`. */
+  readonly watchable?: boolean | undefined;
 }
 
 interface Parts {
@@ -101,7 +101,7 @@ export async function previewGroup(session: Session, link: string, media: (group
   const id = groupIdText(group);
   // Without its picture, the group still has a name.
   const url = answer.picture.length === 0 ? undefined : await media(id).url(objectIdText(answer.picture)).catch(() => undefined);
-  return { group: id, name, members, approval, member, asked, watchable, picture: url && `${url}&invite=${base32Encode(secret)}` };
+  return { group: id, name, members, approval, member, asked, ...(watchable && { watchable }), picture: url && `${url}&invite=${base32Encode(secret)}` };
 }
 
 /** Joins a group, or asks its admins. Returns the id of the group, and whether the user has to wait. */
