@@ -11,6 +11,14 @@ export const CARRIER_DEADLINE_MS = 4_000;
 export const HTTP_STREAM_MS = 3_000;
 /** The application's token function is called again if it does not settle within this time. */
 export const TOKEN_DEADLINE_MS = 30_000;
+/** The client first asks for the next token between this time and half of it before the present one expires. */
+export const TOKEN_LEAD_MS = 60_000;
+/** Shortest time between two such attempts. */
+export const TOKEN_PAUSE_MS = 2_000;
+/** A session that is being replaced has this time to get the answers to its open requests. */
+export const HANDOVER_MS = 5_000;
+/** Time between two looks whether it has them. */
+export const HANDOVER_CHECK_MS = 50;
 /** A request fails with `deadline` if it is not answered within this time. */
 export const REQUEST_DEADLINE_MS = 15_000;
 /** Port of the nodes if the application names none. */
@@ -25,6 +33,10 @@ export const HEARTBEAT_MS = 30_000;
 export const PONG_DEADLINE_MS = 10_000;
 /** The same for a Ping that follows a sleep of the device or a change of its network. */
 export const CHECK_DEADLINE_MS = 5_000;
+/** The client sends such a Ping if nothing arrives for this time while a request is open. */
+export const UNANSWERED_MS = 2_000;
+/** For this time after it has left a silent node, that Ping may take as long as any request: the network may only be slow. */
+export const PATIENT_MS = 60_000;
 /** In the background of a phone, the client has this time to send what waits. */
 export const BACKGROUND_MS = 10_000;
 /** The user has turned away from a visible page after this time without input. */
@@ -54,9 +66,9 @@ export const FIRST_PAGE = 50;
 export const PAGE_MESSAGES = 50;
 /** Entries of the further pages that it loads for this. */
 export const LARGE_PAGE = 500;
-/** Most entries that it loads for this at a time. */
+/** Most entries that it loads for this at a time. A timeline holds as many beside its messages. */
 export const SCANNED_ENTRIES = 5_000;
-/** Default number of entries in a timeline. A full timeline drops its oldest entries. */
+/** Default number of messages in a timeline. A full timeline drops its oldest entries. */
 export const TIMELINE_ENTRIES = 5_000;
 /**
  * Missing entries that a timeline fetches after an absence. If more are missing, the timeline starts again with the
@@ -226,13 +238,40 @@ export const ACTIVE_GROUPS_MAX = 1_000;
 export const WATCHED_USERS = 500;
 /** Unread messages with an ended timer that a group remembers. Further ones count as unread. */
 export const EXPIRED_UNREAD_MAX = 10_000;
+/** Longest body of an entry, in bytes. */
+export const BODY_MAX: number = 64 * 1024;
+/** Longest name and value of a signal, in bytes, and the highest count in one request. */
+export const SIGNAL_NAME_MAX = 64;
+export const SIGNAL_VALUE_MAX = 1_024;
+export const SIGNAL_COUNT_MAX = 100;
+/** Time between two requests with the counts of a group. */
+export const SIGNAL_INTERVAL_MS = 250;
+/** Names whose counts wait for a request, and the highest sum of each. Further counts are dropped. */
+export const WAITING_COUNT_NAMES = 16;
+export const WAITING_COUNT_MAX = 1_000;
+/** Longest text of a streamed message, in bytes. */
+export const STREAM_TEXT_MAX: number = 60 * 1024;
+/** Time between two requests with its pieces. */
+export const PIECE_INTERVAL_MS = 100;
+/** Time between two questions about it: of an idle writer, and of a reader who lacks a piece. */
+export const STREAM_ASK_MS = 1_000;
+/** An idle writer stops asking after this many questions. By then, its message is marked as interrupted. */
+export const STREAM_IDLE_ASKS = 65;
+/** Messages of a view that grow piece by piece at the same time. Further ones show the text of the log. */
+export const GROWING_TEXTS_MAX = 100;
+/** With `stayAtEnd`, the size of a timeline is at most this. */
+export const STAY_AT_END_ENTRIES = 500;
 /** Entries of a group that the stream of new messages reads before the next group has its turn. */
 export const INCOMING_PAGE = 50;
 /** Pages that it fetches at once, and the number of waiting pages at which it pauses. */
 export const INCOMING_AHEAD = 3;
 /** After this time, a fetch no longer holds up the next one. */
 export const INCOMING_SLOW_MS = 1_000;
-/** Time after which it reads the list of groups again, in case that a bump was lost. */
+/** After this time, and again after each further one, a call that waits for its group gives way to groups with news. */
+export const INCOMING_CALL_MS = 5_000;
+/** Most groups whose messages a loop can handle at once. */
+export const INCOMING_CONCURRENCY_MAX = 1_000;
+/** Time after which the stream reads the list of groups again, in case that a bump was lost. */
 export const INCOMING_LIST_MS = 60_000;
 /** Groups for which a session gets bumps. With more, the stream fails. */
 export const INCOMING_GROUPS_MAX = 10_000;

@@ -8,11 +8,12 @@ import {
   ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { OpenOptions } from "./group_types.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
 import { Timeline, batchOf, verifyOlder, type Batch } from "./timeline.ts";
-import { fillsPage } from "./view.ts";
+import { fillsPage, isEvent } from "./view.ts";
 
 /** `visibleFrom` of a member who has not been let into an encrypted conversation. */
 const WAITING = 2 ** 52;
@@ -21,6 +22,7 @@ export interface SyncHooks {
   /** Called before each request for an `Opening`. Undefined: the group wants none. */
   opening(): Omit<GetOpening, "$typeName"> | undefined;
   activated(isResumed: boolean): void;
+  wanted(): OpenOptions;
   /** Entries expire at another age than before. */
   periodChanged(): void;
   /** The timeline has new entries at its end. */
@@ -64,6 +66,7 @@ export class Sync {
   /** The timeline has got its first messages, or the client has given up looking for them. */
   #isFilled = false;
   #broken = 0;
+  #askedToWatch = false;
   /** Pushed entries that wait for the page before them. */
   #ahead: Batch[] = [];
 
@@ -77,7 +80,9 @@ export class Sync {
   resume(withOpening: boolean): Resume {
     const point = this.timeline.resume;
     const opening = withOpening ? this.#hooks.opening() : undefined;
+    this.#askedToWatch = this.#hooks.wanted().watch === true;
     return create(ResumeSchema, {
+      watch: this.#askedToWatch,
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
       chain: point?.chain ?? new Uint8Array(),
@@ -134,6 +139,7 @@ export class Sync {
         const error = asError(thrown);
         activated = undefined;
         if (error.code === LocalCode.Disconnected) return undefined;
+        if (!this.#askedToWatch && this.#hooks.wanted().watch) continue; // the wish is newer than the request
         // A session ends its requests with its own error, such as an expired token.
         if (!error.temporary && session.alive) return void this.#hooks.refused(error);
         this.#hooks.error(error);
@@ -192,17 +198,19 @@ export class Sync {
     return this.#loadMessages(Math.min(limit, PAGE_MESSAGES), limit, SCANNED_ENTRIES);
   }
 
-  /** Gives a new timeline its first messages, if its newest entries are mostly edits, recalls and replies. */
+  /** Gives a new timeline its first messages, if its newest entries are mostly events, edits, recalls and replies. */
   async fill(): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       while (this.#older !== undefined) await this.#older.catch(() => {});
-      const { entries, started, capacity } = this.timeline;
+      const { entries, started, room } = this.timeline;
       if (this.#isFilled || !started) return;
       const session = this.#session;
-      const wanted = PAGE_MESSAGES - entries.filter(fillsPage).length;
-      const most = Math.min(SCANNED_ENTRIES, capacity) - entries.length;
+      // Events may take half of the page, or one leave would cost each viewer of a room a second, larger one.
+      const events = Math.min(entries.filter(isEvent).length, PAGE_MESSAGES / 2);
+      const wanted = Math.min(PAGE_MESSAGES - entries.filter(fillsPage).length - events, room);
+      const most = SCANNED_ENTRIES - entries.length;
       try {
-        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, PAGE, most));
+        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, Math.min(PAGE, room), most));
         // Without a session, only the store was read. After a reset, the new first page begins again.
         this.#isFilled = (hasMore || this.complete) && this.timeline.started;
         return;
@@ -343,8 +351,10 @@ export class Sync {
 
   /** Fetches the newest page for an empty timeline, otherwise the page after its last entry. */
   async #page(session: Session): Promise<void> {
-    if (this.timeline.started && this.#target - this.timeline.tip > CATCH_UP_ENTRIES) this.#reset();
-    if (!this.timeline.started) {
+    const missing = this.timeline.started ? this.#target - this.timeline.tip : 0;
+    const skips = this.#hooks.wanted().stayAtEnd && missing > FIRST_PAGE;
+    if (!skips && missing > CATCH_UP_ENTRIES) this.#reset();
+    if (skips || !this.timeline.started) {
       if (this.#target === 0) {
         this.timeline.start({ from: 1, to: 0, entries: [] });
         return;
@@ -353,6 +363,7 @@ export class Sync {
       if (this.#session !== session) return;
       const batch = batchOf(slice);
       if (batch.from < 1 || batch.to < batch.from) return;
+      if (this.timeline.started) this.#reset(); // only now, so that the screen is never empty
       if (slice.gone) this.#floor = Math.max(this.#floor, batch.from - 1);
       this.#appended(batch, this.timeline.start(batch));
       return;
