@@ -20,7 +20,7 @@ const PARTS: &[(&str, usize, &[&str])] = &[
     ("operating", 21_000, &["docs/operating/"]),
     ("SDKs, guides and examples", 14_000, &[
         "client-sdk/", "docs/examples/", "docs/sdks.md", "docs/integrations.md",
-        "docs/encryption.md", "docs/phone-calls.md", "docs/packages.md",
+        "docs/encryption.md", "docs/phone-calls.md", "docs/packages.md", "docs/live.md",
     ]),
     ("the protocol", 9_000, &["docs/protocol"]),
     ("the design", 18_000, &["docs/design/"]),
