@@ -90,3 +90,29 @@ test("the app's schema skips the rows of nodes, and the SDK's has them", async (
   assert.deepEqual(["part", "sessions", "sweep", "member", "keyTree"].map(read), [undefined, undefined, undefined, "member", "keyTree"]);
   assert.ok(sdk.RowSchema.field.part);
 });
+
+test("the app's schema writes and reads each field as the SDK's does", async () => {
+  const { create, fromBinary, toBinary, ScalarType } = require("@bufbuild/protobuf");
+  const name = "gen/folkmoot/v1/client_pb.ts";
+  const [sdk, app] = [await sdkModule(name), await sdkModule(name, [plainDescriptors])];
+  const scalars = { STRING: ["", "ä"], BYTES: [new Uint8Array(), Uint8Array.of(1)], BOOL: [false, true] };
+  const valuesOf = ({ message, scalar }) => (message ? [create(message)] : scalars[ScalarType[scalar]] ?? (/64/.test(ScalarType[scalar]) ? [0n, 300n] : [0, 300]));
+  const compared = new Set();
+  const compare = (theirs, ours) => {
+    if (compared.has(theirs)) return;
+    compared.add(theirs);
+    assert.deepEqual({ ...create(ours) }, { ...create(theirs) });
+    for (const field of theirs.fields) {
+      const own = ours.fields.find(({ number }) => number === field.number);
+      if (own === undefined && theirs.name === "Row") continue;
+      for (const value of field.fieldKind === "list" ? [valuesOf(field)] : valuesOf(field)) {
+        const made = create(theirs, field.oneof ? { [field.oneof.localName]: { case: field.localName, value } } : { [field.localName]: value });
+        const bytes = toBinary(theirs, made);
+        assert.deepEqual([toBinary(ours, made), fromBinary(ours, bytes)], [bytes, fromBinary(theirs, bytes)], String(field));
+      }
+      if (field.message) compare(field.message, own.message);
+    }
+  };
+  for (const [key, schema] of Object.entries(sdk)) if (schema.kind === "message") compare(schema, app[key]);
+  assert.ok(compared.size > 200);
+});
