@@ -73,6 +73,8 @@ export interface GroupPreview {
   readonly member: boolean;
   /** This user has asked to join, and no admin has answered yet. */
   readonly asked: boolean;
+  /** This user can read the group without joining it: see `watch` of `client.group`. */
+  readonly watchable?: boolean | undefined;
 }
 
 interface Parts {
@@ -95,11 +97,11 @@ function partsOf(text: string): Parts {
 export async function previewGroup(session: Session, link: string, media: (group: string) => Media): Promise<GroupPreview> {
   const { group, secret } = partsOf(link);
   const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
-  const { name, members, approval, member, asked } = answer;
+  const { name, members, approval, member, asked, watchable } = answer;
   const id = groupIdText(group);
   // Without its picture, the group still has a name.
   const url = answer.picture.length === 0 ? undefined : await media(id).url(objectIdText(answer.picture)).catch(() => undefined);
-  return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
+  return { group: id, name, members, approval, member, asked, ...(watchable && { watchable }), picture: url && `${url}&invite=${base32Encode(secret)}` };
 }
 
 /** Joins a group, or asks its admins. Returns the id of the group, and whether the user has to wait. */
