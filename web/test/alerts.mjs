@@ -4,6 +4,7 @@ import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
 const { closeRead, reviseNotifications } = await appModule("alerts/revise.ts");
+const { UnfinishedAlerts } = await appModule("alerts/unfinished.ts");
 
 /** Shows one notification for each tag, as browsers do. */
 function notifier() {
@@ -87,4 +88,32 @@ test("a late answer brings back no notification, and touches no newer one", asyn
       ["new"],
     );
   }
+});
+
+test("a streamed message alerts once, with its whole text, and not after a recall", async () => {
+  const lines = { 1: { text: "plain" }, 2: { text: "Half", streaming: "writing" }, 3: { streaming: "writing" } };
+  let isOffline = false;
+  const ended = [];
+  const alerts = new UnfinishedAlerts(
+    async (_, seq) => (isOffline ? Promise.reject(new Error("offline")) : lines[seq] && { seq, ...lines[seq] }),
+    ({ message }) => ended.push(message.text),
+  );
+  const complete = (seq, text = "…") => alerts.complete({ conversation: { group: "a" }, message: { seq, text } });
+  const check = (...groups) => {
+    for (const group of groups) alerts.check(group);
+    return new Promise(setImmediate);
+  };
+  assert.equal((await complete(1, "plain")).message.text, "plain");
+  assert.deepEqual([await complete(2), await complete(3)], [undefined, undefined]);
+  await check("a");
+  isOffline = true;
+  await check("a");
+  isOffline = false;
+  Object.assign(lines, { 2: { text: "Half and half", streaming: "finished" }, 3: undefined });
+  await check("b");
+  assert.deepEqual(ended, []);
+  await check("a", "a", undefined);
+  await check("a");
+  assert.deepEqual(ended, ["Half and half"]);
+  assert.equal((await complete(2)).message.text, "Half and half", "the list can be behind");
 });

@@ -14,14 +14,15 @@ import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { preferencesNow, t } from "../preferences.ts";
 import { go, routeNow, useRoute } from "../route.ts";
-import { CALL_TEXT, type Conversation, hlcMillis } from "../sdk.ts";
+import { CALL_TEXT, type Conversation, hlcMillis, isEncrypted } from "../sdk.ts";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { isMarkedAsSaved, useTitle } from "../title.ts";
-import { type Alert, currentLine, onPossibleChange, watchEditMentions, withMessage } from "./messages.ts";
+import { type Alert, currentLine, knownLine, onPossibleChange, watchEditMentions, withMessage } from "./messages.ts";
 import { type News, newsIn } from "./news.ts";
 import { hasQuietHours, isQuiet } from "./quiet_time.ts";
 import { playSound, prepareSound } from "./sound.ts";
 import { words } from "./texts.ts";
+import { UnfinishedAlerts } from "./unfinished.ts";
 import { useUpdates } from "./updates.ts";
 
 const BANNER_MS = 5_000;
@@ -104,18 +105,25 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
     const asking = new Set<string>();
     const sizes = new Map<string, number>();
-    const alert = async (news: Alert): Promise<void> => {
-      const { group, name, peer } = news.conversation;
+    const unfinished = new UnfinishedAlerts(
+      (group, seq) => knownLine(chat, group, seq),
+      (news) => void alert(news).catch(() => {}),
+    );
+    const alert = async (first: Alert): Promise<void> => {
+      const { group, name, peer } = first.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
       const isOnScreen = (): boolean => !isElsewhere(client) && routeNow().group === group;
       const notifiesInstead = client.away && notifications;
       // With a subscription, the push service brings the same messages.
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
-      if (!hasWork || !(await isWanted(chat, news, sizes))) return;
+      if (!hasWork || !(await isWanted(chat, first, sizes))) return;
       await chat.names.renewOwn();
       if (isQuiet(chat.names.quietTime)) return;
+      const found = await withMessage(chat, first);
+      const news = isEncrypted(group) ? found : await unfinished.complete(found);
+      if (news === undefined) return;
       if (notifiesInstead) {
-        const { message } = await withMessage(chat, news);
+        const { message } = news;
         if (message === undefined) return showNotification(chat, name, withoutText(news), { group });
         const author = withBotLabel(message.sender, message.nick);
         const title = peer === undefined ? `${author} · ${name}` : author;
@@ -129,7 +137,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
       const isRead = !news.isEdit && !client.conversations.list.some((one) => one.group === group && isUnread(one));
       if (isOnScreen() || isRead) return;
       if (sound) playSound().catch(() => {});
-      if (banners && !document.hidden) onBanner(await withMessage(chat, news));
+      if (banners && !document.hidden) onBanner(news);
     };
     const endEdits = watchEditMentions(
       chat,
@@ -144,9 +152,14 @@ function useAlerts(onBanner: (news: Alert) => void): void {
         .catch(() => {}) // the list shows the message anyway
         .finally(() => news.isInThread || asking.delete(group));
     });
+    const ends = [
+      endEdits,
+      endNews,
+      onPossibleChange(chat, (group) => unfinished.check(group)),
+      client.on("welcome", () => unfinished.check()),
+    ];
     return () => {
-      endEdits();
-      endNews();
+      for (const end of ends) end();
     };
   }, [chat, onBanner]);
 }

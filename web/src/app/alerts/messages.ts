@@ -14,18 +14,31 @@ export interface Line extends LastLine {
   /** The thread in which the user finds the message. */
   readonly thread?: number | undefined;
   readonly isEdited?: boolean;
+  readonly streaming?: Message["streaming"];
 }
 
 export interface Alert extends News {
   readonly message: Line | undefined;
   /** An edit has added the mention, so the user may have read the message. */
   readonly isEdit?: boolean;
+  /** The message is known not to be in the middle of being written. */
+  readonly isComplete?: boolean;
 }
 
 function toLine(message: Message): Line {
-  const { seq, sender, nick, time, recalled, thread, alsoInGroup, edited } = message;
+  const { seq, sender, nick, time, recalled, thread, alsoInGroup, edited, streaming } = message;
   const text = inWords(message).slice(0, TEXT_MOST);
-  return { seq, sender, nick, time, recalled, text, thread: alsoInGroup ? undefined : thread, isEdited: !!edited };
+  return {
+    seq,
+    sender,
+    nick,
+    time,
+    recalled,
+    text,
+    thread: alsoInGroup ? undefined : thread,
+    isEdited: !!edited,
+    streaming,
+  };
 }
 
 /** Adds the message where the list does not have it. If that fails, the alert says only what kind of news there is. */
@@ -41,6 +54,13 @@ export async function currentLine({ client }: Chat, group: string, seq: number):
   if (!client.conversations.list.some((one) => one.group === group)) return undefined;
   const message = await readCurrent(client, group, seq);
   return message && toLine(message);
+}
+
+/** As `currentLine`, but without a request if the group is open and has the message. */
+export async function knownLine(chat: Chat, group: string, seq: number): Promise<Line | undefined> {
+  const message = chat.openGroups.find(({ id }) => id === group)?.view.get(seq);
+  if (message === undefined) return currentLine(chat, group, seq);
+  return message.recalled ? undefined : toLine(message);
 }
 
 /** Calls `listener` when a message of the group may have been edited or recalled. Returns the function that ends this. */

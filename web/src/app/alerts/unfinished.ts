@@ -1,0 +1,43 @@
+/** Holds the alert about a streamed message back until the message has ended. The list of conversations does not say that. */
+import type { Alert, Line } from "./messages.ts";
+
+/** Beyond this number, the oldest alert is dropped. */
+const HELD_MOST = 100;
+
+export class UnfinishedAlerts {
+  readonly #read: (group: string, seq: number) => Promise<Line | undefined>;
+  readonly #onEnd: (alert: Alert) => void;
+  readonly #held = new Map<string, Alert>();
+
+  /** `read` returns the current version of a message. `onEnd` gets each alert that was held, once. */
+  constructor(read: (group: string, seq: number) => Promise<Line | undefined>, onEnd: (alert: Alert) => void) {
+    this.#read = read;
+    this.#onEnd = onEnd;
+  }
+
+  /** Returns the alert with its whole text, or undefined if it is held. */
+  async complete(alert: Alert): Promise<Alert | undefined> {
+    const { conversation, message } = alert;
+    if (message === undefined || alert.isComplete) return alert;
+    const key = `${conversation.group} ${message.seq}`;
+    // Already now, because the end can overtake the answer.
+    this.#held.set(key, alert);
+    for (const oldest of [...this.#held.keys()].slice(0, -HELD_MOST)) this.#held.delete(oldest);
+    const now = await this.#read(conversation.group, message.seq).catch(() => message);
+    if (now?.streaming === "writing") {
+      if (this.#held.has(key)) this.#held.set(key, { ...alert, message: now });
+      return undefined;
+    }
+    const isRecalled = now === undefined && message.streaming === "writing";
+    if (!this.#held.delete(key) || isRecalled) return undefined;
+    return { ...alert, message: now?.streaming === undefined && !message.streaming ? message : now, isComplete: true };
+  }
+
+  /** A message of this group may have ended. Without a group, any may have. */
+  check(group?: string): void {
+    for (const alert of [...this.#held.values()]) {
+      if (alert.conversation.group !== (group ?? alert.conversation.group)) continue;
+      void this.complete(alert).then((ended) => ended && this.#onEnd(ended));
+    }
+  }
+}
