@@ -72,3 +72,18 @@ test("a message has the direction of its first word, whatever mentions, code and
   for (const text of rightToLeft) assert.equal(direction(text), "rtl", text);
   for (const text of ["", "12:30", "你好", "hello שלום", "@שרה לוי hello"]) assert.equal(direction(text), "ltr", text);
 });
+
+test("an unfinished text has no link to half an address, and its code is a block from the start", () => {
+  const shown = (text) => flat(parse(text, true)).filter(({ content }) => content !== "").map(({ type, content }) => [type, content]);
+  const linked = (text) => flat(parse(text, true)).filter(({ type }) => type === "link_open").map((token) => token.attrGet("href"));
+  const whole = "See [the page](https://example.com/a) or https://example.org/b and <b>this</b>";
+  for (let end = 1; end <= whole.length; end++) {
+    const text = whole.slice(0, end);
+    assert.deepEqual(linked(text), [text.includes(")") && "https://example.com/a", text.includes("/b ") && "https://example.org/b"].filter(Boolean), text);
+    assert.ok(shown(text).every(([type]) => type === "text"), text);
+  }
+  assert.equal(shown("See [the page](https://example.co").map(([, content]) => content).join(""), "See [the page](https://example.co");
+  for (const end of ["", "\n", "\n`", "\n``", "\n```"]) {
+    assert.deepEqual(shown(`\`\`\`py\n# A **note**${end}`).map(([type, content]) => [type, content.trimEnd()]), [["fence", "# A **note**"]]);
+  }
+});

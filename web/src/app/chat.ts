@@ -42,6 +42,9 @@ export interface ChatOptions {
   readonly openGroup?: (id: string) => Group;
 }
 
+/** Whether a server has opened the group. A watcher gets no read position. */
+export const isActive = (group: Group): boolean => group.readTo !== undefined || group.watching;
+
 /** What arrives in any of the open groups. The others get bumps instead. */
 class Changes extends Emitter<{ entries: { group: string; entries: readonly Entry[] } }> {
   watch(group: Group): void {
@@ -178,9 +181,9 @@ export class Chat {
   /** Opens a group, and waits until the server knows: commands need that. */
   async ready(id: string): Promise<Group> {
     const group = this.open(id);
-    if (group.readTo !== undefined || this.client.state !== "online") return group;
+    if (isActive(group) || this.client.state !== "online") return group;
     await new Promise<void>((resolve) => {
-      const end = group.on("cursors", () => group.readTo !== undefined && done());
+      const end = group.on("cursors", () => isActive(group) && done());
       const timer = setTimeout(() => done(), READY_MS);
       const done = (): void => {
         end();

@@ -24,7 +24,7 @@ import { reason, t } from "./preferences.ts";
 import { useOnline, useWriters } from "./presence.ts";
 import { useFeatures } from "./rights.ts";
 import type { OpenHit } from "./search/steps.tsx";
-import { badge, isEncrypted, Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
+import { badge, isEncrypted, Role, type Conversation as Summary, type Group, type Message, type OpenOptions } from "./sdk.ts";
 import { ActionsProvider, SelectionProvider, type Actions, type Selection } from "./timeline/actions.ts";
 import { useBubbles } from "./timeline/bubbles.ts";
 import { useTitle } from "./title.ts";
@@ -37,6 +37,9 @@ const Above = optionalPart(() => import("./group/above.tsx"), "Above");
 const KeyBar = optionalPart(() => import("./encryption/bar.tsx"), "KeyBar");
 const SearchSteps = lazyPart(() => import("./search/steps.tsx"), "SearchSteps");
 const Departure = lazyPart(() => import("./invites/departure.tsx"), "Departure");
+const loadWatching = () => import("./invites/watching.tsx");
+const JoinBar = optionalPart(loadWatching, "JoinBar");
+const NotWatchable = optionalPart(loadWatching, "NotWatchable");
 
 const SELECTED_MOST = 100;
 
@@ -54,10 +57,12 @@ function useOpenedMark(group: Group, conversation: Summary | undefined): void {
   }, [group, conversation === undefined]);
 }
 
-export function Conversation({ group, route, target, onReached }: {
+export function Conversation({ group, route, target, onReached, options = {} }: {
   group: Group; route: Route;
   /** A message that the user has chosen elsewhere. */
   target?: number | undefined; onReached?: () => void;
+  /** Those with which the page has opened the group. */
+  options?: OpenOptions | undefined;
 }) {
   const { id } = group;
   const { go, root, ownsPage, calls } = useHost();
@@ -69,16 +74,16 @@ export function Conversation({ group, route, target, onReached }: {
   const [selection, setSelection] = useState<Selection>();
   const actions = useMemo<Actions>(() => ({ ...opening, select: (message) => setSelection((now) => toggled(now, message)) }), [opening]);
   useOpenedMark(group, conversation);
-  useEvents(group, "lost", "members");
+  useEvents(group, "lost", "members", "watching");
   useParser();
   useReadSettings(group);
   const settings = useSettings(group);
   const isChannel = useRole(group) < Role.ADMIN && settings?.rules.adminsPost === true;
   const whyClosed = useWhyClosed(group);
-  const { departures } = useChat();
+  const { client, departures } = useChat();
   useEvents(departures, "change");
   const formerName = conversation === undefined ? departures.get(id)?.name : undefined;
-  const isOutside = conversation === undefined && group.entries.length === 0;
+  const isOutside = conversation === undefined && (group.watching ? group.lost !== undefined : group.entries.length === 0);
   /** The name of an open group, before the user joins it. */
   const [offeredName, setOfferedName] = useState<string>();
   const title = useTitle(conversation) || formerName || settings?.name || offeredName || "";
@@ -125,17 +130,18 @@ export function Conversation({ group, route, target, onReached }: {
   return (
     <ActionsProvider value={actions}>
       <Frame className={bubbles === "" || isOutside ? "conversation" : "conversation has-ground"}>
-        {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} isVisitor={isOutside && offeredName !== undefined} />}
-        {isOutside ? <Outside group={group} onName={setOfferedName} /> : (
+        {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} isOutsider={isOutside && (offeredName !== undefined || options.watch === true || client.isVisitor)} />}
+        {isOutside ? <Outside group={group} watch={options.watch} onName={setOfferedName} /> : (
           <>
             <Suspense>{calls && <calls.Banner group={group} />}</Suspense>
             <Suspense>{hit === undefined ? <Above key={id} group={group} panel={route.panel} /> : <SearchSteps group={group} hit={hit} onHit={openHit} />}</Suspense>
             <SelectionProvider value={selection}>
-              <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
+              <Timeline key={id} group={group} handle={timeline} stayAtEnd={options.stayAtEnd} onWrite={() => composer.current?.focus()} />
             </SelectionProvider>
             <Typing group={group} />
             {isEncrypted(id) && !isDeparted && <Suspense><KeyBar key={id} group={group} /></Suspense>}
             {selection !== undefined ? <Suspense><SelectionBar group={group} selected={selection} onEnd={() => setSelection(undefined)} /></Suspense>
+              : group.watching ? !client.isVisitor && <Suspense><JoinBar group={group} /></Suspense>
               : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
               : isDeparted ? <Suspense><Departure group={id} /></Suspense>
               : settings?.dissolved === true ? <Dissolved group={group} />
@@ -155,10 +161,10 @@ export function Conversation({ group, route, target, onReached }: {
   );
 }
 
-function Head({ group, conversation, title, route, isVisitor }: {
+function Head({ group, conversation, title, route, isOutsider }: {
   group: Group; conversation: Summary | undefined; title: string; route: Route;
   /** The user has not joined, and can open nothing of the group. */
-  isVisitor: boolean;
+  isOutsider: boolean;
 }) {
   useEvents(group, "members");
   const { go, back, ownsPage, calls } = useHost();
@@ -168,7 +174,7 @@ function Head({ group, conversation, title, route, isVisitor }: {
   const settings = useSettings(group);
   const status = useStatus(peer);
   const hasFeature = useFeatures(group);
-  const isOn = (feature: Parameters<typeof hasFeature>[0]): boolean => !isVisitor && hasFeature(feature);
+  const isOn = (feature: Parameters<typeof hasFeature>[0]): boolean => !isOutsider && hasFeature(feature);
   const hasMenu = conversation !== undefined && isOn("settings");
   const isSaved = isOnlyForOwner(settings);
   const elsewhere = attentionInAll(useConversations().filter((one) => ownsPage && one.group !== group.id));
@@ -221,10 +227,12 @@ export function Typing({ group }: { group: Group }) {
 }
 
 /** The address leads to a group to which this user does not belong. */
-function Outside({ group, onName }: { group: Group; onName: (name: string) => void }) {
+function Outside({ group, watch, onName }: { group: Group; watch: boolean | undefined; onName: (name: string) => void }) {
+  const { client } = useChat();
+  const { ownsPage } = useHost();
   const conversations = useConversations();
-  // Until the list is there, a member must not ask what outsiders see.
-  const isUnknown = !useChat().client.conversations.loaded && group.lost === undefined;
+  // Until the list is there, a member must not ask what outsiders see. Neither must somebody who is about to watch.
+  const isUnknown = (!client.conversations.loaded || watch || client.isVisitor) && group.lost === undefined;
   if (isUnknown || conversations.some((one) => one.group === group.id)) return <div className="empty"><p>{t.loading}</p></div>;
-  return <Suspense><Entrance link={group.id} onName={onName} /></Suspense>;
+  return <Suspense>{client.isVisitor ? <NotWatchable /> : <Entrance link={group.id} mayWatch={ownsPage} onName={onName} />}</Suspense>;
 }

@@ -116,7 +116,7 @@ function elements(tokens: readonly Token[], dir: string, text: (content: string)
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
 
-export const Markdown = memo(function Markdown({ group, text, names, own }: {
+export const Markdown = memo(function Markdown({ group, text, names, own, isUnfinished = false }: {
   /** It may have its own emoji. */
   group: Group;
   text: string;
@@ -124,6 +124,8 @@ export const Markdown = memo(function Markdown({ group, text, names, own }: {
   names: string;
   /** Those of this user, if the text mentions them. */
   own: string;
+  /** The text is still growing, or has broken off. */
+  isUnfinished?: boolean | undefined;
 }) {
   const parser = useParser();
   const { messageAddress } = useHost();
@@ -137,8 +139,8 @@ export const Markdown = memo(function Markdown({ group, text, names, own }: {
   const mentions = mentionsOf(lines(names));
   const dir = directionOf(text, mentions);
   const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, mentions, lines(own.toLowerCase())));
-  if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
+  if (!isUnfinished && ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
   if (!mayHaveMarkup(text)) return <p dir={dir}>{shown(text)}</p>;
   if (parser === undefined) return <p dir={dir} className="as-written">{shown(text)}</p>;
-  return <>{elements(parser.parse(text), dir, shown, bareLink)}</>;
+  return <>{elements(parser.parse(text, isUnfinished), dir, shown, bareLink)}</>;
 });

@@ -15,11 +15,16 @@ export function CodeBlock({ code, language }: { code: string; language: string; 
       isCurrent = false;
     };
   }, [code, language]);
+  // Code that grows keeps its colours until the new ones are there.
+  const kept = colored !== undefined && code.startsWith(colored.code) ? colored : undefined;
   return (
     <>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll long lines */}
       <pre dir="ltr" tabIndex={0}>
-        <code>{colored?.code === code ? colored.parts : code}</code>
+        <code>
+          {kept?.parts}
+          {code.slice(kept?.code.length)}
+        </code>
       </pre>
       <IconButton icon="copy" size={16} label={t.copyCode} onClick={() => void copy(code)} />
     </>

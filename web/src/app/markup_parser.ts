@@ -119,7 +119,7 @@ function widestRows(lines: readonly string[]): number[] {
 const cellsIn = (line: string): number => line.replaceAll("\\|", "").trim().replace(/^\||\|$/g, "").split("|").length;
 
 /** Protects the marks at the start of lines that are not meant as marks. */
-function protectLines(text: string): string {
+function protectLines(text: string, isUnfinished: boolean): string {
   const lines = text.split(/\r\n?|\n/);
   const widest = widestRows(lines);
   const closes = (line: string, fence: string): boolean => /^[\s>]*(`+|~+)\s*$/.exec(line)?.[1]?.startsWith(fence) === true;
@@ -128,6 +128,7 @@ function protectLines(text: string): string {
   return lines.map((line, number) => {
     if (fence !== undefined) {
       if (closes(line, fence)) fence = undefined;
+      else if (isUnfinished && number === lines.length - 1 && fence.startsWith(line.trim())) return ""; // it is about to close
       return line;
     }
     // A table drops the cells for which it has no column.
@@ -142,7 +143,7 @@ function protectLines(text: string): string {
       if (unescaped !== rest) return isMeant(mark, after, false) ? start + LITERAL + unescaped : line;
       if (mark[0] === "`" || mark[0] === "~") {
         // The parser hides the rest of this line, as the name of a language.
-        if (!/^\s?[\w+#.-]*\s*$/.test(after) || lastClosing[mark[0]] <= number) return start + LITERAL + rest;
+        if (!/^\s?[\w+#.-]*\s*$/.test(after) || (lastClosing[mark[0]] <= number && !isUnfinished)) return start + LITERAL + rest;
         fence = mark;
         return line;
       }
@@ -160,10 +161,25 @@ function unprotect(tokens: readonly Token[]): void {
   }
 }
 
-/** The tokens of a text. All their links lead to web pages or mail addresses. */
-export function parse(text: string): Token[] {
-  const tokens = parser.parse(protectLines(text), {});
+/** The longest address that is looked for at the end of an unfinished text. */
+const ADDRESS_MOST = 4_000;
+
+/** An address in the last word may go on, and so lead elsewhere. It stays text. */
+function unlinkLastWord(tokens: readonly Token[], text: string): void {
+  const word = text.slice(-ADDRESS_MOST).split(/\s/).at(-1) ?? "";
+  const last = tokens.findLast(({ type, content }) => type === "inline" && content !== "")?.children ?? [];
+  const at = last.findLastIndex(({ type }) => type === "link_open");
+  if (last[at]?.markup === "linkify" && word.includes(last[at + 1]?.content ?? "")) last.splice(at, 3, ...last.slice(at + 1, at + 2));
+}
+
+/**
+ * The tokens of a text. All their links lead to web pages or mail addresses. `isUnfinished`: the text breaks off, so a block
+ * of code needs no end. Its lines would otherwise be read as Markdown until then.
+ */
+export function parse(text: string, isUnfinished = false): Token[] {
+  const tokens = parser.parse(protectLines(text, isUnfinished), {});
   unprotect(tokens);
+  if (isUnfinished) unlinkLastWord(tokens, text);
   return tokens;
 }
 

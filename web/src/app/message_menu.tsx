@@ -93,20 +93,23 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
   const hasThreads = !inThread && isOn("threads");
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
+  const copyText = text !== "" && call === undefined && { icon: "copy", text: t.copy, run: () => void copy(text) } as const;
+  const copyLink = messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) } as const;
+  if (group.watching) return (copyText || copyLink) && <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[copyText, copyLink]} />;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
   const isReadable = message.unreadable === undefined;
-  const mayEdit = isOwn && call === undefined && isReadable && !isFrozen && isInTime(message, role, settings?.rules.editWithin);
+  const mayEdit = isOwn && call === undefined && isReadable && !isFrozen && message.streaming !== "writing" && isInTime(message, role, settings?.rules.editWithin);
   const usual: (MenuItem | false)[] = [
     !isFrozen && (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
     openThread,
-    text !== "" && call === undefined && { icon: "copy", text: t.copy, run: () => void copy(text) },
+    copyText,
     mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
     isOn("forwarding") && isReadable && (packet ?? call) === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
   ];
   const others: (MenuItem | false)[] = [
     mayCreate && isOnInOwnGroup("scheduling") && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
     !isOwn && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
-    messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
+    copyLink,
     actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
     mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
     mayCreate && isOnInOwnGroup("stickers") && !isEncrypted(group.id) && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },

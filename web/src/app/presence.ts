@@ -42,7 +42,7 @@ export function useWatched(group: Group | undefined, part: string, users: readon
 /** Watches the members who wrote last, in a small group. In a large one, each viewer would ask again for each new writer. */
 export function useWriters(group: Group, me: string | undefined): void {
   useEvents(group, "members");
-  const isSmall = group.memberCount !== undefined && !isLarge(group);
+  const isSmall = group.memberCount !== undefined && !isLarge(group) && !group.watching;
   useWatched(group, `timeline ${group.id}`, isSmall ? writersOf(group, me) : []);
 }
 

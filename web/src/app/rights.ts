@@ -37,11 +37,16 @@ export function useRights(): Rights {
 /** The server would read these, so encrypted conversations lack them. */
 const UNENCRYPTED: readonly string[] = ["notes", "packets", "scheduling", "stickers"];
 
+/** Watchers only read. They see the reactions of members. */
+const FOR_WATCHERS: readonly string[] = ["events", "header", "reactions"];
+
 /** Returns whether to offer a feature: the page, the team and the group can each turn it off. */
 export function useFeatures(group?: Group): (feature: keyof Features) => boolean {
   const { isOnInTeam } = useRights();
   const { features } = useHost();
-  useEvents(group, "settings");
+  useEvents(group, "settings", "watching");
   const off = [...(group?.knownSettings?.off ?? []), ...(group && isEncrypted(group.id) ? UNENCRYPTED : [])];
-  return (feature) => features?.[feature] !== false && isOnInTeam(feature) && !off.includes(feature);
+  const isForUser = (feature: string): boolean => group?.watching !== true || FOR_WATCHERS.includes(feature);
+  return (feature) =>
+    isForUser(feature) && features?.[feature] !== false && isOnInTeam(feature) && !off.includes(feature);
 }

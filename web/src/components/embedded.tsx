@@ -9,6 +9,7 @@ import { Boundary } from "../app/parts/boundary.tsx";
 import { Notes } from "../app/parts/toasts.tsx";
 import { t, usePreferences } from "../app/preferences.ts";
 import { NewNotices } from "../app/reports/notices.tsx";
+import type { OpenOptions } from "../app/sdk.ts";
 import type { Place } from "./frame.tsx";
 import type { ConversationProps } from "./props.ts";
 import { drawWith } from "./renderers.tsx";
@@ -21,7 +22,7 @@ function useSteady<Table extends object>(table: Table): Table {
   return kept.current;
 }
 
-export function Embedded({ root, overlays, group, onOpen, linkAddress, ...props }: ConversationProps & Place) {
+export function Embedded({ root, overlays, group, onOpen, linkAddress, watch, stayAtEnd, ...props }: ConversationProps & Place) {
   const features = useSteady(props.features ?? {});
   const renderers = useSteady(props.renderers ?? {});
   const { language } = usePreferences();
@@ -44,7 +45,7 @@ export function Embedded({ root, overlays, group, onOpen, linkAddress, ...props 
     <HostProvider value={host}>
       <div key={language} className={`stage${isElsewhere ? " is-elsewhere" : ""}${route.panel === undefined ? "" : " has-panel"}`}>
         <ConnectionState />
-        {route.group ? <Boundary key={route.group}><Retained id={route.group} route={route} /></Boundary> : <p className="empty">{t.noneChosen}</p>}
+        {route.group ? <Boundary key={route.group}><Retained id={route.group} route={route} options={isElsewhere ? undefined : { watch, stayAtEnd }} /></Boundary> : <p className="empty">{t.noneChosen}</p>}
       </div>
       {features.reports !== false && <NewNotices key={`notices ${language}`} />}
       <Notes />
@@ -53,7 +54,7 @@ export function Embedded({ root, overlays, group, onOpen, linkAddress, ...props 
 }
 
 /** Keeps the group open as the hooks do. */
-function Retained({ id, route }: { id: string; route: Route }) {
-  useGroup(id);
-  return <Conversation group={useChat().open(id)} route={route} />;
+function Retained({ id, route, options }: { id: string; route: Route; options: OpenOptions | undefined }) {
+  useGroup(id, options);
+  return <Conversation group={useChat().open(id)} route={route} options={options} />;
 }

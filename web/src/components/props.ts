@@ -44,6 +44,10 @@ export interface ConversationProps extends CommonProps {
   /** Your components, which stand in the place of the texts of messages. If one throws, the text shows. */
   readonly renderers?: Renderers | undefined;
   readonly features?: Features | undefined;
+  /** For a live chat: it opens at the newest message, and never goes back to what the user has missed. Users can still scroll up. */
+  readonly stayAtEnd?: boolean | undefined;
+  /** A user who is no member reads a watchable group, with a button to join it. A visitor's token always only watches. */
+  readonly watch?: boolean | undefined;
   /** The user has opened another conversation, such as a direct chat. Default: the component shows it, with a way back. */
   readonly onOpen?: ((group: string) => void) | undefined;
   /** Turns an invitation link into an address of your application. Default: users see the bare link. */

@@ -80,7 +80,7 @@ export function CallBanner({ group }: { group: Group }) {
 export function CallAction({ group, camera, isRunning }: { group: Group; camera: boolean; isRunning: boolean }) {
   const phone = usePhone();
   const [hasCalls, mayCall] = [useHasCalls(), useMayCall(group)];
-  const isOffered = isRunning ? hasCalls && group.lost === undefined : mayCall;
+  const isOffered = isRunning ? hasCalls && group.lost === undefined && !group.watching : mayCall;
   if (!isOffered || phone.current?.group.id === group.id) return null;
   // The other person has chosen the camera, so the user sees their picture first.
   const open = (): void =>

@@ -5,6 +5,7 @@ import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { Switch } from "../parts/switch.tsx";
 import { PictureChoice } from "../people/picture.tsx";
 import { reason, t } from "../preferences.ts";
 import { isEncrypted, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
@@ -50,6 +51,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       <About group={group} settings={settings} isAdmin={isAdmin} set={set} />
       {isAdmin && <Moderation group={group} slowMode={settings.slowMode} />}
       {isAdmin && !isEncrypted(group.id) && <WebhooksAndBots group={group} />}
+      {!isEncrypted(group.id) && <LiveRoom settings={settings} isAdmin={isAdmin} set={set} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
       <WhoMay hasCalls={hasCalls} settings={settings} most={isEncrypted(group.id) ? ENCRYPTED_MEMBERS_MOST : MEMBERS_MOST} isOwner={isOwner} set={set} />
       <PeriodChoice group={group} />
@@ -117,6 +119,22 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
       )}
       {isAdmin && <button className="button" disabled={!isChanged || isBusy || shown.name.trim() === ""}>{t.save}</button>}
     </form>
+  );
+}
+
+/** Members see whether others can read what they write. */
+function LiveRoom({ settings: { open, watchable = false, membersSendValues = false }, isAdmin, set }: Part & { isAdmin: boolean }) {
+  const { watchableHelp, watchableNeedsOpen, valuesHelp } = t.group;
+  return (
+    <section>
+      <Switch
+        name="watchable" label={t.group.watchable} help={open ? watchableHelp : `${watchableHelp} ${watchableNeedsOpen}`}
+        isOn={watchable} disabled={!isAdmin} onChange={(isOn) => void set({ watchable: isOn })}
+      />
+      {isAdmin && (
+        <Switch name="membersSendValues" label={t.group.membersSendValues} help={valuesHelp} isOn={membersSendValues} onChange={(isOn) => void set({ membersSendValues: isOn })} />
+      )}
+    </section>
   );
 }
 

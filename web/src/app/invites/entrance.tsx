@@ -38,8 +38,8 @@ export function LinkPage({ link }: { link: string }) {
   );
 }
 
-/** `link`: a group's id, with a secret if it comes from a link. */
-export function Entrance({ link, onName }: { link: string; onName?: (name: string) => void }) {
+/** `link`: a group's id, with a secret if it comes from a link. `mayWatch`: a watchable group opens at once. */
+export function Entrance({ link, mayWatch = false, onName }: { link: string; mayWatch?: boolean; onName?: (name: string) => void }) {
   const { client, subject } = useChat();
   const { go } = useHost();
   const w = words();
@@ -59,7 +59,9 @@ export function Entrance({ link, onName }: { link: string; onName?: (name: strin
     if (isMember && secret !== undefined) go({ group });
   }, [isMember, group, secret]);
   useEffect(() => {
-    if (found !== undefined && !found.member) onName?.(found.name);
+    if (found === undefined || found.member) return;
+    onName?.(found.name);
+    if (mayWatch && found.watchable) client.group(group, { watch: true });
   }, [found]);
   const join = async (event: FormEvent): Promise<void> => {
     event.preventDefault();

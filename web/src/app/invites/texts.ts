@@ -19,6 +19,8 @@ const en = {
   banReason: (why: string) => `Reason: ${why}`,
   full: "The group is full at the moment.",
   tooMany: "Too many people wait for an answer of the admins. Try again later.",
+  watching: "You are reading this group without being a member.",
+  notWatchable: "This conversation is not open to visitors.",
   // Inviting people
   links: "Links",
   linksHelp: "People who open a link see the group and can join. Send it to those whom you want in the group.",
@@ -90,6 +92,8 @@ const zh: typeof en = {
   banReason: (why) => `原因：${why}`,
   full: "群组目前人数已满。",
   tooMany: "等待管理员答复的人太多，请稍后再试。",
+  watching: "你正在浏览此群组，尚未加入。",
+  notWatchable: "此会话未对访客开放。",
   links: "链接",
   linksHelp: "打开链接的人可以看到群组并加入。请把链接发给你想邀请的人。",
   newLink: "新链接",

@@ -8,7 +8,7 @@ const NoteCard = optionalPart(() => import("./message_card.tsx"), "NoteCard");
 
 export function NoteOrText({ group, message, children }: { group: Group; message: Message; children: ReactNode }) {
   const id = noteIdIn(group, message);
-  if (id === undefined || isEncrypted(group.id)) return children;
+  if (id === undefined || isEncrypted(group.id) || group.watching) return children;
   return (
     <Suspense fallback={children}>
       <NoteCard group={group} id={id} text={message.text} fallback={children} />

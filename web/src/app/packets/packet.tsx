@@ -45,6 +45,7 @@ export function PacketCard({ group, packet, message }: { group: Group; packet: P
   return (
     <button
       className={isClosed ? "packet is-closed" : "packet"}
+      disabled={group.watching}
       onClick={(event) => actions.openPacket(message, anchorOf(event.currentTarget))}
     >
       <Envelope isOpen={isClosed} />

@@ -46,6 +46,7 @@ export function Panel({ group, route, conversation, title, onHit }: {
     </Frame>
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
+  if (group.watching && route.panel !== "pins" && route.panel !== "note-announcement") return null;
   if (route.panel === "members") return frame(t.info, <Members group={group} conversation={conversation} title={title} />);
   if (route.panel === "encryption" && isEncrypted(group.id)) return frame(t.encrypted, <EncryptionPanel group={group} />);
   if (route.panel === "shared") return frame(t.shared, <Shared group={group} />);

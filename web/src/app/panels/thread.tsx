@@ -7,7 +7,7 @@ import { hasUnopened } from "../encryption/unopened.ts";
 import { useWhyClosed } from "../group/closed.ts";
 import { useSettings } from "../group/live.ts";
 import { useMessage } from "../group/messages.ts";
-import { PHONE, useEvents, useReading } from "../hooks.ts";
+import { PHONE, useEvents, useMedia, useReading } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import type { Opened } from "../message_menu.tsx";
 import { useMe } from "../names.ts";
@@ -19,11 +19,12 @@ import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group, type Message } from "../sdk.ts";
 import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
 import { useBubbles } from "../timeline/bubbles.ts";
-import { LANDING_MS, Outlines, RowList, ToUnread, useList } from "../timeline/list.tsx";
+import { Outlines, RowList, ToUnread, useList } from "../timeline/list.tsx";
 import { MessageRow } from "../timeline/message.tsx";
 import { useMissed } from "../timeline/missed.ts";
 import { firstUnread, Rows, type Row } from "../timeline/rows.ts";
 import { useSeen } from "../timeline/seen.ts";
+import { Spoken } from "../timeline/spoken.tsx";
 import { words } from "../timeline/texts.ts";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { markThreadRead, useUnreadThreads, visitOf } from "../timeline/threads.tsx";
@@ -44,6 +45,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const uploadsVersion = useEvents(uploads, "change");
   const { go } = useHost();
   const me = useMe();
+  const isPhone = useMedia(PHONE);
   const bubbles = useBubbles(group);
   const settings = useSettings(group);
   const isOn = useFeatures(group);
@@ -55,7 +57,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
 
   // What was unread when the thread opened. Later replies get a line only if the user does not see them arrive.
   const unread = useUnreadThreads(group).get(root);
-  const isKnown = visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false);
+  const isKnown = group.watching || (visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false));
   const [opened, setOpened] = useState<{ read: number; last: number }>();
   if (opened === undefined && isKnown) setOpened({ read: unread?.read ?? Infinity, last: unread?.last ?? 0 });
 
@@ -102,7 +104,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     setTarget((now) => (now === target ? undefined : now)); // a new one may have arrived in the same render
     setPlaced(true);
   });
-  const missed = useMissed(group, list, isPlaced, (known) => Math.max(known, root, group.threads.followed.get(root)?.read ?? 0));
+  const missed = useMissed(group, list, isPlaced && !group.watching, (known) => Math.max(known, root, group.threads.followed.get(root)?.read ?? 0));
   // After a long absence, the timeline begins again with the newest page.
   const readTo = unread?.read ?? replies.at(-1)?.seq ?? root;
   useEffect(() => group.on("reset", () => {
@@ -125,7 +127,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const { bottom } = list;
   const onScreen = list.isAtEnd ? Math.max(group.tip?.seq ?? 0, replies.at(-1)?.seq ?? 0) : bottom?.kind === "message" ? bottom.message.seq : 0;
   // Without a connection, the client may not know whether the user follows the thread.
-  const mayBeUnread = client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
+  const mayBeUnread = !group.watching && client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   // Replies that this device does not have must stay unread.
   const seen = (isPlaced || mayBeUnread) && !missed.isMoving && leap === undefined && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useReading(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
@@ -135,7 +137,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     if (mayMark) markThreadRead(group, root, seen);
     setLeap("moving");
     list.toEnd();
-    setTimeout(() => setLeap("landed"), LANDING_MS);
+    void list.landed().then(() => setLeap("landed"));
   };
 
   const latest = useRef(replies);
@@ -154,7 +156,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const quoted = (seq: number | undefined) => (seq === undefined ? undefined : group.view.get(seq) ?? replies.find((reply) => reply.seq === seq));
   return (
     <ActionsProvider value={actions}>
-      {settings?.threadsApart === true && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
+      {settings?.threadsApart === true && !group.watching && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
       {skipped >= 0 && <ToUnread count={unread?.count ?? 0} onGo={() => list.show(Math.max(0, skipped - 1))} onRead={() => setLeap(undefined)} />}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
@@ -165,6 +167,8 @@ export function Thread({ group, root }: { group: Group; root: number }) {
           )}
         />
         {rows.length === 0 && <Outlines />}
+        {/* Elsewhere, the timeline beside it speaks. */}
+        {isPhone && <Spoken group={group} messages={replies} isLive={isPlaced} />}
       </div>
       {isEncrypted(group.id) && whyClosed === undefined && <Suspense><KeyBar group={group} /></Suspense>}
       {whyClosed !== undefined ? <p className="composer-gone">{whyClosed}</p> : (isOn("threads") || about?.kind === "edit") && (

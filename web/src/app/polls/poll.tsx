@@ -54,7 +54,7 @@ export function PollCard({ group, poll, message }: { group: Group; poll: Poll; m
         const isOwn = own.includes(at);
         return (
           <button
-            key={at} className={isOwn ? "poll-option is-own" : "poll-option"} disabled={isOver || message === undefined}
+            key={at} className={isOwn ? "poll-option is-own" : "poll-option"} disabled={isOver || message === undefined || group.watching}
             aria-pressed={isOwn} onClick={() => choose(at)}
           >
             <span className="poll-bar" style={{ width: `${Math.min(100, (votes / most) * 100)}%` }} />
@@ -66,7 +66,7 @@ export function PollCard({ group, poll, message }: { group: Group; poll: Poll; m
         );
       })}
       <p className="poll-foot">
-        {message !== undefined && poll.voters > 0 && !poll.anonymous
+        {message !== undefined && poll.voters > 0 && !poll.anonymous && !group.watching
           ? <button className="link-button" onClick={(event) => actions.openVoters(message, anchorOf(event.currentTarget))}>{t.voted(poll.voters)}</button>
           : t.voted(poll.voters)}
         {!isOver && poll.closesAt !== undefined && <span> · {t.closesAt(when(poll.closesAt))}</span>}

@@ -21,7 +21,7 @@ export function NamedEmoji({ group, text }: { group: Group; text: string }) {
   useEvents(stickers, "change");
   useEvents(client, "state");
   const emoji = stickers.all?.find(({ isEmoji, name }) => isEmoji && `:${name}:` === text);
-  const isMissing = emoji === undefined && client.state === "online";
+  const isMissing = emoji === undefined && client.state === "online" && !group.watching;
   useEffect(() => void (isMissing && stickers.refreshSoon()), [stickers, text, isMissing]);
   return emoji === undefined ? text : <StickerPicture group={group} file={emoji.file} label={text} className="own-emoji" />;
 }

@@ -1,5 +1,5 @@
 /** Brings a message onto the screen, wherever in the history it is. */
-import type { Chat } from "../chat.ts";
+import { type Chat, isActive } from "../chat.ts";
 import { retract, tell } from "../parts/toasts.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
@@ -88,7 +88,7 @@ async function findSource(jump: Jump, seq: number): Promise<boolean> {
     if (isCancelled) return false;
   }
   // A new device has no messages yet, and a store may have only older ones.
-  const isReady = (): boolean => group.readTo !== undefined && tipOf(group) >= seq;
+  const isReady = (): boolean => isActive(group) && tipOf(group) >= seq;
   await until(jump, () => isReady() || group.lost !== undefined, ARRIVAL_MS);
   return isWanted();
 }
@@ -98,7 +98,7 @@ export async function jumpTo(jump: Jump, seq: number, aim: Aim): Promise<number 
   const { group, isWanted } = jump;
   // A group that is far behind begins again with its newest page, which undoes the jump.
   const end = group.on("reset", () => isWanted() && jump.again());
-  void until(jump, () => isOnline(jump) && group.readTo !== undefined && tipOf(group) >= group.head.seq).then(end);
+  void until(jump, () => isOnline(jump) && isActive(group) && tipOf(group) >= group.head.seq).then(end);
   await frame();
   for (let breaks = 0; await findSource(jump, seq); breaks++) {
     try {

@@ -23,8 +23,8 @@ import { OutgoingRow, TentativeRow, WaitingRow } from "./pending.tsx";
 import { useResize } from "./resize.ts";
 import { continues, type Row, sizeOf } from "./rows.ts";
 
-/** Rows have their real heights and places this long after a jump. */
-export const LANDING_MS = 300;
+/** After a scroll, one frame draws the rows, and the next one has their real heights. The third one confirms the place. */
+const LANDING_FRAMES = 3;
 const MARKED_MS = 2_000;
 /** Rows move in if at most so many arrive at once, and only for this time: not again when the user scrolls back to them. */
 const ARRIVING_MOST = 5;
@@ -47,6 +47,8 @@ export interface List {
   readonly show: (at: number) => void;
   /** Puts a row in the middle, and marks this message for a moment. */
   readonly mark: (at: number, seq: number) => void;
+  /** Resolves when a move has ended, however long the page takes. Until then, `top` and `rowsAbove` can be those from before. */
+  readonly landed: () => Promise<void>;
 }
 
 /** The list stays at its end while rows arrive, until the user scrolls up. With `isPast`, it has no such end. */
@@ -79,7 +81,24 @@ export function useList(rows: readonly Row[], isPast = false): List {
       setMarked(seq);
       setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
     };
-    return { show: (at: number) => scroll(at, "start"), mark };
+    /** Undefined while the rows on the screen are not drawn yet. New rows do not change the place "end". */
+    const place = (): number | "end" | undefined => {
+      const { range, options } = virtualizer;
+      if (range === null || box.current === null) return "end";
+      const isDrawn = (at: number): boolean => box.current?.querySelector(`[data-index="${at}"]`) !== null;
+      if (!isDrawn(range.startIndex) || !isDrawn(range.endIndex)) return undefined;
+      return follows.current && range.endIndex === options.count - 1 ? "end" : range.startIndex;
+    };
+    const landed = async (): Promise<void> => {
+      let last: ReturnType<typeof place>;
+      for (let frames = 0; frames < LANDING_FRAMES; ) {
+        await new Promise(requestAnimationFrame);
+        const now = place();
+        frames = now === undefined ? 0 : now === last ? frames + 1 : 1;
+        last = now;
+      }
+    };
+    return { show: (at: number) => scroll(at, "start"), mark, landed };
   }, [follows, virtualizer, keepInView]);
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];

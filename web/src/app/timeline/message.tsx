@@ -27,6 +27,7 @@ import { useTouches } from "./touch.ts";
 const PacketCard = optionalPart(() => import("../packets/packet.tsx"), "PacketCard");
 const CallLine = optionalPart(() => import("../calls/line.tsx"), "CallLine");
 const LinkCard = optionalPart(() => import("../links/card.tsx"), "LinkCard");
+const StreamLine = optionalPart(() => import("./streamed.tsx"), "StreamLine");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
 
@@ -57,7 +58,8 @@ export const MessageRow = memo(function MessageRow(props: MessageProps) {
 
 function ShownMessage(props: MessageProps) {
   const { group, message, isContinued, isMarked = false, quoted, hasReceipt = false, isOnline = false, inThread = false } = props;
-  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, mentions, thread, alsoInGroup, attachments, forwarded, poll, packet, call, entry, unreadable, signer } = message;
+  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, mentions, thread, alsoInGroup, attachments, forwarded, poll, packet, call, entry, unreadable, signer, streaming } = message;
+  const isUnfinished = streaming !== undefined && streaming !== "finished";
   // An edit that only adds or removes the preview of a link has not changed what the sender said.
   const edited = text === entry.text && text.includes("://") ? undefined : message.edited;
   const me = useMe();
@@ -69,13 +71,14 @@ function ShownMessage(props: MessageProps) {
   const isForMe = !recalled && call === undefined && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
   const [firstReactions] = useState(reactions);
-  const mayReact = isOn("reactions") && !group.isArchived(seq);
-  const touches = useTouches(message, mayReact);
+  const mayReact = isOn("reactions") && !group.isArchived(seq) && !group.watching;
+  const touches = useTouches(message, mayReact, !group.watching);
   const selection = useSelection();
   const isSelected = inThread ? undefined : selection?.has(seq);
   return (
     <article
       className={classes.filter(Boolean).join(" ")} tabIndex={-1} data-seq={seq} aria-label={`${withBotLabel(sender, nick)}, ${clock(time)}`}
+      aria-busy={streaming === "writing" || undefined}
       onPointerEnter={(event) => event.pointerType === "mouse" && setPointed(true)} onPointerLeave={() => setPointed(false)}
       // A tap gives the focus too, but phones have the menu instead of the toolbar.
       onFocus={(event) => event.target.matches(":focus-visible") && setPointed(true)}
@@ -116,13 +119,14 @@ function ShownMessage(props: MessageProps) {
             {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
               <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
                 {entry.kind === "action" && <span className="actor">{nick} </span>}
-                <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} /></NoteOrText>
+                <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} isUnfinished={isUnfinished} /></NoteOrText>
                 {edited !== undefined && <span className="edited">{t.edited}</span>}
               </div>
             )}
             {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
           </MessageBody>
         )}
+        {isUnfinished && <Suspense><StreamLine group={group} message={message} /></Suspense>}
         {reactions.length > 0 && isOn("reactions") && (
           <div className="reactions" role="group" aria-label={t.reactions}>
             {reactions.map((reaction) => (
@@ -144,7 +148,7 @@ function ShownMessage(props: MessageProps) {
             <button key={emoji} className="icon-button" tabIndex={-1} aria-label={`${t.react} ${emoji}`} onClick={() => actions.react(message, emoji)}>{emoji}</button>
           ))}
           {mayReact && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
-          {(!inThread || isOn("threads")) && <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />}
+          {!group.watching && (!inThread || isOn("threads")) && <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />}
           {!inThread && isOn("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
           <IconButton icon="more" tabIndex={-1} label={t.more} onClick={(event) => actions.openMenu(message, anchorOf(event.currentTarget))} />
         </div>

@@ -58,11 +58,13 @@ export function Text({
   text,
   mentions,
   mentionsAll = false,
+  isUnfinished,
 }: {
   group: Group;
   text: string;
   mentions: readonly string[];
   mentionsAll?: boolean;
+  isUnfinished?: boolean;
 }) {
   const me = useMe();
   const known = useNames();
@@ -76,7 +78,9 @@ export function Text({
   if (isLarge(group) && !mentions.every(isShown)) names.push(...firstWords(text));
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
   if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
-  return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;
+  return (
+    <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} isUnfinished={isUnfinished} />
+  );
 }
 
 /** The message that another one answers. Those that are not loaded come from the server. */

@@ -21,7 +21,7 @@ export function ReactionButton({ group, seq, reaction, isNew, onToggle }: {
   const press = useRef({ timer: 0, isFinger: false }).current;
   const showSoon = (element: Element): void => {
     clearTimeout(press.timer);
-    press.timer = window.setTimeout(() => setAnchor(anchorOf(element)), SHOW_AFTER_MS);
+    if (!group.watching) press.timer = window.setTimeout(() => setAnchor(anchorOf(element)), SHOW_AFTER_MS);
   };
   const cancel = (): void => clearTimeout(press.timer);
   const hide = (): void => {
@@ -31,7 +31,7 @@ export function ReactionButton({ group, seq, reaction, isNew, onToggle }: {
   useEffect(() => cancel, []);
   return (
     <button
-      className={own ? "reaction is-own" : "reaction"} aria-pressed={own} aria-label={t.reactedWith(emoji, count)} aria-describedby={anchor && id}
+      className={own ? "reaction is-own" : "reaction"} disabled={group.watching} aria-pressed={own} aria-label={t.reactedWith(emoji, count)} aria-describedby={anchor && id}
       onPointerEnter={({ pointerType, currentTarget }) => {
         press.isFinger = pointerType === "touch";
         showSoon(currentTarget);

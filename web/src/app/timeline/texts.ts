@@ -23,6 +23,10 @@ const en = {
   firstMissing: "The first message is no longer available.",
   noThreads: "No threads here. To begin one, choose “Reply in a thread” at a message.",
   olderThreads: "Look for older threads",
+  writing: "Writing…",
+  stop: "Stop",
+  stopped: "Stopped",
+  interrupted: "Interrupted",
 };
 
 const zh: typeof en = {
@@ -47,6 +51,10 @@ const zh: typeof en = {
   firstMissing: "第一条消息已无法查看。",
   noThreads: "这里还没有话题。在消息菜单中选择“在话题中回复”即可开始。",
   olderThreads: "查找更早的话题",
+  writing: "正在输出…",
+  stop: "停止",
+  stopped: "已停止",
+  interrupted: "已中断",
 };
 
 export const words = (): typeof en => translated("timeline", en, zh);

@@ -1,15 +1,13 @@
 /** The messages of a group: where it opens, what counts as read, and jumps to a message. */
 import { Suspense, useEffect, useMemo, useRef, useState } from "react";
-import { useChat, useConversation } from "../chat.ts";
+import { isActive, useChat, useConversation } from "../chat.ts";
 import { useConversationKeys } from "../encryption/hooks.ts";
 import { hasUnopened } from "../encryption/unopened.ts";
-import { useExcerpts } from "../friends/blocked.tsx";
 import { isOnlyForOwner, useSettings } from "../group/live.ts";
 import { shownWindows } from "../group/members.ts";
 import { isLarge, SILENT_JOINS_ABOVE } from "../group/size.ts";
 import { useEvents, useReading } from "../hooks.ts";
-import { inWords } from "../media/files.ts";
-import { useMe, useSenderNames } from "../names.ts";
+import { useMe } from "../names.ts";
 import { tell } from "../parts/toasts.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { reason, t } from "../preferences.ts";
@@ -20,13 +18,14 @@ import type { HistoryWindow } from "../sdk_extras.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
 import type { Aim } from "./jump.ts";
-import { LANDING_MS, Outlines, RowList, ToUnread, useList } from "./list.tsx";
+import { Outlines, RowList, ToUnread, useList } from "./list.tsx";
 import { MessageRow } from "./message.tsx";
 import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
 import { firstUnread, Rows, seqOf } from "./rows.ts";
 import { isCovered, useReadLive, useSeen } from "./seen.ts";
+import { Spoken } from "./spoken.tsx";
 import { threadTargets } from "./thread_target.ts";
 import { UnreadThreadsLine, useUnreadThreads, visitOf } from "./threads.tsx";
 import { readOrJoined } from "./unread.ts";
@@ -57,16 +56,19 @@ export interface TimelineHandle {
   toEnd(): void;
 }
 
-export function Timeline({ group, handle, onWrite, isReplay = false }: {
+export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd = false }: {
   group: Group; handle: { current: TimelineHandle | undefined }; onWrite: () => void;
   /** New messages arrive faster than people read: the user begins at the end, and screen readers stay silent. */
   isReplay?: boolean;
+  /** As the property of `<Conversation>`. */
+  stayAtEnd?: boolean | undefined;
 }) {
+  /** Nothing leads back to what the user has missed. */
+  const skipsUnread = isReplay || stayAtEnd || group.watching;
   const { client, uploads } = useChat();
   const { openThread } = useActions();
   const me = useMe();
   const online = useOnline();
-  const senderName = useSenderNames(group);
   useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "notices", "head");
   useEvents(group.view, "change");
   useEvents(client, "state");
@@ -113,11 +115,12 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const list = useList(all, past !== undefined);
   const { box, isAtEnd, show } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
-  const { unreadFrom: markedUnread, mentions = 0, waits } = useConversation(group.id) ?? {};
+  const { unreadFrom: markedFrom, mentions = 0, waits } = useConversation(group.id) ?? {};
+  const markedUnread = skipsUnread ? undefined : markedFrom;
   const [unreadFrom, setUnreadFrom] = useState(markedUnread);
   if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
   const [returnTo] = useState(markedUnread);
-  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd || past !== undefined ? undefined : list.top, show, !isReplay);
+  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd || past !== undefined ? undefined : list.top, show, !skipsUnread);
   const bubbles = useBubbles(group);
 
   // Up to where the user had read before. The position arrives with the first answer of the server.
@@ -146,7 +149,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   useEffect(() => {
     if (head.current !== undefined || group.entries.length === 0 || read === undefined) return;
     head.current = group.head.seq;
-    void seek(read, isReplay ? 0 : UNREAD_PAGES);
+    void seek(read, skipsUnread ? 0 : UNREAD_PAGES);
   });
   // After a long absence, the timeline begins again with the newest page.
   useEffect(() => group.on("reset", () => {
@@ -155,19 +158,20 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     setPast(undefined);
     setBefore(undefined);
     setSkipped(false);
-  }), [group, isPlaced]);
+    if (skipsUnread) list.toEnd();
+  }), [group, isPlaced, skipsUnread]);
   useEffect(() => {
     if (!isReplay) visitOf(group).change(before, new Map());
     return () => visitOf(group).change(undefined);
   }, [group, before, isReplay]);
-  const isReached = !isReplay && (group.complete || (group.entries[0]?.seq ?? Infinity) <= (before ?? 0) + 1);
+  const isReached = !skipsUnread && (group.complete || (group.entries[0]?.seq ?? Infinity) <= (before ?? 0) + 1);
   const unread = useMemo(() => {
     const marked = unreadFrom && firstUnread(all, unreadFrom - 1, unreadFrom, me);
     if (marked) return marked;
     return before === undefined || !isReached ? undefined : firstUnread(all, before, head.current ?? 0, me);
   }, [all, before, isReached, me, unreadFrom]);
   const [isSkipped, setSkipped] = useState(false);
-  const isFarBehind = !isReplay && !isReached && !isSkipped && before !== undefined && (read ?? 0) <= before && group.unread > 0;
+  const isFarBehind = !skipsUnread && !isReached && !isSkipped && before !== undefined && (read ?? 0) <= before && group.unread > 0;
   useEffect(() => {
     if (search !== "loaded" || isReturning) return;
     setSearch(undefined);
@@ -177,12 +181,12 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     if (unreadFrom === undefined) missed.move();
   }, [all, search, unread, show, isReturning, isPlaced]);
   const isOpen = before !== undefined && !isFarBehind && search === undefined;
-  const missed = useMissed(group, list, isOpen && !isReplay, () => Math.max(before ?? 0, group.readTo ?? 0));
+  const missed = useMissed(group, list, isOpen && !skipsUnread, () => Math.max(before ?? 0, group.readTo ?? 0));
 
   // The read position is one seq. After a jump over unread messages, it waits until the user has seen or dismissed them.
   const [leap, setLeap] = useState<"moving" | "landed">();
   const hasLanded = leap === "landed" && isOpen && !missed.isMoving;
-  const nextUnread = hasLanded && !isReplay ? firstUnread(all, Math.max(before ?? 0, read ?? 0), Infinity, me) : undefined;
+  const nextUnread = hasLanded && !skipsUnread ? firstUnread(all, Math.max(before ?? 0, read ?? 0), Infinity, me) : undefined;
   const skipped = nextUnread === undefined ? undefined : all.slice(0, list.rowsAbove).find(({ key }) => key === nextUnread);
   if (hasLanded && skipped === undefined) setLeap(undefined);
   const isSettled = isOpen && !missed.isMoving && leap === undefined;
@@ -224,10 +228,10 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     } catch (error) {
       tell(t.somethingFailed(reason(error)));
     }
-    setTimeout(() => isWanted() && setLeap("landed"), LANDING_MS);
+    void list.landed().then(() => isWanted() && setLeap("landed"));
   };
   const jump = (seq: number, aim: Aim = "message"): Promise<void> => leapBy(async (isWanted) => {
-    const isOpening = !isPlaced.current && !isOpen;
+    const isOpening = !isPlaced.current && !isOpen && !group.watching;
     isPlaced.current = true;
     // The first row may be almost out of sight.
     const here = list.top === list.bottom ? list.top : all[list.rowsAbove + 1];
@@ -267,18 +271,12 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   /** The day with which the calendar has opened. */
   const [calendar, setCalendar] = useState<number>();
 
-  // Screen readers hear what others write while the conversation is open.
-  const newest = messages.at(-1);
-  const excerptOf = useExcerpts(group.id);
-  const start = useRef(newest?.seq ?? Infinity);
-  const isNew = !isReplay && read !== undefined && newest !== undefined && newest.seq > start.current && newest.sender !== me && inWords(newest) !== "";
-  if (start.current === Infinity && newest !== undefined) start.current = newest.seq;
   const quoted = (seq: number | undefined) => (seq === undefined ? undefined : group.view.get(seq));
   // A message that is on its way has the mark instead.
-  const lastOwn = useMemo(() => (isCut ? [] : all).findLast((row) => (
+  const lastOwn = useMemo(() => (isCut || group.watching ? [] : all).findLast((row) => (
     row.kind === "message" ? row.message.sender === me && !row.message.recalled : row.kind === "outgoing" && row.outgoing.state !== "failed"
-  )), [all, isCut, me]);
-  const isNewGroup = !isReplay && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events" || kind === "keys");
+  )), [all, isCut, me, group.watching]);
+  const isNewGroup = !isReplay && !group.watching && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events" || kind === "keys");
   return (
     <>
       {isBehind && (
@@ -302,7 +300,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           {past !== undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
           {mentions > 0 && !isReplay && <NextMention group={group} count={mentions} isHidden={isAtEnd && !isBehind} />}
         </Suspense>
-        <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${excerptOf(newest)}`}</div>
+        <Spoken group={group} messages={messages} isLive={!isReplay && isActive(group)} />
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
           : all.length === 0 ? !group.complete && !waits && <Outlines />
           : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}

@@ -29,14 +29,14 @@ function bounce(element: Element): void {
   setTimeout(() => element.removeAttribute("data-bounce"), BOUNCE_MS);
 }
 
-export function useTouches(message: Message, mayReact: boolean): Handlers {
+export function useTouches(message: Message, mayReact: boolean, mayReply: boolean): Handlers {
   const actions = useActions();
   const tap = useRef({ isFinger: false, timer: 0 }).current;
   useEffect(() => () => clearTimeout(tap.timer), [tap]);
   return {
     onPointerDown: (event) => {
       tap.isFinger = event.pointerType === "touch";
-      if (!message.recalled) followSwipe(event, { element: event.currentTarget, mostPx: REPLY_PX, left: () => actions.reply(message) });
+      if (mayReply && !message.recalled) followSwipe(event, { element: event.currentTarget, mostPx: REPLY_PX, left: () => actions.reply(message) });
     },
     onClick: (event) => {
       if (isTapOnContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;

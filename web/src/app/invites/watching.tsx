@@ -1,0 +1,37 @@
+/** What users see of a group that they read without being members. */
+import { useState } from "react";
+import { useChat } from "../chat.ts";
+import { attempt } from "../parts/attempt.ts";
+import { t } from "../preferences.ts";
+import type { Group } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+/** Stands in the place of the composer. */
+export function JoinBar({ group }: { group: Group }) {
+  const { client } = useChat();
+  const [isBusy, setBusy] = useState(false);
+  const [hasAsked, setAsked] = useState(false);
+  const join = async (): Promise<void> => {
+    setBusy(true);
+    setAsked((await client.joinBy(group.id).finally(() => setBusy(false))) === undefined);
+  };
+  return (
+    <div className="composer-gone">
+      <p role="status">{hasAsked ? words().asked : words().watching}</p>
+      {!hasAsked && (
+        <button type="button" className="button" disabled={isBusy} onClick={() => attempt(join)}>
+          {t.joinGroup}
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** A visitor has no other way into a group. */
+export function NotWatchable() {
+  return (
+    <div className="empty" role="alert">
+      <p>{words().notWatchable}</p>
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+/** Screen readers hear what others write while a list is open. They hear a streamed message once, at its end. */
+import { useRef } from "react";
+import { useExcerpts } from "../friends/blocked.tsx";
+import { inWords } from "../media/files.ts";
+import { useMe, useSenderNames } from "../names.ts";
+import type { Group, Message } from "../sdk.ts";
+
+/** The newest messages, among which the streamed ones are followed. */
+const LOOKED_AT = 200;
+
+/** `isLive`: the list has what was written before it opened. */
+export function Spoken({ group, messages, isLive }: { group: Group; messages: readonly Message[]; isLive: boolean }) {
+  const me = useMe();
+  const senderName = useSenderNames(group);
+  const excerptOf = useExcerpts(group.id);
+  const state = useRef({ newest: Infinity, writing: [] as number[], spoken: 0 }).current;
+  const latest = messages.slice(-LOOKED_AT);
+  const isWriting = ({ streaming }: Message): boolean => streaming === "writing";
+  const isNews = (one: Message): boolean => one.seq > state.newest || state.writing.includes(one.seq);
+  state.spoken = latest.findLast((one) => isNews(one) && !isWriting(one))?.seq ?? state.spoken;
+  state.newest = latest.at(-1)?.seq ?? state.newest;
+  state.writing = latest.filter(isWriting).map(({ seq }) => seq);
+  const spoken = latest.find(({ seq }) => seq === state.spoken);
+  const isHeard =
+    isLive && spoken !== undefined && !isWriting(spoken) && spoken.sender !== me && inWords(spoken) !== "";
+  return (
+    <div className="unseen" aria-live="polite">
+      {isHeard && `${senderName(spoken)}: ${excerptOf(spoken)}`}
+    </div>
+  );
+}

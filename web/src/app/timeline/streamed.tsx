@@ -1,0 +1,32 @@
+/** The line below a streamed message: that it is being written, with the button that stops it, or why it is incomplete. */
+import { type MouseEvent, useState } from "react";
+import { useRole } from "../group/live.ts";
+import { useMe } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
+import { type Group, type Message, Role } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+export function StreamLine({ group, message }: { group: Group; message: Message }) {
+  const { seq, sender, streaming, entry } = message;
+  const me = useMe();
+  const isAdmin = useRole(group) >= Role.ADMIN;
+  const [isBusy, setBusy] = useState(false);
+  if (streaming === undefined || streaming === "finished") return null;
+  const mayStop = streaming === "writing" && !group.watching && (isAdmin || me === sender || me === entry.answers);
+  const stop = ({ currentTarget }: MouseEvent): void => {
+    // The button is about to go, and would take the focus with it.
+    currentTarget.closest("article")?.focus({ preventScroll: true });
+    setBusy(true);
+    attempt(() => group.stopStream(seq).finally(() => setBusy(false)));
+  };
+  return (
+    <p className="stream-line">
+      {words()[streaming]}
+      {mayStop && (
+        <button type="button" className="link-button" disabled={isBusy} onClick={stop}>
+          {words().stop}
+        </button>
+      )}
+    </p>
+  );
+}
