@@ -34,7 +34,7 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
         ..SettingsChange::default()
     };
     let least = match group.kind() {
-        GroupKind::Group if needs_home(change) => Role::Owner,
+        GroupKind::Group if needs_owner(change) => Role::Owner,
         GroupKind::Group if group.members_pin && *change == of_members => Role::Member,
         GroupKind::Group => Role::Admin,
         _ if *change == of_members => Role::Member,
@@ -60,6 +60,10 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
 /// Whether the change decides who may do what, and therefore must wait for the home of the group.
 #[must_use]
 pub fn needs_home(change: &SettingsChange) -> bool {
+    needs_owner(change) || change.has_live_settings()
+}
+
+fn needs_owner(change: &SettingsChange) -> bool {
     change.open.is_some()
         || change.member_cap.is_some()
         || change.rules.is_some()
@@ -82,12 +86,19 @@ pub(super) fn may_add(group: &GroupValue, role: i32) -> bool {
 pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberState> {
     let member = group.active_member(user)?;
     let value = group.value()?.unwrap_or_default();
-    freeze::check(&value)?;
-    if member.rank() < Role::Member as i32 || !may_post(&value, member.rank(), false) {
-        return refuse(Code::Forbidden, "you cannot write in this group");
-    }
+    check_writer(&value, member.rank())?;
     member.require_unmuted(group.now()?)?;
     Ok(member)
+}
+
+/// Checks that the group takes messages of members with this role, outside threads.
+pub(super) fn check_writer(group: &GroupValue, role: i32) -> Result<(), Fault> {
+    freeze::check(group)?;
+    if role < Role::Member as i32 || !may_post(group, role, false) {
+        let detail = "you cannot write in this group";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    Ok(())
 }
 
 /// Requires a member who may delete notes and stickers. Returns whether those of others too.

@@ -2,8 +2,10 @@
 //! application, frames of the edge and the time. It returns frames, records and
 //! results.
 
+mod actions;
 mod away;
 mod calls;
+mod counts;
 mod due;
 mod encrypted;
 mod follows;
@@ -43,10 +45,13 @@ use crate::keys::{KeyNews, Keys};
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::own_state::Own;
 use crate::receipt::Sent;
+use crate::rooms::Rooms;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
+use actions::Actions;
 use away::AwayReport;
 use calls::Calls;
+use counts::Counts;
 use encrypted::Encrypting;
 use follows::Follows;
 pub(crate) use hello::Greeting;
@@ -99,6 +104,7 @@ pub(crate) struct Shared {
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) open_groups: Arc<OpenGroups>,
     pub(crate) faces: Arc<Faces>,
+    pub(crate) rooms: Arc<Rooms>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,
 }
@@ -109,6 +115,7 @@ enum Open {
     Hello,
     Ping,
     Send(LocalId),
+    Action(LocalId),
     Call(u64),
     Activate(GroupId),
     Deactivate,
@@ -121,6 +128,7 @@ enum Open {
     Abandoned,
     Edges,
     Away,
+    Count,
 }
 
 /// Why a session has to end.
@@ -174,7 +182,9 @@ pub(crate) struct Engine {
     /// Results of messages that arrived before the edge confirmed that it
     /// accepted the message.
     settled_early: BTreeMap<LocalId, Settled>,
+    actions: Actions,
     calls: Calls,
+    counts: Counts,
     follows: Follows,
     watches: Watches,
     marks: Marks,
@@ -195,6 +205,7 @@ pub(crate) struct Engine {
     expiry: Arc<Expiry>,
     open_groups: Arc<OpenGroups>,
     faces: Arc<Faces>,
+    rooms: Arc<Rooms>,
     archive: Option<Arc<dyn Archive>>,
     keys: Option<Arc<dyn Keys>>,
     encrypting: Encrypting,
@@ -223,22 +234,16 @@ impl Engine {
             expiry,
             open_groups,
             faces,
+            rooms,
             archive,
             keys,
         } = shared;
-        let mut outbox = Outbox::new(options.outbox);
-        for (local, message) in saved.outbox {
-            unsents.queued(message.group, local, &message.send);
-            if let Some(id) = message.id {
-                unsents.assigned(message.group, local, id);
-            }
-            outbox.restore(local, message.group, message.id, message.send);
-        }
+        let (outbox, actions) = (Outbox::new(options.outbox), Actions::new(options.outbox));
         let mut output = Output::default();
         if saved.device != Some(device) {
             output.records.push(Record::Device(device));
         }
-        Self {
+        let mut engine = Self {
             options,
             rng,
             device,
@@ -251,7 +256,9 @@ impl Engine {
             outbox,
             receipts: BTreeMap::new(),
             settled_early: BTreeMap::new(),
+            actions,
             calls: Calls::default(),
+            counts: Counts::default(),
             follows: Follows::default(),
             watches: Watches::default(),
             marks: Marks::default(),
@@ -271,11 +278,16 @@ impl Engine {
             expiry,
             open_groups,
             faces,
+            rooms,
             archive,
             keys,
             encrypting: Encrypting::default(),
             output,
+        };
+        for (local, message) in saved.outbox {
+            engine.restore(local, message);
         }
+        engine
     }
 
     /// The user and cluster of this client, if known.
@@ -286,6 +298,11 @@ impl Engine {
     /// The data of the edge, during a session.
     pub(crate) fn greeting(&self) -> Option<&Greeting> {
         self.greeting.as_ref()
+    }
+
+    /// The time of the cluster during a session, in milliseconds since 1970.
+    pub(crate) fn cluster_ms(&self) -> u64 {
+        self.expiry.now_ms()
     }
 
     pub(crate) fn rng(&mut self) -> &mut dyn RngCore {
@@ -335,6 +352,7 @@ impl Engine {
                 users,
                 reply,
             } => drop(reply.send(self.watch(group, users))),
+            Command::Count { group, name, count } => self.count(group, name, count),
             Command::Store { reply } => self.output.store_waiters.push(reply),
             Command::HasSession { reply } => drop(reply.send(self.greeting.is_some())),
             Command::SetInFront(is_in_front) => self.options.is_in_front = is_in_front,
@@ -353,6 +371,7 @@ impl Engine {
     /// Handles the passage of time. An error means that the session has to end.
     pub(crate) fn tick(&mut self, now: Duration) -> std::result::Result<(), End> {
         self.expire_calls(now);
+        self.actions.expire_callers(now);
         let Some(session) = &mut self.session else {
             return Ok(());
         };
@@ -378,11 +397,13 @@ impl Engine {
     /// The latest time for the next call of [`Engine::tick`].
     pub(crate) fn wake_at(&self, now: Duration) -> Option<Duration> {
         let session = self.session.as_ref().map(|session| session.wake_at(now));
-        let mut times = vec![session, self.calls.deadline()];
+        let mut times = vec![session, self.calls.deadline(), self.actions.deadline()];
         if self.greeting.is_some() {
             times.extend([
                 self.outbox.wake_at(),
+                self.actions.queue.wake_at(),
                 self.calls.retry_at(),
+                self.counts.wake_at(),
                 self.follows.retry_at(),
                 self.watches.retry_at(),
                 self.marks.wake_at(),
@@ -403,7 +424,8 @@ impl Engine {
     pub(crate) fn is_idle(&self) -> bool {
         let session = self.session.as_ref().filter(|_| self.greeting.is_some());
         let is_answered = session.is_none_or(|session| session.open() == 0);
-        is_answered && self.outbox.is_empty() && self.calls.is_empty()
+        let is_sent = self.outbox.is_empty() && self.actions.queue.is_empty();
+        is_answered && is_sent && self.calls.is_empty()
     }
 
     /// Whether the edge may be dead, so that the client should try others.
@@ -436,18 +458,22 @@ impl Engine {
         self.tell_keys(KeyNews::Disconnected);
         self.output.frames.clear();
         self.outbox.disconnected();
+        self.actions.queue.disconnected();
         for open in self.session.take().into_iter().flat_map(Session::end) {
             if let Open::Call(id) = open {
                 self.calls.again(id, now);
             }
         }
         self.follows_disconnected();
+        self.counts.disconnected();
         self.watches.disconnected();
         self.marks.disconnected();
     }
 
     /// Creates the last frame of a session that this client ends.
     pub(crate) fn goodbye(&mut self, now: Duration) {
+        // Their answers no longer arrive.
+        self.store_marks();
         if self.greeting.is_some() {
             self.send_marks(now);
             self.request(Request::Goodbye(Goodbye {}), Open::Deactivate, now);
@@ -467,18 +493,24 @@ impl Engine {
         for (_, reply) in std::mem::take(&mut self.receipts) {
             let _ = reply.send(Err(reason.clone()));
         }
+        self.actions.shut(reason);
         self.calls.shut(reason);
         self.follows.shut(reason);
+        self.rooms.shut();
     }
 
     fn pump(&mut self, now: Duration) {
-        if self.greeting.is_some() {
+        if self.greeting.is_none() {
+            self.store_marks();
+        } else {
             self.pump_marks(now);
             self.pump_away(now);
             self.pump_calls(now);
             self.pump_sends(now);
+            self.pump_actions(now);
             self.pump_follows(now);
             self.pump_watches(now);
+            self.pump_counts(now);
         }
     }
 
@@ -499,9 +531,10 @@ impl Engine {
         let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
         match open {
             Open::Hello => return Err(End::new(ClientError::Fault(late))),
-            Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges => {}
+            Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Count => {}
             Open::Away => self.away = AwayReport::failed(now),
             Open::Send(local) => self.send_failed(local, late, now),
+            Open::Action(local) => self.action_failed(local, late, now),
             Open::Call(id) => self.call_failed(id, late, now),
             Open::Activate(group) => self.activation_failed(group, late, now),
             Open::Fetch(group) => self.fetch_failed(group, &late, now),

@@ -188,7 +188,7 @@ impl Group {
         Ok(entries)
     }
 
-    async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
+    pub(crate) async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
         let (reply, answer) = oneshot::channel();
         let group = self.id;
         let command = Command::Activate {
@@ -287,8 +287,11 @@ impl Group {
     ///
     /// # Errors
     /// When `seq` is ahead of the log, or no edge accepted it in time. In the
-    /// second case, mark it again.
+    /// second case, mark it again, or use [`Group::mark_seen`], which keeps it.
     pub async fn mark_read(&self, seq: u64) -> Result<()> {
+        if self.is_watching() {
+            return Ok(());
+        }
         let group = self.id.to_bytes();
         let request = Request::MarkRead(MarkRead { group, seq });
         match self.client.call(request).await? {
@@ -300,11 +303,14 @@ impl Group {
     /// Like [`Group::mark_read`], for a screen that calls it for each message. It does not wait for
     /// the edge, which gets one mark for each of its pauses in a large group, and the last one before
     /// the user turns away, the group is deactivated, or the client pauses or closes. Without a
-    /// connection, the mark waits in memory.
+    /// connection, the list of conversations shows the mark at once, and it waits in the stored outbox.
     ///
     /// # Errors
     /// When the client has ended. While marks wait in 64 other groups, as [`Group::mark_read`].
     pub async fn mark_seen(&self, seq: u64) -> Result<()> {
+        if self.is_watching() {
+            return Ok(());
+        }
         let (reply, is_kept) = oneshot::channel();
         let group = self.id;
         let command = Command::MarkSeen { group, seq, reply };

@@ -1,5 +1,6 @@
 //! A group's messages, kept up to date.
 
+mod growing;
 mod reopening;
 
 use std::collections::VecDeque;
@@ -7,14 +8,14 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use folkmoot_wire::entry::chain_from;
-use folkmoot_wire::paging::{Pager, is_in_timeline};
+use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
-use crate::core::messages::{Change, Message, Messages};
+use crate::core::messages::{Change, Message, Messages, count_page};
 use crate::core::responses::Asked;
-use crate::core::timeline::Point;
+use crate::core::timeline::{Point, Start};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry;
@@ -24,6 +25,7 @@ use crate::keys::{Patience, Showing};
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
+use growing::Growing;
 use reopening::Reopening;
 
 /// Entries with which a new view begins.
@@ -60,6 +62,7 @@ pub struct View {
     /// Whether the first entry is the first one that this user can see.
     complete: bool,
     responses: ResponseFeed,
+    growing: Growing,
     /// Reports what the user keeps about groups.
     own: watch::Receiver<()>,
     notices: Vec<Notice>,
@@ -104,6 +107,10 @@ impl Group {
             view.fill(pager, Source::Store).await?;
             view.drop_expired();
             return Ok(view);
+        }
+        if self.client.rooms().may_watch(self.id) && !self.client.is_visitor() {
+            // Only the activation makes a user a watcher, who may read the history.
+            self.start(Start::Recent(0), None).await?;
         }
         // A new device must not show what the user has deleted.
         self.client.own().asked().await;
@@ -151,6 +158,7 @@ impl Group {
             unsent: self.client.unsents().view(self.id),
             // Before the first request, so that no change is lost.
             responses: ResponseFeed::new(&self.client, self.id),
+            growing: Growing::new(self),
             own: self.client.own().changes(),
             notices: self.client.own().notices(&self.id),
             kept: self.client.expiry().changes(),
@@ -204,6 +212,25 @@ impl View {
         &self.notices
     }
 
+    /// For the chat beside a live stream. From now on, the view keeps at most this many messages,
+    /// from 10 to 5,000. If it falls more than 50 entries behind, it does not fetch them, and
+    /// [begins again](Change::Restarted) with the newest.
+    pub fn stay_at_end(&mut self, max_messages: usize) {
+        self.entries.stay_at_end();
+        let first = self.messages.first();
+        self.messages
+            .set_limit(max_messages.clamp(10, MESSAGES_MAX));
+        self.note_dropped(first);
+    }
+
+    /// Notes that the view, which began at `first`, may have forgotten its oldest messages.
+    fn note_dropped(&mut self, first: u64) {
+        if self.messages.first() > first {
+            self.complete = false;
+            self.entries.set_view_from(self.messages.first());
+        }
+    }
+
     /// Waits for the next change and applies it. `None` if the group was
     /// deactivated, this user lost access, another reader took over, or the
     /// client was closed. If you drop the future, no change is lost.
@@ -249,6 +276,10 @@ impl View {
                     }
                     continue;
                 }
+                news = self.growing.next() => {
+                    self.changes.extend(self.growing.take(&news, &mut self.messages));
+                    continue;
+                }
                 news = self.responses.next() => {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
@@ -284,12 +315,20 @@ impl View {
                 reopening.again();
             }
             if let Some(archive) = self.group.client.archive() {
+                // The skipped entries may have recalled any stored message. But this copy of
+                // an encrypted one may be the last that the user can read.
+                if !entry.follows && !self.group.id.is_encrypted() {
+                    archive.forget(self.group.id);
+                }
                 archive.keep(vec![entry.clone()]);
             }
             let can_expire = self.next_expiry_ms.is_some()
                 || entry.disappears_at_ms().is_some()
                 || self.group.client.expiry().of(&self.group.id).keep_ms > 0;
+            let first = self.messages.first();
             let mut changes = self.messages.append(entry);
+            self.note_dropped(first);
+            self.growing.follow(&changes, &mut self.messages);
             if self.reopening.is_some() {
                 self.note_shown(self.messages.get(seq));
             }
@@ -349,8 +388,8 @@ impl View {
             .ask(self.messages.first(), last, self.messages.moment);
     }
 
-    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls
-    /// and replies do not count. Returns whether there may be more.
+    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls,
+    /// events and replies do not count. Returns whether there may be more.
     ///
     /// # Errors
     /// When no edge answered in time, or the page does not fit.
@@ -396,6 +435,7 @@ impl View {
             }
         }
         self.entries.set_view_from(self.messages.first());
+        self.growing.catch_up(&self.messages);
         if self.reopening.is_some() {
             self.note_shown(self.messages.all());
             let entries = self.messages.unreadable().cloned().collect();
@@ -461,6 +501,5 @@ impl Source {
 }
 
 fn count(pager: &mut Pager, entries: &[Entry]) {
-    let messages = entries.iter().filter(|entry| is_in_timeline(&entry.header));
-    pager.fetched(entries.len(), messages.count());
+    count_page(pager, entries.iter().map(|entry| &entry.header));
 }

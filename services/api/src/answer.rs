@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 /// A refusal of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
-    code: Code,
+    pub(crate) code: Code,
     message: String,
     retry_after_ms: u64,
 }
@@ -30,6 +30,10 @@ impl Failure {
 
     pub(crate) fn invalid(message: impl Into<String>) -> Self {
         Self::new(Code::Invalid, message)
+    }
+
+    pub(crate) fn is_temporary(&self) -> bool {
+        self.code.temporary()
     }
 
     pub(crate) fn with_hint(mut self, hint: &str) -> Self {

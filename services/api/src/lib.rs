@@ -14,6 +14,7 @@ mod entries;
 mod erasure;
 mod export;
 mod files;
+mod group_keys;
 mod groups;
 mod incoming;
 mod lists;
@@ -25,6 +26,7 @@ mod reactions;
 mod search;
 mod signals;
 mod slack;
+mod streamed;
 mod subs;
 mod tool_error;
 mod unread;
@@ -211,6 +213,7 @@ pub fn routes(
 
 fn operations() -> OpenApiRouter<Arc<Api>> {
     let groups = groups::routes()
+        .merge(group_keys::routes())
         .merge(lists::group_routes())
         .merge(members::routes())
         .merge(bots::routes());
@@ -222,9 +225,11 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
     let reads = entries::routes()
         .merge(reactions::routes())
         .merge(unread::routes())
+        .merge(signals::read_routes())
         .merge(files::read_routes());
     let posts = messages::routes()
         .merge(signals::routes())
+        .merge(streamed::routes())
         .merge(files::post_routes());
     document::new()
         .merge(scoped(Scope::Users, users))

@@ -10,8 +10,9 @@
 //! - `connection`: one client's stream, from `Hello` to `Closing`
 //! - `requests`: the request handlers
 //! - `session`: one client's open requests and ordered sends
+//! - `streamed`: the messages that are streamed through this edge
 //! - `calls`: the calls that this node forwards
-//! - `presence_sync`, `reauthorization`: background tasks that use the shared state
+//! - `presence_sync`, `reauthorization`, `signals`: background tasks that use the shared state
 //! - `state`: data that all sessions share
 //! - `fanout`: which sessions subscribe to a group, and which new entries each receives
 //! - `presence`: which users are connected here, and which users the clients watch
@@ -19,7 +20,8 @@
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
 //! - [`auth`], `directory`, `faces`, `frames`, `group_subscriptions`, `member_pages`,
-//!   `page_tokens`, `stats`, `timings`, `withheld`: small modules that the others share
+//!   `page_tokens`, `shared_reads`, `stats`, `timings`, `withheld`: small modules that the others
+//!   share
 
 pub mod auth;
 mod calls;
@@ -39,8 +41,11 @@ mod presence_sync;
 mod reauthorization;
 mod requests;
 mod session;
+mod shared_reads;
+mod signals;
 mod state;
 mod stats;
+mod streamed;
 #[cfg(test)]
 mod tests;
 mod timings;
@@ -55,15 +60,22 @@ use folkmoot_ports::calls::CallService;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::people::faces::FaceChange;
 use folkmoot_ports::presence::States;
+use folkmoot_ports::streamed::{StreamPort, Writer};
+use folkmoot_ports::watching::TokenHolder;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
-use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::proto::send_signal::Signal;
+use folkmoot_wire::proto::{
+    Appended, GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
+};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
-pub use auth::{Auth, Grant, Identity, Key, KeySource, SigningKey, issue, public_keys};
+pub use auth::{
+    Auth, Grant, Identity, Key, KeySource, SigningKey, issue, issue_for_visitor, public_keys,
+};
 use calls::Calls;
 pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 pub use overload::admission::{Admission, Admitted};
@@ -122,6 +134,8 @@ impl Edge {
                 notifier.fanout.push_changed_faces();
             }
         });
+        let exchange = Arc::clone(&core);
+        edge.run(async move { signals::run(&exchange).await });
         let lookups = Arc::clone(&core);
         edge.run(async move { lookups.run_lookups().await });
         let presence = Arc::clone(&core);
@@ -220,14 +234,18 @@ impl Edge {
         self.core.stopped.cancel();
     }
 
-    /// The user whom a client token names, and the session of their account, for services that
-    /// clients reach without a connection.
+    /// The user or the visitor whom a client token names, and the session of their account, for
+    /// services that clients reach without a connection.
     ///
     /// # Errors
     /// When the token is invalid, or the directory cannot be reached.
-    pub async fn authenticate(&self, token: &str) -> Result<(UserId, Option<SessionClaim>), Fault> {
+    pub async fn authenticate(
+        &self,
+        token: &str,
+    ) -> Result<(TokenHolder, Option<SessionClaim>), Fault> {
         let (identity, user, _) = connection::authenticate(&self.core, token).await?;
-        Ok((user, identity.session))
+        let visitor = identity.visitor.map(TokenHolder::Visitor);
+        Ok((visitor.unwrap_or(TokenHolder::User(user)), identity.session))
     }
 
     /// Checks the address of a file, which a user got at `made_ms`, in milliseconds since 1970.
@@ -271,6 +289,31 @@ impl Edge {
     /// Ends [`Edge::start_typing`] early.
     pub fn stop_typing(&self, group: GroupId, user: UserId) {
         self.core.presence.stop_typist(user, group);
+    }
+
+    /// Sends a signal of a member, who need not be connected, or of the application (`None`).
+    ///
+    /// # Errors
+    /// When the signal is too large, or the user may not send it.
+    pub async fn send_signal(
+        &self,
+        group: GroupId,
+        sender: Option<UserId>,
+        name: String,
+        signal: Signal,
+    ) -> Result<(), Fault> {
+        if let Some(user) = sender {
+            self.core.member(group, user).await?;
+        }
+        signals::send(&self.core, group, sender, name, signal).await
+    }
+
+    /// The number of sessions that have a group active, in all regions.
+    ///
+    /// # Errors
+    /// `unavailable` when the hub of the group does not answer.
+    pub async fn viewers(&self, group: GroupId) -> Result<u64, Fault> {
+        signals::viewers(&self.core, group).await
     }
 
     /// Moves the read cursor of a member, who need not be connected. The home stores it a moment
@@ -323,6 +366,27 @@ impl Edge {
     }
 }
 
+#[async_trait::async_trait]
+impl StreamPort for Edge {
+    async fn append_piece(&self, by: Writer, offset: usize, text: &str) -> Result<Appended, Fault> {
+        let piece = streamed::Piece {
+            offset,
+            text,
+            subject: "",
+            quota: None,
+        };
+        streamed::append(&self.core, by, piece).await
+    }
+
+    fn leave_stream(&self, writer: Writer, has_ended: bool) {
+        streamed::leave(&self.core, writer, has_ended);
+    }
+
+    async fn stop_stream(&self, group: GroupId, seq: u64, by: Option<UserId>) -> Result<(), Fault> {
+        streamed::stop(&self.core, group, seq, by).await
+    }
+}
+
 impl EdgePort for Edge {
     fn publish(&self, pushes: &[GroupPush]) {
         self.core.fanout.publish(pushes, Instant::now());
@@ -351,6 +415,10 @@ impl EdgePort for Edge {
 
     fn presence(&self, states: &States) {
         self.core.presence_pushed(states);
+    }
+
+    fn signals(&self, from: NodeId, request: SignalRequest) -> Result<SignalReply, Fault> {
+        signals::answer(&self.core, from, request)
     }
 
     fn face_changed(&self, change: &FaceChange) {

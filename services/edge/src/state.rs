@@ -1,6 +1,8 @@
 //! The data that all sessions of an edge share.
 
 pub(crate) mod read_marks;
+pub(crate) mod streams;
+mod watcher_reads;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,6 +12,7 @@ use std::time::Duration;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::ledger::{Accounts, Ledger};
 use folkmoot_ports::previews::PreviewService;
+use folkmoot_ports::signals::Exchange;
 use folkmoot_wire::proto::Hello;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
@@ -47,6 +50,9 @@ pub(crate) struct Core {
     pub(crate) fanout: Arc<Fanout>,
     pub(crate) subscriptions: Arc<GroupSubscriptions>,
     pub(crate) presence: Arc<Presence>,
+    /// Signals and viewers. Its times count from `started`.
+    pub(crate) exchange: Mutex<Exchange>,
+    pub(crate) started: Instant,
     pub(crate) counters: Counters,
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
@@ -57,6 +63,7 @@ pub(crate) struct Core {
     pub(crate) faces: Arc<Faces>,
     pub(crate) directory: Directory,
     pub(crate) member_pages: MemberPages,
+    pub(crate) streams: streams::Streams,
     pub(crate) history_budget: HistoryBudget,
     pub(crate) compression: CompressionBudget,
     /// Clients between `Hello` and `Welcome`.
@@ -82,6 +89,7 @@ pub(crate) struct Core {
     lookups: Mutex<Lookups>,
     lookup_requested: Notify,
     read_marks: Mutex<read_marks::ReadMarks>,
+    watcher_reads: watcher_reads::WatcherReads,
     recipients: Mutex<BTreeMap<SessionId, Arc<Recipient>>>,
     next_session: AtomicU64,
     sessions: Arc<AtomicUsize>,
@@ -125,6 +133,8 @@ impl Core {
         let core = Arc::new(Self {
             ledger,
             subscriptions: GroupSubscriptions::new(Arc::clone(&cluster_port)),
+            exchange: Mutex::new(Exchange::new(cluster_port.node())),
+            started: Instant::now(),
             cluster_port,
             auth,
             greetings: Admission::new(options.greetings, limits::GREETING_WAIT),
@@ -139,6 +149,7 @@ impl Core {
             faces,
             directory: Directory::default(),
             member_pages: MemberPages::default(),
+            streams: streams::Streams::default(),
             options,
             fanout,
             presence,
@@ -154,6 +165,7 @@ impl Core {
             lookups: Mutex::default(),
             lookup_requested: Notify::new(),
             read_marks: Mutex::default(),
+            watcher_reads: watcher_reads::WatcherReads::default(),
             recipients: Mutex::default(),
             next_session: AtomicU64::new(1),
             sessions: Arc::default(),
@@ -243,6 +255,9 @@ impl Core {
         let mut recipients = self.recipients.lock();
         recipients.insert(recipient.id, Arc::clone(recipient));
         drop(recipients);
+        if recipient.is_visitor {
+            return;
+        }
         self.fanout.add(recipient);
         if !hello.visit {
             self.presence.session_started(recipient, hello.away);

@@ -20,6 +20,8 @@ pub(crate) type SessionId = u64;
 pub(crate) struct Recipient {
     pub(crate) id: SessionId,
     pub(crate) user: UserId,
+    /// The token names groups to watch. `user` is then random, and has no rows anywhere.
+    pub(crate) is_visitor: bool,
     pub(crate) outbound: Arc<Outbound>,
     /// Whether the client requested changed rows.
     pub(crate) rows: bool,
@@ -31,6 +33,8 @@ pub(crate) struct Recipient {
     pub(crate) chat: bool,
     /// Whether the client counts followed threads.
     pub(crate) threads: bool,
+    /// Whether the client takes signals and the number of viewers.
+    pub(crate) signals: bool,
     /// Whether the client takes names and pictures from pushes.
     pub(crate) faces: bool,
     pub(crate) groups: Mutex<SessionGroups>,
@@ -51,6 +55,11 @@ pub(crate) struct Recipient {
 }
 
 impl Recipient {
+    /// The user, unless this is a visitor.
+    pub(crate) fn known_user(&self) -> Option<UserId> {
+        (!self.is_visitor).then_some(self.user)
+    }
+
     /// Whether the user shows receipts, and therefore sees those of others.
     pub(crate) fn has_receipts(&self) -> bool {
         !self.hides_receipts.load(Ordering::Relaxed)

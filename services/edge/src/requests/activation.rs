@@ -30,8 +30,6 @@ const AT_ONCE: usize = 16;
 const CATCH_UP: Duration = Duration::from_secs(2);
 /// After this part of that time, the edge also asks the home whether these entries exist.
 const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
-/// How often to check for these entries.
-const CATCH_UP_CHECK: Duration = Duration::from_millis(50);
 /// How long to wait for the last entry of the client, if it is in the archive.
 const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
 /// Room to reserve for the reply to one group, in bytes. Without an opening, it is smaller.
@@ -196,11 +194,11 @@ async fn join(
     until: Instant,
 ) -> Result<(GroupId, Activated, GroupInfo), Fault> {
     let group = group_id(&resume.group)?;
-    let subscription = timeout_at(until, subscribe(session, group)).await;
-    let subscription = subscription.unwrap_or_else(|_| Err(timed_out()))?;
+    let subscription = timeout_at(until, subscribe(session, group, resume.watch)).await;
+    let (subscription, is_watcher) = subscription.unwrap_or_else(|_| Err(timed_out()))?;
     let (core, recipient) = (&session.core, &session.recipient);
-    core.fanout.join(recipient, group, subscription);
-    let state = timeout_at(until, read_state(session, group, &resume)).await;
+    core.fanout.join(recipient, group, subscription, is_watcher);
+    let state = timeout_at(until, read_state(session, group, &resume, is_watcher)).await;
     let state = state.unwrap_or_else(|_| Err(timed_out()));
     if state.is_err() {
         core.fanout.leave(recipient, &group);
@@ -216,17 +214,26 @@ fn timed_out() -> Fault {
     )
 }
 
-/// Makes the node follow the group, if the user is a member.
-async fn subscribe(session: &Arc<Session>, group: GroupId) -> Result<GroupSubscription, Fault> {
+/// Makes the node follow the group, if the user is a member or may watch it. Also returns whether
+/// the session is a watcher.
+async fn subscribe(
+    session: &Arc<Session>,
+    group: GroupId,
+    wants_to_watch: bool,
+) -> Result<(GroupSubscription, bool), Fault> {
     // First, so that the node does not follow groups for outsiders.
-    session.member(group).await?;
+    let watched = match wants_to_watch || session.recipient.is_visitor {
+        true => Box::pin(session.admit_watcher(group)).await?,
+        false => session.member(group).await.map(|_| None)?,
+    };
     let active = session.recipient.groups.lock().active.len();
     let is_active = || session.core.fanout.is_active(&session.recipient, &group);
     if active >= limits::ACTIVE_GROUPS_MAX && !is_active() {
         let detail = format!("at most {} active groups", limits::ACTIVE_GROUPS_MAX);
         return Err(invalid(detail));
     }
-    session.core.subscriptions.subscribe(group).await
+    let subscription = session.core.subscriptions.subscribe(group).await?;
+    Ok((subscription, watched.is_some()))
 }
 
 /// Reads the state of the group after the session was registered, so that no later change is
@@ -235,54 +242,82 @@ async fn read_state(
     session: &Session,
     group: GroupId,
     resume: &Resume,
+    is_watcher: bool,
 ) -> Result<(Activated, GroupInfo), Fault> {
-    let (head, member) = catch_up(session, group, resume.seq).await?;
-    let visible_from = member.visible_from.max(1);
-    let value = session.group_value(group).await?;
-    let cursor = session.own_cursor(group).await?;
-    let resumed = can_resume(session, group, resume, &head, visible_from).await?;
+    let deadline = Instant::now() + CATCH_UP;
+    let head = catch_up(session, group, resume.seq, deadline).await?;
+    let (info, value, cursor) = if is_watcher {
+        let found = session.watching(group).await?;
+        // The rows may have come from the home, which is ahead.
+        let head = match head.seq < found.group.seq {
+            true => session.head_at(group, found.group.seq, deadline).await?,
+            false => head,
+        };
+        let visible_from = found.visible_from(head.seq);
+        (
+            GroupInfo::of_watcher(head, visible_from, &found),
+            found.group,
+            None,
+        )
+    } else {
+        let (head, member) = membership(session, group, head, deadline).await?;
+        let value = session.group_value(group).await?;
+        let info = GroupInfo {
+            head,
+            visible_from: member.visible_from.max(1),
+            member_version: MemberVersion::of(&member),
+            members: value.member_count,
+            ..GroupInfo::default()
+        };
+        (info, value, session.own_cursor(group).await?)
+    };
+    let resumed = can_resume(session, group, resume, &info.head, info.visible_from).await?;
     let reply = Activated {
         group: group.to_bytes(),
-        head: Some(head.clone()),
+        head: Some(info.head.clone()),
         resumed,
         live_from: 0,
         cursor,
-        visible_from,
+        visible_from: info.visible_from,
         error: None,
-        keep_ms: session.period(group, &value, &head).keep_ms(),
+        keep_ms: session.period(group, &value, &info.head).keep_ms(),
         opening: None,
-    };
-    let info = GroupInfo {
-        head,
-        visible_from,
-        member_version: MemberVersion::of(&member),
-        members: value.member_count,
+        watching: is_watcher,
     };
     Ok((reply, info))
 }
 
-/// Waits until this node has the entries that the client has, and the entry that made the user
-/// a member. It does not wait for entries that the home has lost.
+/// Waits until this node has the entries that the client has. It does not wait for entries that the
+/// home has lost.
 async fn catch_up(
     session: &Session,
     group: GroupId,
     seq: u64,
-) -> Result<(Head, MemberAuthority), Fault> {
-    let deadline = Instant::now() + CATCH_UP;
-    let mut head = tokio::select! {
+    deadline: Instant,
+) -> Result<Head, Fault> {
+    tokio::select! {
         biased;
-        head = head_at(session, group, seq, deadline) => head?,
+        head = session.head_at(group, seq, deadline) => head,
         Some(end) = end_before(session, group, seq) => {
-            head_at(session, group, end, deadline).await?
+            session.head_at(group, end, deadline).await
         }
-    };
+    }
+}
+
+/// Waits until this node has the entry that made the user a member.
+async fn membership(
+    session: &Session,
+    group: GroupId,
+    mut head: Head,
+    deadline: Instant,
+) -> Result<(Head, MemberAuthority), Fault> {
     loop {
         let member = session.member(group).await?.authority.unwrap_or_default();
         if member.seq <= head.seq {
             return Ok((head, member));
         }
         // The row came from the home, which is ahead, or the user left and joined again.
-        head = head_at(session, group, member.seq, deadline).await?;
+        head = session.head_at(group, member.seq, deadline).await?;
     }
 }
 
@@ -300,29 +335,6 @@ async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> 
         .await
         .ok()??;
     (head.seq < seq).then_some(head.seq)
-}
-
-/// Waits until the head is at least at `seq`.
-async fn head_at(
-    session: &Session,
-    group: GroupId,
-    seq: u64,
-    deadline: Instant,
-) -> Result<Head, Fault> {
-    loop {
-        let head = session.head(group).await?;
-        if head.seq >= seq {
-            return Ok(head);
-        }
-        if Instant::now() >= deadline {
-            let detail = format!(
-                "entry {seq} has not arrived here: the last one is {}",
-                head.seq
-            );
-            return Err(Fault::new(Code::NotHere, detail));
-        }
-        sleep(CATCH_UP_CHECK).await;
-    }
 }
 
 /// Whether the log contains the client's `(seq, chain)`, so that the client can continue from
@@ -401,14 +413,21 @@ async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: De
         Err(fault) => return pending.reply(Err(fault)).await,
     };
     // With version 0, `remove_unlisted` removes nothing.
-    let list = list_version(session).await.unwrap_or(0);
+    let list = match session.recipient.is_visitor {
+        true => 0,
+        false => list_version(session).await.unwrap_or(0),
+    };
     let (fanout, recipient) = (&session.core.fanout, &session.recipient);
     for group in groups.iter().copied() {
         if !fanout.is_active(recipient, &group) {
             continue;
         }
+        // A watcher who has joined since has the group in its list.
+        let is_listed = recipient.groups.lock().passive.contains(&group);
+        let may_be_member = is_listed || fanout.is_active_member(recipient, &group);
         fanout.leave(recipient, &group);
-        if session.member(group).await.is_ok()
+        if may_be_member
+            && session.member(group).await.is_ok()
             && let Ok(head) = session.head(group).await
         {
             let cursor = session.own_cursor(group).await.ok();

@@ -3,17 +3,22 @@
 mod without_blanks;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{Head, History, LogSlice};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::time::Instant;
 
 use super::arguments::group_id;
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
+
+/// How long the page of a watcher waits until this node has its entries too.
+const CATCH_UP: Duration = Duration::from_secs(1);
 
 /// Replies in a task of its own, because a page has to wait for memory.
 pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
@@ -49,12 +54,13 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
 
 pub(super) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
     let group = group_id(&request.group)?;
-    let visible_from = session.visible_from(group).await?;
+    let viewer = session.viewer(group).await?;
+    let visible_from = viewer.visible_from;
     let range = range(request, visible_from);
     let page = match range {
         Some(range) => {
             let range = LogRange {
-                reader: Some(session.user),
+                reader: (!viewer.is_watcher()).then_some(session.user),
                 ..range
             };
             let page = session.core.cluster_port.log(group, range).await;
@@ -76,6 +82,14 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
         }
         None => empty(session.head(group).await?),
     };
+    if viewer.is_watcher() {
+        // The copy that answers checks only members, and may be ahead of the rows here. One of its
+        // entries may end the watching.
+        let last = page.slice.covers.map_or(0, |covers| covers.to);
+        let deadline = Instant::now() + CATCH_UP;
+        session.head_at(group, last, deadline).await?;
+        session.watching(group).await?;
+    }
     let mut page = visible(page, visible_from);
     page.slice.group = group.to_bytes();
     Ok(page)
