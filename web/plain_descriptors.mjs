@@ -10,7 +10,7 @@ const protobuf = require("@bufbuild/protobuf");
 const wkt = require("@bufbuild/protobuf/wkt");
 
 /** Only nodes read the rows of these files. The app takes such a row like one of a newer version. */
-const NODE_FILES = ["accounts", "archive", "erasure"];
+export const NODE_FILES = ["accounts", "archive", "erasure"];
 const generated = new URL("../client-sdk/web/src/gen/folkmoot/v1/", import.meta.url);
 const DESCRIPTOR = /(?<=fileDesc\()"([^"]+)"/;
 

@@ -1,7 +1,8 @@
 // Decisions of the app that need no browser: accounts, what is unread, and the texts of errors.
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import test from "node:test";
-import { plainDescriptors } from "../plain_descriptors.mjs";
+import { NODE_FILES, plainDescriptors } from "../plain_descriptors.mjs";
 import { appModule, require, sdkModule } from "./bundle.mjs";
 
 test("an address changes the account only after a question", async () => {
@@ -93,14 +94,12 @@ test("the app's schema skips the rows of nodes, and the SDK's has them", async (
 
 test("the app's schema writes and reads each field as the SDK's does", async () => {
   const { create, fromBinary, toBinary, ScalarType } = require("@bufbuild/protobuf");
-  const name = "gen/folkmoot/v1/client_pb.ts";
-  const [sdk, app] = [await sdkModule(name), await sdkModule(name, [plainDescriptors])];
   const scalars = { STRING: ["", "ä"], BYTES: [new Uint8Array(), Uint8Array.of(1)], BOOL: [false, true] };
   const valuesOf = ({ message, scalar }) => (message ? [create(message)] : scalars[ScalarType[scalar]] ?? (/64/.test(ScalarType[scalar]) ? [0n, 300n] : [0, 300]));
   const compared = new Set();
   const compare = (theirs, ours) => {
-    if (compared.has(theirs)) return;
-    compared.add(theirs);
+    if (compared.has(theirs.name)) return;
+    compared.add(theirs.name);
     assert.deepEqual({ ...create(ours) }, { ...create(theirs) });
     for (const field of theirs.fields) {
       const own = ours.fields.find(({ number }) => number === field.number);
@@ -113,6 +112,12 @@ test("the app's schema writes and reads each field as the SDK's does", async () 
       if (field.message) compare(field.message, own.message);
     }
   };
-  for (const [key, schema] of Object.entries(sdk)) if (schema.kind === "message") compare(schema, app[key]);
+  // Frames hold the bodies of entries as bytes, so no one file leads to all messages.
+  for (const file of readdirSync(new URL("../../client-sdk/web/src/gen/folkmoot/v1", import.meta.url))) {
+    if (NODE_FILES.includes(file.replace("_pb.ts", ""))) continue;
+    const name = `gen/folkmoot/v1/${file}`;
+    const [sdk, app] = await Promise.all([sdkModule(name), sdkModule(name, [plainDescriptors])]);
+    for (const [key, schema] of Object.entries(sdk)) if (schema.kind === "message") compare(schema, app[key]);
+  }
   assert.ok(compared.size > 200);
 });
