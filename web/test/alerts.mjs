@@ -116,4 +116,9 @@ test("a streamed message alerts once, with its whole text, and not after a recal
   await check("a");
   assert.deepEqual(ended, ["Half and half"]);
   assert.equal((await complete(2)).message.text, "Half and half", "the list can be behind");
+
+  alerts.hold({ conversation: { group: "a" }, message: { seq: 2, streaming: "writing" }, isAwaited: true });
+  assert.equal((await complete(2)).isAwaited, true, "a later alert keeps that the user has seen the start");
+  await check("a");
+  assert.equal(ended.length, 1);
 });

@@ -12,7 +12,7 @@ import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
 import { tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
-import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Welcome } from "./sdk.ts";
+import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Message, type Welcome } from "./sdk.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
 const OPEN_GROUPS = 12;
@@ -46,9 +46,15 @@ export interface ChatOptions {
 export const isActive = (group: Group): boolean => group.readTo !== undefined || group.watching;
 
 /** What arrives in any of the open groups. The others get bumps instead. */
-class Changes extends Emitter<{ entries: { group: string; entries: readonly Entry[] } }> {
+class Changes extends Emitter<{ entries: { group: string; entries: readonly Entry[] }; writing: { group: string; message: Message } }> {
   watch(group: Group): void {
     group.on("entries", (entries) => this.emit("entries", { group: group.id, entries }));
+    group.view.on("change", (changes) => {
+      for (const change of changes) {
+        const message = "seq" in change ? group.view.get(change.seq) : undefined;
+        if (message?.streaming === "writing") this.emit("writing", { group: group.id, message });
+      }
+    });
   }
 }
 

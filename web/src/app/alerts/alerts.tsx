@@ -17,7 +17,15 @@ import { go, routeNow, useRoute } from "../route.ts";
 import { CALL_TEXT, type Conversation, hlcMillis, isEncrypted } from "../sdk.ts";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { isMarkedAsSaved, useTitle } from "../title.ts";
-import { type Alert, currentLine, knownLine, onPossibleChange, watchEditMentions, withMessage } from "./messages.ts";
+import {
+  type Alert,
+  currentLine,
+  knownLine,
+  onPossibleChange,
+  watchAwaited,
+  watchEditMentions,
+  withMessage,
+} from "./messages.ts";
 import { type News, newsIn } from "./news.ts";
 import { hasQuietHours, isQuiet } from "./quiet_time.ts";
 import { playSound, prepareSound } from "./sound.ts";
@@ -105,6 +113,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
     const asking = new Set<string>();
     const sizes = new Map<string, number>();
+    const isOnScreen = (group: string): boolean => !isElsewhere(client) && routeNow().group === group;
     const unfinished = new UnfinishedAlerts(
       (group, seq) => knownLine(chat, group, seq),
       (news) => void alert(news).catch(() => {}),
@@ -112,10 +121,9 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     const alert = async (first: Alert): Promise<void> => {
       const { group, name, peer } = first.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
-      const isOnScreen = (): boolean => !isElsewhere(client) && routeNow().group === group;
       const notifiesInstead = client.away && notifications;
       // With a subscription, the push service brings the same messages.
-      const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
+      const hasWork = notifiesInstead ? isPushRefused || first.isAwaited : (sound || banners) && !isOnScreen(group);
       if (!hasWork || !(await isWanted(chat, first, sizes))) return;
       await chat.names.renewOwn();
       if (isQuiet(chat.names.quietTime)) return;
@@ -134,8 +142,8 @@ function useAlerts(onBanner: (news: Alert) => void): void {
         });
       }
       if (client.away) await new Promise((resolve) => setTimeout(resolve, READ_ELSEWHERE_MS));
-      const isRead = !news.isEdit && !client.conversations.list.some((one) => one.group === group && isUnread(one));
-      if (isOnScreen() || isRead) return;
+      const hasUnread = client.conversations.list.some((one) => one.group === group && isUnread(one));
+      if (isOnScreen(group) || !(hasUnread || news.isEdit || news.isAwaited)) return;
       if (sound) playSound().catch(() => {});
       if (banners && !document.hidden) onBanner(news);
     };
@@ -155,6 +163,7 @@ function useAlerts(onBanner: (news: Alert) => void): void {
     const ends = [
       endEdits,
       endNews,
+      watchAwaited(chat, isOnScreen, (news) => unfinished.hold(news)),
       onPossibleChange(chat, (group) => unfinished.check(group)),
       client.on("welcome", () => unfinished.check()),
     ];

@@ -23,6 +23,8 @@ export interface Alert extends News {
   readonly isEdit?: boolean;
   /** The message is known not to be in the middle of being written. */
   readonly isComplete?: boolean;
+  /** The user has seen the message while it was written. So it counts as read, and no push tells of its end. */
+  readonly isAwaited?: boolean;
 }
 
 function toLine(message: Message): Line {
@@ -61,6 +63,22 @@ export async function knownLine(chat: Chat, group: string, seq: number): Promise
   const message = chat.openGroups.find(({ id }) => id === group)?.view.get(seq);
   if (message === undefined) return currentLine(chat, group, seq);
   return message.recalled ? undefined : toLine(message);
+}
+
+/** Calls `onAlert` each time that a message for the user begins or grows on the screen. Returns the function that ends this. */
+export function watchAwaited(
+  chat: Chat,
+  isOnScreen: (group: string) => boolean,
+  onAlert: (alert: Alert) => void,
+): () => void {
+  return chat.changes.on("writing", ({ group, message }) => {
+    const { me, client } = chat;
+    if (me === undefined || message.sender === me || !isOnScreen(group)) return;
+    const conversation = client.conversations.list.find((one) => one.group === group);
+    const isMention = message.entry.answers === me || message.mentions.includes(me);
+    if (conversation === undefined || (!isMention && conversation.peer === undefined)) return;
+    onAlert({ conversation, after: 0, message: toLine(message), isMention, isInThread: false, isAwaited: true });
+  });
 }
 
 /** Calls `listener` when a message of the group may have been edited or recalled. Returns the function that ends this. */

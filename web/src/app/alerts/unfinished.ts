@@ -15,22 +15,31 @@ export class UnfinishedAlerts {
     this.#onEnd = onEnd;
   }
 
+  /** Holds the alert about a message that is being written. Returns its key. */
+  hold(alert: Alert): string {
+    const key = `${alert.conversation.group} ${alert.message?.seq}`;
+    this.#held.set(key, { ...this.#held.get(key), ...alert });
+    for (const oldest of [...this.#held.keys()].slice(0, -HELD_MOST)) this.#held.delete(oldest);
+    return key;
+  }
+
   /** Returns the alert with its whole text, or undefined if it is held. */
   async complete(alert: Alert): Promise<Alert | undefined> {
     const { conversation, message } = alert;
     if (message === undefined || alert.isComplete) return alert;
-    const key = `${conversation.group} ${message.seq}`;
     // Already now, because the end can overtake the answer.
-    this.#held.set(key, alert);
-    for (const oldest of [...this.#held.keys()].slice(0, -HELD_MOST)) this.#held.delete(oldest);
+    const key = this.hold(alert);
     const now = await this.#read(conversation.group, message.seq).catch(() => message);
+    const held = this.#held.get(key);
+    if (held === undefined) return undefined;
     if (now?.streaming === "writing") {
-      if (this.#held.has(key)) this.#held.set(key, { ...alert, message: now });
+      this.hold({ ...held, message: now });
       return undefined;
     }
+    this.#held.delete(key);
     const isRecalled = now === undefined && message.streaming === "writing";
-    if (!this.#held.delete(key) || isRecalled) return undefined;
-    return { ...alert, message: now?.streaming === undefined && !message.streaming ? message : now, isComplete: true };
+    if (isRecalled) return undefined;
+    return { ...held, message: now?.streaming === undefined && !message.streaming ? message : now, isComplete: true };
   }
 
   /** A message of this group may have ended. Without a group, any may have. */
