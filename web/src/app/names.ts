@@ -43,7 +43,9 @@ export function useNames(): NameCache {
 /** Returns a function for the names of users in a group: the one that they have chosen, or the nick in the group. */
 export function useNamesIn(group: Group): (user: string, nick?: string) => string {
   const names = useNames();
-  return (user, nick = "") => names.get(user, isLarge(group)) || nick || group.members.get(user)?.nick || t.unknownPerson;
+  // A watcher gets no list of members, but messages have the nicks too.
+  const nickOf = (user: string) => (group.watching ? group.entries.findLast(({ kind, sender }) => kind === "message" && sender === user) : group.members.get(user))?.nick;
+  return (user, nick = "") => names.get(user, isLarge(group)) || nick || nickOf(user) || t.unknownPerson;
 }
 
 /** A name for a line of text. One that runs from right to left would otherwise pull the numbers and names beside it along. */

@@ -138,6 +138,18 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
     assert.deepEqual(await browser.value("[...window.banners]"), ["Bob: The whole answer"]);
   });
 
+  await step("the asker, who has seen the start and gone elsewhere, is told of the end", async () => {
+    await open(group.id);
+    const answer = await group.stream({ replyTo: await ask("Will it take long?") });
+    answer.append("It takes ");
+    await ann.reads("It takes", rowOf(answer));
+    await ann.lacks(".entry .badge, .banner");
+    await open("");
+    await ann.lacks(".conversation");
+    await answer.end("It takes a while");
+    await ann.reads("It takes a while", ".banner");
+  });
+
   await step("an admin makes the group watchable", async () => {
     await group.moderation.setRole(ids.ann, (await sdkModule("gen/folkmoot/v1/entry_pb.ts")).Role.ADMIN);
     await open(`${group.id}/settings`);
@@ -156,6 +168,7 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
     await cy.reads("Office", ".entry");
     await cy.browser.value(`void (location.hash = "#/${group.id}")`);
     await cy.reads("Ann let people read the group without joining", ".timeline");
+    await cy.reads("Ann changed who can send live values", ".timeline");
     await cy.reads("Live", ".conversation-head");
     await post("Welcome, all");
     await cy.reads("Welcome, all", ".timeline");
@@ -209,6 +222,7 @@ test("<Conversation> stays at its end, for visitors, watchers and members", { ti
     await answer.end("The end");
     await showsLast("The end");
     await chat.lacks(".stream-line, .edited");
+    await chat.reads(".thread-link [data-letters=B]");
     await chat.click(".thread-link");
     await chat.reads(".panel", "A reply");
     await chat.lacks(".composer, .following");

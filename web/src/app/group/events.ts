@@ -4,7 +4,7 @@ import type { SettingsChange } from "../sdk.ts";
 import { lengthInWords } from "./slow.ts";
 
 export function changeInWords(by: string, change: SettingsChange | undefined): string {
-  const { name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepFor, watchable } = change ?? {};
+  const { name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepFor, watchable, membersSendValues } = change ?? {};
   const parts = [
     name !== undefined && t.group.named(by, name),
     topic !== undefined && t.group.newTopic(by, topic),
@@ -14,6 +14,7 @@ export function changeInWords(by: string, change: SettingsChange | undefined): s
     unpin !== undefined && t.group.didUnpin(by),
     open !== undefined && t.group.opened(by, open),
     watchable !== undefined && t.group.madeWatchable(by, watchable),
+    membersSendValues !== undefined && t.group.ruledValues(by),
     memberCap !== undefined && t.group.capped(by, memberCap),
     keepFor !== undefined && t.events.period(by, keepFor > 0 ? lengthInWords(keepFor) : undefined),
     rules !== undefined && t.group.ruled(by, rules.adminsPost, rules.membersAdd),

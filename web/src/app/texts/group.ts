@@ -63,6 +63,7 @@ export const groupEn = {
   announced: (by: string) => `${by} changed the announcement`,
   didPin: (by: string) => `${by} pinned a message`,
   didUnpin: (by: string) => `${by} unpinned a message`,
+  ruledValues: (by: string) => `${by} changed who can send live values`,
   madeWatchable: (by: string, isOn: boolean) => (isOn ? `${by} let people read the group without joining` : `${by} let only members read the group`),
   opened: (by: string, isOpen: boolean) => (isOpen ? `${by} let people join without an invitation` : `${by} closed the group for new people`),
   capped: (by: string, count: number) => `${by} limited the group to ${members(count)}`,

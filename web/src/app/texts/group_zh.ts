@@ -62,6 +62,7 @@ export const groupZh: typeof groupEn = {
   announced: (by) => `${by} 更改了公告`,
   didPin: (by) => `${by} 置顶了一条消息`,
   didUnpin: (by) => `${by} 取消了一条置顶消息`,
+  ruledValues: (by) => `${by} 更改了谁可以发送实时数据`,
   madeWatchable: (by, isOn) => (isOn ? `${by} 允许未加入的人查看群组` : `${by} 设为仅成员可查看群组`),
   opened: (by, isOpen) => (isOpen ? `${by} 允许无需邀请即可加入` : `${by} 关闭了自由加入`),
   capped: (by, count) => `${by} 将成员上限设为 ${count.toLocaleString("zh")} 人`,
