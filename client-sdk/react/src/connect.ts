@@ -17,7 +17,7 @@ let storesClosed: Promise<unknown> = Promise.resolve();
 
 async function close(client: Folkmoot): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  await Promise.race([client.flush(), new Promise((resolve) => (timer = setTimeout(resolve, FLUSH_MS)))]);
+  await Promise.race([client.flush().catch(() => {}), new Promise((resolve) => (timer = setTimeout(resolve, FLUSH_MS)))]);
   clearTimeout(timer);
   client.close();
   await client.store?.close();
@@ -65,7 +65,7 @@ export function useConnect(options: UseConnectOptions | undefined): Folkmoot | u
       if (client === undefined) return;
       setMade(undefined);
       const closed = close(client);
-      if (store) storesClosed = Promise.all([storesClosed, closed]).then(() => {});
+      if (store) storesClosed = Promise.allSettled([storesClosed, closed]).then(() => {});
     };
   }, [key]);
   return made?.key === key ? made?.client : undefined; // never that of the previous user

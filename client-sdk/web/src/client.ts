@@ -291,6 +291,7 @@ export class Folkmoot extends ClientRequests {
   }
 
   #streamOf(group: string): NewsListener | undefined {
+    if (this.#groups.get(group)?.watching) return undefined; // a stream would search the list after each entry
     return this.#streams.get(group) ?? this.#streams.get(undefined);
   }
 
@@ -309,6 +310,7 @@ export class Folkmoot extends ClientRequests {
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
+      group.on("watching", () => this.#streamOf(id)?.heard(id));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));

@@ -74,7 +74,7 @@ export class Group extends GroupLive {
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices: readonly Notice[] = [];
-  readonly #roster = new Roster();
+  readonly #roster = new Roster(() => this.me);
   readonly #rows: GroupRows;
   readonly #tentative = new TentativeMessages();
   readonly #store: Store | undefined;
@@ -176,13 +176,17 @@ export class Group extends GroupLive {
       if (own !== undefined) options.read(own);
     });
     this.on("members", () => this.#rows.readIfShrunk());
-    let joined: number | undefined;
-    // A watcher has joined in another tab or on another device.
-    this.on("members", (members) => {
-      const before = joined;
-      joined = members.get(this.me ?? "")?.joined;
-      if (this.watching && joined !== undefined && joined !== before && this.#session !== undefined) this.attach(this.#session);
-    });
+    let tried: number | undefined;
+    // A watcher was added, or has joined elsewhere. That news can overtake the answer which says that it is a watcher.
+    const activateAsMember = (): void => {
+      const joined = this.members.get(this.me ?? "")?.joined;
+      if (joined === undefined) tried = undefined;
+      if (!this.watching || joined === tried || this.#session === undefined) return;
+      tried = joined;
+      this.attach(this.#session);
+    };
+    this.on("members", activateAsMember);
+    this.on("watching", (watching) => (watching ? activateAsMember() : options.changed()));
     this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {});
   }
 

@@ -59,6 +59,11 @@ export class Roster {
   /** The version of the group's row from which `#count` comes. */
   #countPlace = NOWHERE;
   #authority = new Map<string, Place>();
+  readonly #me: () => string | undefined;
+
+  constructor(me: () => string | undefined = () => undefined) {
+    this.#me = me;
+  }
 
   /** Number of members: from the group's row and the later entries. */
   get count(): number | undefined {
@@ -176,8 +181,8 @@ export class Roster {
     const had = this.members.has(user);
     this.#authority.set(user, place);
     if (member === undefined) this.members.delete(user);
-    // A wave of joins leaves room for the admins.
-    else if (had || this.members.size < MEMBERS_MAX + (member.role >= Role.ADMIN ? ADMINS_MAX : 0)) this.members.set(user, member);
+    // A wave of joins leaves room for the admins, and for this user.
+    else if (had || user === this.#me() || this.members.size < MEMBERS_MAX + (member.role >= Role.ADMIN ? ADMINS_MAX : 0)) this.members.set(user, member);
     if (this.#authority.size > MEMBERS_MAX * 2) {
       // Limit the memory. A late row for a forgotten user still has its seq.
       const oldest = this.#authority.keys().next().value;

@@ -128,7 +128,7 @@ export class Timeline {
   get room(): number {
     return keptOf(this.#max) - this.#entries.filter(isMessage).length;
   }
-  /** Lowers `capacity`, from the next entry on. */
+  /** Lowers the limit of messages, from the next entry on. */
   limit(max: number): void {
     this.#max = Math.min(this.#max, max);
   }

@@ -7,7 +7,7 @@ import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import type { Group } from "../src/group.ts";
 import { changeFromWire, changeToWire } from "../src/group_settings.ts";
 import { userIdText } from "../src/ids.ts";
-import { SIGNAL_INTERVAL_MS, STAY_AT_END_ENTRIES } from "../src/limits.ts";
+import { MEMBERS_MAX, SIGNAL_INTERVAL_MS, STAY_AT_END_ENTRIES } from "../src/limits.ts";
 import { sendValue } from "../src/live/requests.ts";
 import type { Session } from "../src/session.ts";
 import { BrowserStore } from "../src/store/browser.ts";
@@ -175,10 +175,15 @@ test("a watcher only reads, keeps nothing, and becomes a member in the same grou
   assert.ok(edge.requests.includes("watchPresence"));
 });
 
-test("a watcher who joins on another device becomes a member here", async (t) => {
+test("a watcher who joins on another device becomes a member here, also after a wave of joins", async (t) => {
   const { connect, log } = room(t);
   const group = connect({ token: "cy" }).group(GROUP, { watch: true });
   await until(() => group.watching, "the watching");
+  for (const number of range(1, MEMBERS_MAX)) {
+    const sender = userIdText(Uint8Array.of(0, 1, 0, 9, 4, 1, ...new Uint8Array(8), number >> 8, number & 255));
+    log.append({ kind: Kind.JOIN, sender, nick: "fan" });
+  }
+  await until(() => group.members.size === MEMBERS_MAX, "the wave");
   log.append({ kind: Kind.JOIN, sender: CY, nick: "cy" });
   await until(() => !group.watching && group.readTo !== undefined, "the membership");
 });

@@ -13,6 +13,7 @@ import {
   HistorySchema,
   ServerFrameSchema,
 } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { Streaming } from "../src/gen/folkmoot/v1/live_pb.ts";
 import {
   BrowserStore,
   type ConnectOptions,
@@ -510,5 +511,47 @@ for (const stuck of ["send", "getMessages"]) {
     }
     assert.deepEqual(handled, ["one postponed", "elsewhere true", "one true", "two true"]);
     assert.deepEqual(await answersIn(ann, away.id), ["one a", "one b", "two a", "two b"]);
+  });
+}
+
+for (const stuck of [Streaming.WRITING, Streaming.FINISHED]) {
+  test(`a streamed answer whose ${Streaming[stuck]} entry gets no answer holds up no other group`, async (t) => {
+    const { bot, ticket, ann } = await shop();
+    const [away, healthy] = [await ticket("question"), await ticket()];
+    const isSupported = async () => (await healthy.stream()).end().then(() => true);
+    // A new cluster takes a moment to agree on its version.
+    await eventually(() => isSupported().catch(() => false), "streamed messages");
+    let isAway = true;
+    const WebSocket = intercepting(({ case: name, value }) =>
+      isAway && name === "send" && value.streaming === stuck
+        ? { case: "error", value: { code: Code.Unavailable, temporary: true, retryAfterMs: 50n } }
+        : undefined,
+    );
+    const usual = setInterval;
+    t.mock.method(globalThis, "setInterval", (run: () => void, ms: number) =>
+      usual(run, ms === INCOMING_CALL_MS && isAway ? 500 : ms),
+    );
+    const handled: string[] = [];
+    for await (const message of bot({ WebSocket, random: () => 0 }).incoming()) {
+      if (message.group === healthy.id) {
+        if (message.text !== "elsewhere") continue;
+        handled.push(message.text);
+        isAway = false;
+        continue;
+      }
+      if (isAway) healthy.send("elsewhere");
+      const writer = await message.stream();
+      writer.replace("answer");
+      await writer.end();
+      handled.push(message.postponed ? writer.signal.reason.name : `repeated: ${writer.repeated}`);
+      if (!message.postponed) break;
+    }
+    assert.deepEqual(handled, ["postponed", "elsewhere", "repeated: true"]);
+    const answers = () => ann.group(away.id).view.messages.filter(({ streaming }) => streaming !== undefined);
+    await eventually(() => answers()[0]?.streaming === "finished", "the end");
+    assert.deepEqual(
+      answers().map(({ text }) => text),
+      ["answer"],
+    );
   });
 }

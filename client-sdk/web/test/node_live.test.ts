@@ -106,11 +106,32 @@ test("a watcher reads and taps until the right ends, and another one joins", asy
   assert.deepEqual([joining.lost, watching.entries.some(({ text }) => text === "members only")], [undefined, false]);
 });
 
+test("a watcher who is added, or joins on another device, becomes a member at once", async (t) => {
+  const { group, id } = await room("pam");
+  const connect = async (user: string) => node.client({ token: await node.token(user), positions: folderOf(t) });
+  const [added, joining] = [await connect("quin"), await connect("ray")];
+  const firsts = [added, joining].map((client) => client.incoming().next());
+  for (const client of [added, joining]) {
+    await client.conversations.whenLoaded();
+    await shows(client.group(id, { watch: true }), "hello");
+  }
+  await group.moderation.add(idOf(added), "quin");
+  await (await node.connect("ray")).joinGroup(id, "ray");
+  for (const client of [added, joining]) {
+    await eventually(() => !client.group(id).watching, "the membership");
+    await eventually(() => client.conversations.list.length === 1, "the row in the list");
+  }
+  await group.set({ watchable: false });
+  await group.send("members only").done;
+  for (const client of [added, joining]) await shows(client.group(id), "members only");
+  for (const first of firsts) assert.equal((await first).value?.text, "members only");
+});
+
 test("a visitor finds the group of a key and watches it, and no other", async () => {
   const other = await room("flo");
   const headers = { authorization: `Bearer ${await node.key("groups", "users")}`, "content-type": "application/json" };
   const create = async (): Promise<string> => {
-    const body = JSON.stringify({ name: "stream", owner: "flo", open: true, watchable: true });
+    const body = JSON.stringify({ name: "stream", owner: idOf(other.client), open: true, watchable: true });
     const response = await fetch(`http://${node.local}/v1/group-keys/stream-7`, { method: "PUT", headers, body });
     const text = await response.text();
     assert.ok(response.ok, text);

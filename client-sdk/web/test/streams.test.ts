@@ -382,16 +382,19 @@ test("a loop waits for an end that was called, lets other writers go on, and rep
   );
 });
 
-test("a loop gets the streamed message of somebody else once, when it has ended", async (t) => {
+test("a loop gets the streamed message of somebody else when it has ended or is interrupted", async (t) => {
   const { run, pass, say, edit } = scene(t);
   const begin = (sender = ANN) => say({ sender, text: "…", streaming: WRITING });
   const end = (target: number, text: string, streaming: Streaming, sender = ANN) =>
     say({ sender, kind: Kind.EDIT, target, text, streaming });
   const [finished, stopped, empty, recalled, own] = [begin(), begin(), begin(), begin(), begin(BOB)];
+  end(empty, "…", INTERRUPTED);
   end(finished, "half", WRITING);
   end(finished, "half", INTERRUPTED);
   say({ sender: ANN, text: "plain" });
   const first = run();
+  const interrupted = await first.next();
+  assert.deepEqual([interrupted.seq, interrupted.text, interrupted.streaming], [finished, "half", "interrupted"]);
   assert.equal((await first.next()).text, "plain");
   const waiting = first.next();
   await pass(10);
@@ -400,11 +403,11 @@ test("a loop gets the streamed message of somebody else once, when it has ended"
 
   end(finished, "whole", FINISHED);
   end(finished, "corrected", Streaming.NONE);
-  edit(stopped, "so far", STOPPED);
+  end(stopped, "so far", STOPPED);
   end(empty, "…", STOPPED);
   end(recalled, "regretted", FINISHED);
   say({ sender: ANN, kind: Kind.RECALL, target: recalled });
-  end(own, "mine", STOPPED);
+  edit(own, "mine", STOPPED);
   const last = say({ sender: ANN, text: "last" });
   const { next } = run(first.positions);
   const got = [await next(), await next(), await next()].map(({ seq, text, streaming, edited }) => [

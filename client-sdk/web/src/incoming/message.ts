@@ -7,7 +7,7 @@ import type { Post } from "../group_types.ts";
 import { groupIdBytes, hex, newClientMsgId } from "../ids.ts";
 import { INCOMING_CALL_MS, LARGE_PAGE, MESSAGES_AT_ONCE, PAGE_MESSAGES, SCANNED_ENTRIES } from "../limits.ts";
 import type { StreamPost, StreamWriter } from "../live/types.ts";
-import { beginStream, type Persist } from "../live/writer.ts";
+import { beginStream, ending, type Persist } from "../live/writer.ts";
 import { readMessages, readThread, type ThreadPage, type ThreadQuery } from "../messages.ts";
 import { checkPost, extrasOf, sendOf } from "../posts.ts";
 import { fillsPage, type Message, messageOf } from "../view.ts";
@@ -119,6 +119,13 @@ export class Delivery {
     this.#host.report(new FolkmootError(Code.Unavailable, "unavailable", text, true));
   }
 
+  /** As `#orPostpone`, after the earlier answers. The loop waits for it. */
+  #inOrder<T>(call: () => Promise<T>, instead: T): Promise<T> {
+    const done = this.#answers.then(() => this.#orPostpone(call, instead));
+    this.#answers = done.catch(() => {});
+    return done;
+  }
+
   async #answer(
     post: Post,
     key = `#${++this.#answersWithoutKey}`,
@@ -133,9 +140,7 @@ export class Delivery {
       const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
       const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
       const waiting: Receipt = { seq: undefined, repeated: false };
-      const sent = this.#answers.then(() => this.#orPostpone(() => this.#send(send), waiting));
-      this.#answers = sent.catch(() => {});
-      receipt = await sent;
+      receipt = await this.#inOrder(() => this.#send(send), waiting);
       if (receipt === waiting) unconfirmed.add(id);
     }
     if (orEarlier) return receipt;
@@ -159,9 +164,8 @@ export class Delivery {
 
   #stream(post: StreamPost, key = `#${++this.#answersWithoutKey}`): Promise<StreamWriter> {
     const inOrder: Persist = (work) => {
-      const done = this.#answers.then(() => this.#persist(work));
-      this.#answers = done.catch(() => {});
-      return done;
+      const call = async () => ({ result: await this.#persist(work) });
+      return this.#inOrder(call, undefined).then((done) => (done ? done.result : Promise.reject(ending("postponed"))));
     };
     const { entry, seq, thread } = this.message;
     const answer = { clientMsgId: answerId(entry.header, key), replyTo: seq, thread };

@@ -368,7 +368,7 @@ export class Reader implements NewsListener {
     const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
     const delay = step.messages.find(({ unreadable }) => unreadable && unreadable.next !== "ask_sender")?.unreadable;
     if (delay !== undefined) throw encryptionError(delay.reason, "this device does not have their key yet", true);
-    const messages = await withEndedMessages(this.session, group.id, me, step.messages);
+    const messages = await withEndedMessages(this.session, group.id, step.messages);
     group.newest = Math.max(group.newest, Number(head.seq));
     const own = entries.filter(({ sender }) => sender === me);
     const ownIds = new Map(own.map(({ clientMsgId, seq }) => [hex(clientMsgId), seq]));

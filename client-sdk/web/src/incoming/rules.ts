@@ -47,10 +47,11 @@ function isOtherHistory(position: Position, { head, covers, chainBefore }: Page)
   return Number(covers?.from) === position.seq + 1 && hasOtherChain(position, chainBefore);
 }
 
-/** A streamed message counts with the edit that ends it. Only the message says whose stream was stopped. */
+/** A streamed message counts with each edit that ends it: an interrupted one can stay so for good. Their sender is its writer. */
 function bringsMessage({ kind, sender, header: { streaming } }: Entry, me: string): boolean {
-  if (kind === "edit") return streaming === Streaming.STOPPED || (streaming === Streaming.FINISHED && sender !== me);
-  return (kind === "message" || kind === "action") && streaming === Streaming.NONE && sender !== me;
+  if (sender === me) return false;
+  if (kind === "edit") return [Streaming.FINISHED, Streaming.STOPPED, Streaming.INTERRUPTED].includes(streaming);
+  return (kind === "message" || kind === "action") && streaming === Streaming.NONE;
 }
 
 /** Takes the page after `position` for the user `me`. */

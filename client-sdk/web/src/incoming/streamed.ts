@@ -1,5 +1,5 @@
 /**
- * A streamed message of somebody else arrives once: with the edit that ends it for good. That edit is its position, so
+ * A streamed message of somebody else arrives with the edit that ends or interrupts it. That edit is its position, so
  * a restart needs to remember nothing about messages that are still being written.
  */
 import { create } from "@bufbuild/protobuf";
@@ -12,11 +12,10 @@ import { type Message, View } from "../view.ts";
 /** The message that an edit has ended. */
 export const endedMessages = new WeakMap<Entry, Message>();
 
-/** Reads the messages of the edits among `entries`. Leaves out those that are no news for the user `me`. */
+/** Reads the messages of the edits among `entries`. Leaves out those that are no news. */
 export async function withEndedMessages(
   session: Session,
   group: string,
-  me: string,
   entries: readonly Entry[],
 ): Promise<readonly Entry[]> {
   const read = async (edit: Entry): Promise<void> => {
@@ -26,9 +25,9 @@ export async function withEndedMessages(
     const view = new View();
     view.append([...found.entries.map(readEntry), edit, ...recalls], 0);
     const [message] = view.messages;
-    if (message === undefined || message.recalled || message.sender === me) return;
-    // It was stopped before its first piece.
-    if (message.streaming === "stopped" && message.text === message.entry.text) return;
+    if (message === undefined || message.recalled) return;
+    // It was stopped or interrupted before its first piece.
+    if (message.streaming !== "finished" && message.text === message.entry.text) return;
     endedMessages.set(edit, message);
   };
   await Promise.all(entries.filter(({ kind }) => kind === "edit").map(read));

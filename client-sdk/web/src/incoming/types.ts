@@ -63,15 +63,15 @@ export interface AnswerReceipt {
 
 /**
  * A message of somebody else, as it was first sent; a streamed one comes when it is finished, stopped or interrupted,
- * with that text. Its calls wait for a connection, and open no group. If one of them waits for seconds while other
- * groups have news, the message is `postponed`.
+ * with that text, and again if it is continued and ends anew. Its calls wait for a connection, and open no group. If one
+ * of them waits for seconds while other groups have news, the message is `postponed`.
  */
 export interface IncomingMessage extends Message {
   /** Id of its group. */
   readonly group: string;
   /**
    * Its group does not answer for now, so the message will come again. Its calls resolve at once meanwhile: `answer`
-   * without a seq, and the others without earlier messages.
+   * without a seq, `stream` with an aborted writer, and the others without earlier messages.
    */
   readonly postponed: boolean;
   /**

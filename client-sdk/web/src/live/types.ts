@@ -15,6 +15,7 @@ export interface StreamOptions {
  * silent for a minute, or its program ends before `end`, the message is marked as interrupted.
  */
 export interface StreamWriter {
+  /** 0 if the question was postponed before the writer could begin. */
   readonly seq: number;
   /** What was written so far, also by an earlier run. Never the placeholder. */
   readonly text: string;
@@ -22,8 +23,9 @@ export interface StreamWriter {
   readonly repeated: boolean;
   /**
    * Aborts when further text is useless: pass it to your model. Its `reason` is a FolkmootError. It has the name
-   * `stopped` after a stop or a recall, `finished` if the message is complete, and `superseded` if this client has a
-   * newer writer for it; `end` then resolves and changes nothing. With any other reason, `end()` rejects.
+   * `stopped` after a stop or a recall, `finished` if the message is complete, `superseded` if this client has a newer
+   * writer for it, and `postponed` if its question comes again; `end` then resolves and changes nothing. With any other
+   * reason, `end()` rejects.
    */
   readonly signal: Signal;
   /** Adds text, unless `signal` is aborted. Throws `too_large` beyond 60 KiB, and keeps the earlier text. */

@@ -23,7 +23,7 @@ export type Persist = <T>(work: (session: Session) => Promise<T>) => Promise<T>;
 
 export interface StreamStart {
   readonly host: IncomingHost;
-  /** They send the placeholder, and the edit that finishes the message. */
+  /** They send the placeholder, and the edit that finishes the message. They can reject with an `ending`. */
   readonly first: Persist;
   readonly last: Persist;
   /** These three are for an answer. Its id is the same in each run of a bot. */
@@ -36,9 +36,11 @@ const ENDINGS = {
   stopped: "the message was stopped or recalled",
   finished: "the message is finished",
   superseded: "this client has a newer writer for the message",
+  postponed: "the group does not answer for now: the question comes again later",
 };
-const ending = (name: keyof typeof ENDINGS): FolkmootError =>
+export const ending = (name: keyof typeof ENDINGS): FolkmootError =>
   new FolkmootError(LocalCode.Closed, name, ENDINGS[name], false);
+const isEnding = ({ name }: FolkmootError): boolean => Object.hasOwn(ENDINGS, name);
 
 /** The writers that are sending, by client and message. Two of them would overwrite each other. */
 const active = new WeakMap<object, Map<string, Writer>>();
@@ -91,10 +93,16 @@ export async function beginStream(group: Uint8Array, given: StreamPost, start: S
   const { action = false, mentions = [], replyTo = start.replyTo, thread = start.thread } = post;
   const first = { ...extrasOf(post), text: post.text || PLACEHOLDER, action, mentions, replyTo, thread };
   const send = { ...sendOf(group, { ...first, clientMsgId: start.clientMsgId }), streaming: Streaming.WRITING };
-  const { seq, repeated } = await sendEntry(start.first, send);
-  if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
-  const earlier = repeated ? await start.first((session) => readEarlier(session, group, seq)) : { text: "" };
-  return new Writer(start, send, seq, repeated, earlier);
+  try {
+    const { seq, repeated } = await sendEntry(start.first, send);
+    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+    const earlier = repeated ? await start.first((session) => readEarlier(session, group, seq)) : { text: "" };
+    return new Writer(start, send, seq, repeated, earlier);
+  } catch (thrown) {
+    const over = asError(thrown);
+    if (!isEnding(over)) throw thrown;
+    return new Writer(start, send, 0, false, { text: "", over });
+  }
 }
 
 /** `queued` resolves when the earlier messages of the group have left. */
@@ -283,7 +291,7 @@ class Writer implements StreamWriter {
   }
 
   async #finish(text: string | undefined): Promise<void> {
-    if (this.#over !== undefined && Object.hasOwn(ENDINGS, this.#over.name)) return;
+    if (this.#over !== undefined && isEnding(this.#over)) return;
     if (text === undefined && this.#over !== undefined) throw this.#over;
     if (text !== undefined) this.#take(text, true);
     this.#half = "";
@@ -291,10 +299,11 @@ class Writer implements StreamWriter {
     const edit = { group: this.#group, kind: Kind.EDIT, target: BigInt(this.seq), streaming: Streaming.FINISHED, body };
     try {
       await sendEntry(this.#start.last, create(SendSchema, edit));
-    } catch (error) {
-      const { code } = asError(error);
-      if (code !== Code.Conflict && code !== Code.TargetNotFound) throw error;
-      this.#abort(ending("stopped"));
+    } catch (thrown) {
+      const error = asError(thrown);
+      const isStopped = error.code === Code.Conflict || error.code === Code.TargetNotFound;
+      if (!isStopped && !isEnding(error)) throw thrown;
+      this.#abort(isStopped ? ending("stopped") : error);
     }
   }
 }
