@@ -17,7 +17,10 @@ let storesClosed: Promise<unknown> = Promise.resolve();
 
 async function close(client: Folkmoot): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  await Promise.race([client.flush().catch(() => {}), new Promise((resolve) => (timer = setTimeout(resolve, FLUSH_MS)))]);
+  await Promise.race([
+    client.flush().catch(() => {}),
+    new Promise((resolve) => (timer = setTimeout(resolve, FLUSH_MS))),
+  ]);
   clearTimeout(timer);
   client.close();
   await client.store?.close();

@@ -129,11 +129,14 @@ test("all tabs that share a session get its signals", async (t) => {
     await client.ready;
     groups.push(client.group(GROUP));
   }
-  await eventually(() => groups.every(({ entries }) => entries.length > 0), "both tabs");
-  const heard = groups.map((group) => new Promise((resolve) => group.on("counts", resolve)));
+  // Entries can come from the store before the group is active, when a count would be dropped.
+  await eventually(() => groups.every(({ memberCount }) => memberCount !== undefined), "both tabs");
+  const heard: unknown[] = [];
+  for (const group of groups) group.on("counts", (counts) => heard.push(counts));
   groups[1]?.sendCount("heart", 2);
   pushSignals(log, { viewers: 5n });
-  assert.deepEqual(await Promise.all(heard), [new Map([["heart", 2]]), new Map([["heart", 2]])]);
+  await eventually(() => heard.length === 2, "the count");
+  assert.deepEqual(heard, [new Map([["heart", 2]]), new Map([["heart", 2]])]);
   assert.deepEqual([network.sockets.size, ...groups.map(({ viewers }) => viewers)], [1, 5, 5]);
 });
 
