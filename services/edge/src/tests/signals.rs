@@ -116,6 +116,8 @@ async fn a_crowd_gets_every_tap_in_four_frames_a_second_without_a_commit() {
         fan.join(group, &name).await;
         crowd.push((number, fan));
     }
+    // The edge tries to store the `sub` of each new user for some time.
+    sleep(Duration::from_secs(17)).await;
     for (_, fan) in &mut crowd {
         fan.activate(group, 0, Bytes::new()).await;
     }
