@@ -54,6 +54,34 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await leave();
   });
 
+  await step("reading and editing without a connection show at once, and outlast a reload", async () => {
+    const seq = await post("For the train");
+    await ann.reads("For the train", ".entry");
+    await ann.sees(hasUnread, "the badge");
+    await browser.keepsApp();
+    server.cut = true;
+    await ann.reload();
+    await ann.sees(hasUnread, "the stored badge");
+    await ann.choose(".entry", "Office");
+    await ann.sees(`!${hasUnread}`, "that the stored message is read");
+    await ann.menu(".message", "Good morning");
+    await ann.press("Edit", ".menu");
+    await ann.holds("Good morning");
+    await browser.insert(" all");
+    await ann.click(".composer .send");
+    await ann.reads("Good morning all", ".message");
+    await ann.lacks(".about");
+    await ann.reload();
+    await ann.reads("Good morning all", ".message");
+    await ann.sees(`!${hasUnread}`, "that it is still read");
+    await leave();
+    server.cut = false;
+    const other = (await server.node.connect("ann")).group(group);
+    const hasArrived = () => other.readTo >= seq && other.view.messages.some(({ text }) => text === "Good morning all");
+    for (let turn = 0; turn < 600 && !hasArrived(); turn++) await new Promise((resolve) => setTimeout(resolve, 100));
+    assert.ok(hasArrived(), "the mark and the edit on another device");
+  });
+
   await step("jumps lead back and through mentions, and leave unread what they skip", async () => {
     const busy = await newGroup("Busy", ["ann"]);
     const question = await post("The question", {}, busy);

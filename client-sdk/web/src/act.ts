@@ -1,5 +1,6 @@
-/** Sends entries that change something, such as a join or a ban. They bypass the outbox: each is sent once. */
+/** Sends entries that change something, such as a join or a ban. Each call is one attempt. */
 import { create } from "@bufbuild/protobuf";
+import { whenOpen } from "./first_session.ts";
 import { SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { newClientMsgId, userIdBytes } from "./ids.ts";
@@ -17,13 +18,15 @@ export interface Act {
   removesMentionOfAll?: boolean | undefined;
   /** For an edit of only the text: the seq from which it repeats the rest. */
   basedOn?: number;
+  /** For an entry that is sent until a server answers. Default: a new one. */
+  clientMsgId?: Uint8Array | undefined;
 }
 
 /** Returns the seq of the new entry; 0 if the command makes no entry. */
 export async function act(session: Session, group: Uint8Array, kind: Kind, what: Act = {}): Promise<number> {
   const value = create(SendSchema, {
     group,
-    clientMsgId: newClientMsgId(session.stamp),
+    clientMsgId: what.clientMsgId ?? newClientMsgId((await whenOpen(session)).stamp),
     kind,
     target: BigInt(what.target ?? 0),
     subject: what.user === undefined ? new Uint8Array() : userIdBytes(what.user),

@@ -1,36 +1,36 @@
 /** The client: it keeps one session open, reconnects after failures, and holds the groups. */
-import { create, toBinary } from "@bufbuild/protobuf";
-import { act } from "./act.ts";
 import { Background } from "./background.ts";
 import { fullJitter } from "./backoff.ts";
 import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
+import { fillList, outboxOf } from "./client_outbox.ts";
 import { ClientRequests } from "./client_requests.ts";
 import type { ClientState, ConnectOptions } from "./client_types.ts";
 import { EdgeFinder, EdgeList } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
-import { Deferred } from "./deferred.ts";
 import type { Encryption } from "./encryption/types.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, disconnected, noEncryption } from "./errors.ts";
 import { Faces } from "./faces.ts";
+import { FirstSession, whenOpen } from "./first_session.ts";
 import { Gate } from "./gate.ts";
 import type { Activated, Bump, EdgeInfo, Hello, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
-import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import type { OpenOptions } from "./group_types.ts";
 import { helloOf, resumePoints } from "./hello.ts";
-import { groupIdBytes, groupIdText, isDirect, newDevice, selfGroupBytes, setRandomSource } from "./ids.ts";
+import { groupIdBytes, groupIdText, isDirect, isEncrypted, newDevice, selfGroupBytes, setRandomSource, userIdText } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS } from "./limits.ts";
-import { joinBy } from "./invites.ts";
+import { partsOf } from "./invites.ts";
 import { Media, MediaKeys } from "./media.ts";
 import { mediaBase } from "./media_http.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
 import type { GroupOpening } from "./opening.ts";
+import type { Outbox } from "./outbox.ts";
+import { ASKED } from "./outbox_records.ts";
 import { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
@@ -39,6 +39,7 @@ import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
+import type { SharedNews } from "./shared_news.ts";
 import { StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
@@ -76,16 +77,18 @@ export class Folkmoot extends ClientRequests {
   readonly #host: IncomingHost;
   readonly #kept: Own;
   readonly #faces = new Faces((faces) => this.emit("faces", faces));
-  readonly #threadMarks: ThreadMarks;
-  readonly #deferred: Deferred;
+  readonly #threadMarks = new ThreadMarks();
+  readonly #outbox: Outbox;
+  readonly #first = new FirstSession();
   readonly #gate: Gate | undefined;
-  /** Resolves when the groups have the unsent messages of earlier visits. */
+  /** Resolves when the outbox has what earlier visits have left. */
   readonly #storeOpened: Promise<void>;
   /** @internal */
   readonly addToDraft = (group: string, text: string): Promise<void> => this.#kept.addToDraft(group, text);
   #device: bigint;
   readonly #owner: StoreOwner;
   #tabs: Tabs | undefined;
+  #sharedNews: Promise<SharedNews> | undefined;
   #conversations: Conversations | undefined;
   #session: Session | undefined;
   /** The session whose handshake began last. */
@@ -132,17 +135,12 @@ export class Folkmoot extends ClientRequests {
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
     }, (body) => this.#gate?.open(body));
-    this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
-      this.#conversations?.touch(group);
-      this.#groups.get(group)?.threads.refresh();
-    });
-    this.#deferred = new Deferred(options.store, {
-      reacted: (reaction, done) => void this.#groups.get(reaction.group)?.showReaction(reaction, done),
-      notRecalled: (group, error) => {
-        this.#groups.get(group)?.report(error);
-        this.emit("notRecalled", { group, error });
-      },
-      random: this.#random,
+    this.#outbox = outboxOf(options.store, {
+      groups: this.#groups, threadMarks: this.#threadMarks, list: () => this.#conversations, random: this.#random,
+      leads: () => this.#tabs?.sendsOutbox !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
+      // If the group was open before, the server answered that there is no such group. Ask again.
+      joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
+      emit: (name, event) => this.emit(name, event),
     });
     this.#media = new MediaKeys({
       base: () => (this.#session === undefined || this.#url === undefined ? undefined : mediaBase(this.#url)),
@@ -153,7 +151,7 @@ export class Folkmoot extends ClientRequests {
       flush: async () => {
         await this.#storeOpened;
         const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), this.#deferred.flush(), ...groups]);
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
       },
       sleep: () => {
         this.#session?.goodbye();
@@ -240,7 +238,7 @@ export class Folkmoot extends ClientRequests {
       const logOf = (id: string) => this.#groups.get(id)?.openLog((sender) => !isDirect(id) && contacts.get(sender).blocked);
       this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf);
       contacts.on("change", (list) => this.#conversations?.blocked(list.filter(({ blocked }) => blocked).map(({ user }) => user)));
-      for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
+      fillList(this.#conversations, this.#outbox);
     }
     return this.#conversations;
   }
@@ -250,7 +248,7 @@ export class Folkmoot extends ClientRequests {
    * some others of the latest conversations. Call it again when the counts in `conversations` change.
    */
   async inbox(): Promise<InboxPage> {
-    const session = this.need();
+    const session = await whenOpen(this.need());
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
     const isEmpty = (id: string) => this.openingOf(id)?.hasEmptyInbox();
     return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
@@ -305,19 +303,17 @@ export class Folkmoot extends ClientRequests {
         maxEntries, saveRequests, random: this.#random, store, own: this.#kept, media: this.#media, host: this.#host, user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
-        deferred: this.#deferred, activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
-        markLeft: (seq) => void this.#deferred.markRead(id, seq).catch(() => this.#conversations?.dropRead(id)), isAway: () => this.#isAway,
+        outbox: this.#outbox, need: () => this.need(), activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
+        isAway: () => this.#isAway,
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
       group.on("watching", () => this.#streamOf(id)?.heard(id));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
-      group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
       const opened = group;
       const rings = (entry: Entry): boolean => beginsCall(entry) && entry.mentions.includes(opened.me ?? "");
       group.on("entries", (entries) => entries.filter(rings).forEach(({ time }) => this.emit("called", { group: id, time })));
-      for (const event of ["entries", "older"] as const) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
       group.want(wanted);
       if (this.#session !== undefined) group.attach(this.#session);
@@ -335,12 +331,12 @@ export class Folkmoot extends ClientRequests {
   #replaced(group: string): void {
     this.#conversations?.replaced(group);
     this.#threadMarks.discard(group);
-    this.#deferred.discard(group);
+    this.#outbox.replaced(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();
   }
 
-  /** Closes a group, which then receives no more entries. */
+  /** Closes a group, which then receives no more entries. What waits in the outbox still leaves. */
   closeGroup(id: string): void {
     const group = this.#groups.get(id);
     if (group === undefined) return;
@@ -348,7 +344,7 @@ export class Folkmoot extends ClientRequests {
     this.#used.delete(group);
     this.#gate?.tell((engine) => engine.deactivated(id));
     group.shut(closedError("this group was closed"));
-    this.#conversations?.outbox(id, []);
+    this.#outbox.covered(id);
     if (this.#tabs?.uses(id) === true) return;
     void this.#session?.deactivate([groupIdBytes(id)]).then(() => {
       this.#streamOf(id)?.heard(id); // an entry of this moment causes neither a push nor a bump
@@ -363,28 +359,20 @@ export class Folkmoot extends ClientRequests {
     if (closed.length > 0) session.deactivate(closed.map((a) => a.group));
   }
 
-  /** Joins an open group, and opens it. Existing members can call it too. */
+  /** Joins an open group, and opens it. Existing members can call it too. It waits for a connection like a message. */
   async joinGroup(id: string, nick: string): Promise<Group> {
-    const session = this.need();
-    await act(session, groupIdBytes(id), Kind.JOIN, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
-    return this.#joined(session, id);
-  }
-
-  #joined(session: Session, id: string): Group {
-    const known = this.#groups.get(id);
-    // If the group was open before, the server answered that there is no such group. Ask again.
-    if (known !== undefined && session.alive) known.attach(session);
-    return known ?? this.group(id);
+    groupIdBytes(id); // throws for a wrong id
+    await this.#outbox.add(id, { kind: "join", nick }).done;
+    return this.group(id);
   }
 
   /**
    * Joins a group with a link, and opens it. If its admins decide who joins, this asks them with a reason of at most 200
-   * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere.
+   * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere. It waits like `joinGroup`.
    */
   async joinBy(link: string, nick = "", reason = ""): Promise<Group | undefined> {
-    const session = this.need();
-    const { group, asked } = await joinBy(session, link, nick, reason);
-    return asked ? undefined : this.#joined(session, group);
+    const id = groupIdText(partsOf(link).group);
+    return (await this.#outbox.add(id, { kind: "join", nick, link, reason }).done) === ASKED ? undefined : this.group(id);
   }
 
   /** Reads files of a group that need not be open, such as its picture. */
@@ -392,16 +380,19 @@ export class Folkmoot extends ClientRequests {
     return new Media(group, this.#media);
   }
 
-  /** Leaves a group and closes it. */
+  /** Leaves a group, after all that waits in it, and closes it. It waits for a connection like a message. */
   async leaveGroup(id: string): Promise<void> {
-    await act(this.need(), groupIdBytes(id), Kind.LEAVE);
+    groupIdBytes(id); // throws for a wrong id
+    this.#outbox.hurry(id, true);
+    await this.#outbox.add(id, { kind: "leave" }).done;
     this.closeGroup(id);
   }
 
   /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
-  request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>> {
-    if (this.#session === undefined) return Promise.reject(this.#stopped() ?? disconnected("not connected now"));
-    return this.#session.request(request, expect);
+  async request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>> {
+    // The hits of the store do not wait for a connection.
+    if (request.case === "search" && this.store && this.#error) throw this.#stopped() ?? disconnected("not connected now");
+    return this.need().request(request, expect);
   }
 
   /** @internal */
@@ -411,8 +402,9 @@ export class Folkmoot extends ClientRequests {
 
   /** @internal */
   protected need(): Session {
-    if (this.#session === undefined) throw this.#stopped() ?? disconnected("not connected now");
-    return this.#session;
+    const stopped = this.#stopped();
+    if (stopped !== undefined) throw stopped;
+    return this.#session ?? this.#first.standIn();
   }
 
   /** The reason why this client will never connect again, if there is one. */
@@ -459,10 +451,10 @@ export class Folkmoot extends ClientRequests {
     if (this.#state === "closed") return;
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
+    this.#outbox.close(closedError());
+    this.#first.fail(closedError());
     this.#groups.clear();
     this.#used.clear();
-    this.#threadMarks.close(closedError());
-    this.#deferred.close(closedError());
     this.#session?.goodbye();
     this.#session = undefined;
     this.#tabs?.close();
@@ -588,8 +580,7 @@ export class Folkmoot extends ClientRequests {
           if (error.name === "wrong_store" && !this.#owner.isConfirmed) {
             // The owner's next client would send them in the owner's name.
             this.#kept.undoDrafts();
-            await this.#options.store?.deleteNewMessages();
-            this.#deferred.discardNew(error);
+            await this.#outbox.abandon(error);
           }
           if (this.#state as ClientState !== "closed") this.#refused(error);
           return;
@@ -609,12 +600,11 @@ export class Folkmoot extends ClientRequests {
     }
   }
 
-  /** Opens the store, and takes over the messages that were not sent before. */
+  /** Opens the store, and takes over what was not sent before. */
   async #openStore(): Promise<void> {
     const { store, device, visit } = this.#options;
     if (device === undefined && store === undefined && this.#gate) this.#device = (await this.#gate.storedDevice()) ?? this.#device;
     if (store === undefined) return;
-    store.beginClient();
     await store.open();
     await this.#owner.restore();
     if (device === undefined) this.#device = await store.claimDevice(this.#device);
@@ -629,11 +619,7 @@ export class Folkmoot extends ClientRequests {
       });
       if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
-    await Promise.all([this.#adopt(), this.#threadMarks.restore(), this.#deferred.restore()]);
-  }
-
-  async #adopt(): Promise<void> {
-    for (const message of (await this.#options.store?.adopt()) ?? []) this.group(message.group).restore(message);
+    await this.#outbox.open();
   }
 
   #begin(session: Session): void {
@@ -655,13 +641,12 @@ export class Folkmoot extends ClientRequests {
     this.people.contacts.attach(session);
     this.#kept.attach(session);
     if (welcome.user.length > 0) this.#showNotices(groupIdText(selfGroupBytes(welcome.user))); // now by the server's clock
-    this.#threadMarks.attach(session);
-    this.#deferred.attach(session);
-    for (const id of this.#deferred.watchedGroups) {
+    this.#outbox.attach(session);
+    for (const id of this.#outbox.watchedGroups) {
       const group = this.group(id);
-      this.#deferred.findCancelled(id, group.me, group.entries); // another tab may have stored them
+      group.outbox.saw(group.entries, group.me); // another tab may have stored them
     }
-    void this.#adopt(); // another tab may have been closed
+    this.#first.begin(session);
   }
 
   #push(body: PushBody): void {
@@ -681,8 +666,15 @@ export class Folkmoot extends ClientRequests {
     const id = groupIdText(bytes);
     if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(id);
     this.#streamOf(id)?.pushed(id, body);
+    for (const { sender, clientMsgId, seq, error } of body.case === "tentative" ? body.value.settled : []) {
+      if (userIdText(sender) === this.#owner.user) this.#outbox.settled(id, clientMsgId, error ? FolkmootError.fromWire(error) : Number(seq));
+    }
     const group = this.#groups.get(id);
     if (group !== undefined) return group.push(body);
+    if (this.#tabs !== undefined && body.case !== "bump" && (!this.#tabs.leads || this.#tabs.uses(id))) {
+      this.#sharedNews ??= import("./shared_news.ts").then(({ SharedNews }) => new SharedNews(this.conversations, (news) => this.emit("bump", news)));
+      this.#sharedNews.then((news) => news.take(id, body, this.#owner.user), () => (this.#sharedNews = undefined, this.#conversations?.touch(id)));
+    }
     if (body.case === "activated" && this.#session !== undefined) {
       this.#dropClosed(this.#session, [body.value as Activated]);
     }
@@ -700,8 +692,8 @@ export class Folkmoot extends ClientRequests {
     const error = isFixed ? new FolkmootError(code, name, message + hint, temporary) : refusal;
     this.#fail(error);
     for (const group of this.#groups.values()) group.shut(error);
-    this.#threadMarks.close(error);
-    this.#deferred.close(error);
+    this.#outbox.close(error);
+    this.#first.fail(error);
     this.#set("refused");
   }
 

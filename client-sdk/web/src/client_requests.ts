@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { ClientEvents, NewGroup } from "./client_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, Code } from "./errors.ts";
+import { whenOpen } from "./first_session.ts";
 import {
   CreateGroupSchema,
   type Groups,
@@ -47,7 +48,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
 
   /** Creates a group, with this user as its owner, and opens it. */
   async createGroup(wanted: NewGroup): Promise<Group> {
-    const session = this.need();
+    const session = await whenOpen(this.need());
     const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
     const made = await session.request({ case: "createGroup", value }, "groupCreated");
     return this.group(groupIdText(made.group));
@@ -58,7 +59,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
     user: string,
     { threadsApart = false, encrypted = false }: Pick<NewGroup, "threadsApart" | "encrypted"> = {},
   ): Promise<Group> {
-    const session = this.need();
+    const session = await whenOpen(this.need());
     const value = create(OpenDirectSchema, {
       peer: userIdBytes(user),
       threadsApart,
@@ -96,6 +97,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
 
   /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
   async exportData(): Promise<FileData> {
+    await whenOpen(this.need());
     return (await mediaRequest(this.mediaAccess(), "/export", { method: "GET" })).file as FileData;
   }
 

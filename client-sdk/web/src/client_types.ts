@@ -119,5 +119,7 @@ export type ClientEvents = {
   opened: string;
   /** A cancelled message may stay in its group, because its recall has failed. The group need not be open. */
   notRecalled: { readonly group: string; readonly error: FolkmootError };
+  /** A server has refused what the user did in an earlier visit or another tab, so no call of this client rejects. */
+  notApplied: { readonly group: string; readonly kind: "edit" | "recall" | "reaction" | "vote" | "join" | "leave"; readonly error: FolkmootError };
   error: FolkmootError;
 };

@@ -10,7 +10,7 @@ import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits
 import { MarkedCounts } from "./marked_counts.ts";
 import type { OpenLog, advanced } from "./open_row.ts";
 import { openings } from "./opened.ts";
-import type { Outgoing } from "./outbox.ts";
+import type { Outgoing } from "./outbox_records.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Session } from "./session.ts";
@@ -54,9 +54,14 @@ function knownOf(summary: GroupSummary): Known {
   };
 }
 
-function conversationOf({ shown, count, time, editMentions = 0 }: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
+/** A mark can be beyond the entries that the device has, and then lacks their count. */
+const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
+  cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
+
+function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
+  const { shown, count, time, editMentions = 0 } = known;
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
-  const [kept, read] = [own.get(group), cursor?.count ?? 0];
+  const [kept, read] = [own.get(group), readCount(known, cursor)];
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
   const hasReadAll = cursor !== undefined && cursor.seq >= (shown.headSeq ?? 0);
   const mentions = Math.min(unread, shown.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
@@ -84,7 +89,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** Returns what an open group knows, if the client can compute its row. */
   readonly #logOf: (group: string) => OpenLog | undefined;
   readonly #groups = new Map<string, Known>();
-  /** How far the user has read in open groups. Answers of the server can be older. */
+  /** How far the user has read, in any tab. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
   /** The timers of `#recount`. */
   readonly #recounts = new Map<string, ReturnType<typeof setTimeout>>();
@@ -214,6 +219,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
 
+  /** @internal How many messages of a group the user has read, as far as the list knows. */
+  countRead(group: string): number | undefined {
+    const known = this.#groups.get(group);
+    return known && known.count - known.shown.unread;
+  }
+
   /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */
   #recount(group: string): void {
     clearTimeout(this.#recounts.get(group));
@@ -281,7 +292,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #keep(): void {
     void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown, count } = known;
-      const unread = Math.min(shown.unread, Math.max(0, count - (this.#read.get(shown.group)?.count ?? 0)));
+      const unread = Math.min(shown.unread, Math.max(0, count - readCount(known, this.#read.get(shown.group))));
       return { ...known, readTo: undefined, shown: { ...shown, unread } };
     })));
   }

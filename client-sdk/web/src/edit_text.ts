@@ -6,16 +6,16 @@ import { readEntry } from "./entry.ts";
 import { asError, Code, encryptionError, FolkmootError } from "./errors.ts";
 import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
-import type { TextEdit } from "./group_types.ts";
 import { isEncrypted, sameBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
 import { openings } from "./opened.ts";
+import type { TextEdit } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 
 /** The time before the message is read again, after each `conflict`: the node's copy may be behind the home. */
 const PAUSES_MS = [0, 100, 400, 1_500];
 
-/** Returns the seq of the edit. */
+/** Returns the seq of the edit. A call with the client message id of an earlier one makes no second edit. */
 export async function editText(...edit: Parameters<typeof editOnce>): Promise<number> {
   for (const pauseMs of PAUSES_MS) {
     try {
@@ -23,6 +23,7 @@ export async function editText(...edit: Parameters<typeof editOnce>): Promise<nu
     } catch (error) {
       if (asError(error).code !== Code.Conflict) throw error;
     }
+    edit[5] = undefined; // the home remembers that it has refused this id
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
   return editOnce(...edit);
@@ -34,6 +35,7 @@ async function editOnce(
   seq: number,
   text: string,
   { preview: newPreview, ...mentions }: TextEdit,
+  clientMsgId: Uint8Array | undefined,
 ): Promise<number> {
   // A view may lack the latest edit, and its parsed data has lost the digits of large numbers.
   const value = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
@@ -45,6 +47,7 @@ async function editOnce(
   }
   if (message.unreadable) throw encryptionError(message.unreadable.reason, "this device cannot read the message");
   const { signer, header } = readEntry(latest);
+  if (clientMsgId && sameBytes(header.clientMsgId, clientMsgId)) return Number(header.seq);
   const isOwn =
     signer === "current" &&
     sameBytes(header.sender, session.welcome.user) &&
@@ -63,5 +66,11 @@ async function editOnce(
   const words = fallback ? inWords(message.attachments) : text;
   const content = create(ContentSchema, { text: words, fallback, kind, data, ...(preview && { preview }) });
   const body = toBinary(ContentSchema, content);
-  return act(session, group, Kind.EDIT, { ...mentions, target: seq, basedOn: readEntry(latest).seq, body });
+  return act(session, group, Kind.EDIT, {
+    ...mentions,
+    target: seq,
+    basedOn: readEntry(latest).seq,
+    body,
+    clientMsgId,
+  });
 }

@@ -43,7 +43,7 @@ export type { ThreadPage, ThreadQuery } from "./messages.ts";
 export type { BanPage, Moderation } from "./moderation.ts";
 export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.ts";
 export type { Signer, Unreadable } from "./opened.ts";
-export type { Outgoing, SendState } from "./outbox.ts";
+export type { Outgoing, SendState } from "./outbox_records.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
 export type { Details, FoundUser, People, QuietTime } from "./people.ts";

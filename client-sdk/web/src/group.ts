@@ -1,19 +1,18 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
 import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
-import type { Deferred, DeferredReaction } from "./deferred.ts";
-import { editText } from "./edit_text.ts";
 import type { Entry } from "./entry.ts";
-import { Code, FolkmootError, disconnected } from "./errors.ts";
+import { Code, FolkmootError } from "./errors.ts";
+import { whenOpen } from "./first_session.ts";
 import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Opening, Presences, Resume, RowsChanged, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import type { Responses } from "./gen/folkmoot/v1/responses_pb.ts";
 import { Role, type Head } from "./gen/folkmoot/v1/entry_pb.ts";
 import { isEncrypted, userIdText } from "./ids.ts";
-import { DELIVERY_GROUP, FIRST_PAGE, REACTION_ECHO_MS, STAY_AT_END_ENTRIES } from "./limits.ts";
+import { DELIVERY_GROUP, FIRST_PAGE, STAY_AT_END_ENTRIES } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
-import { outboxOf } from "./group_outbox.ts";
+import { GroupOutbox } from "./group_outbox.ts";
 import { changeOwn, leaveOutHidden } from "./group_own.ts";
 import { GroupLive, type LiveOptions } from "./group_live.ts";
 import { GroupRows } from "./group_rows.ts";
@@ -24,10 +23,10 @@ import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import type { OpenLog } from "./open_row.ts";
 import { GroupOpening } from "./opening.ts";
-import type { KeptMessage, Outbox, Outgoing } from "./outbox.ts";
-import { checkPost, extrasOf, forwardedCopies, toForward, type Forwarded } from "./posts.ts";
+import type { Item } from "./outbox_items.ts";
+import type { Outgoing } from "./outbox_records.ts";
+import { checkPost, forwardedCopies, newMessageOf, toForward, type Forwarded } from "./posts.ts";
 import { ReadPosition } from "./read_position.ts";
-import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
 import type { Own } from "./own.ts";
@@ -59,18 +58,18 @@ export class Group extends GroupLive {
   readonly incoming: (options?: IncomingOptions) => AsyncGenerator<IncomingMessage, void>;
   /** @internal */
   readonly opening: GroupOpening;
+  /** @internal */
+  readonly outbox: GroupOutbox;
   readonly #bytes: Uint8Array;
   readonly #timeline: Timeline;
   readonly #sync: Sync;
-  readonly #outbox: Outbox;
-  readonly #reading: Reading;
   readonly #position: ReadPosition;
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
   readonly #live: LiveSettings;
   #unread = new UnreadCount();
   readonly #own: Own;
-  readonly #deferred: Deferred;
+  readonly #need: () => Session;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices: readonly Notice[] = [];
@@ -99,7 +98,9 @@ export class Group extends GroupLive {
     this.#bytes = bytes;
     this.#store = options.store;
     this.#own = options.own;
-    this.#deferred = options.deferred;
+    this.#need = options.need;
+    this.#timeline = new Timeline(options.maxEntries);
+    this.outbox = new GroupOutbox(this.id, options.outbox, this.#timeline);
     this.#user = options.user;
     // The list of conversations has no row for a watched group.
     this.#changed = () => this.watching || options.changed();
@@ -108,17 +109,17 @@ export class Group extends GroupLive {
     this.media = new Media(this.id, options.media);
     // A caller expects its own change in the next `settings()`, and the push can be later.
     const changing = (): Session => (this.opening.outdate("settings"), this.need());
-    this.moderation = new Moderation(bytes, changing);
+    this.moderation = new Moderation(bytes, changing, this.outbox);
     this.invites = new Invites(bytes, changing, options.changed);
     this.bots = new Bots(bytes, () => this.need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
-    this.#timeline = new Timeline(options.maxEntries);
-    this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
+    this.threads = new Threads(this.id, options.threadMarks, this.outbox, () => this.#timeline.tip);
     this.#sync = new Sync(bytes, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
         this.#view?.prepend(entries);
         this.#sync.expire(entries);
         if (this.#view !== undefined) this.#responses.ask(entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0);
+        this.outbox.saw(entries, this.me);
         this.emit("older", entries);
       },
       reset: () => {
@@ -155,22 +156,15 @@ export class Group extends GroupLive {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
-    this.#reading = new Reading(bytes, options.random, options.deferred, options.markLeft);
-    this.#position = new ReadPosition(this.#reading, this.#roster, this.#timeline, {
+    this.#position = new ReadPosition(this.outbox, this.#roster, this.#timeline, {
       me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
       mayWatch: () => this.mayWatch,
+      refused: (me) => void this.#rows.cursors([me]).catch(() => {}),
     });
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
     this.opening = new GroupOpening(this.#live, this.threads, this.#responses, options.saveRequests);
-    this.#outbox = outboxOf(bytes, options, {
-      session: () => this.#session, need: () => this.need(), tip: () => this.#timeline.tip,
-      changed: () => {
-        this.#view?.showUnsent(this.#outbox.items);
-        this.emit("outbox", this.#outbox.items);
-      },
-    });
     this.on("cursors", (cursors) => {
       const own = cursors.get(this.me ?? "");
       if (own !== undefined) options.read(own);
@@ -196,8 +190,7 @@ export class Group extends GroupLive {
       this.#view = new View();
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
-      this.#view.showUnsent(this.#outbox.items);
-      for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
+      this.outbox.fill(this.#view);
       void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view)); // they need their messages
       this.#responses.askNewest(this.#head.seq);
       this.growIn(this.#view);
@@ -225,9 +218,9 @@ export class Group extends GroupLive {
   get head(): GroupHead {
     return this.#head;
   }
-  /** Messages of this client that are not in the timeline yet, oldest first. */
+  /** Messages of this client and its other tabs that are not in the timeline yet, oldest first. */
   get outgoing(): readonly Outgoing[] {
-    return this.#outbox.items;
+    return this.outbox.messages;
   }
   /** Messages of other users in this region that are not committed yet, ordered by time. They have no seq. */
   get tentative(): readonly Entry[] {
@@ -262,9 +255,9 @@ export class Group extends GroupLive {
     const user = this.#session?.welcome.user;
     return user === undefined || user.length === 0 ? this.#user() : userIdText(user);
   }
-  /** Seq up to which this user has read on any device; undefined until a server has told it. */
+  /** Seq up to which this user has read on any device; undefined until a server has told it, or a read mark has moved it. */
   get readTo(): number | undefined {
-    return this.#position.isKnown ? this.#position.cursor?.seq ?? 0 : undefined;
+    return this.#position.isKnown || this.#position.isMarked ? this.#position.cursor?.seq ?? 0 : undefined;
   }
   /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread(): number {
@@ -284,13 +277,12 @@ export class Group extends GroupLive {
   }
 
   /**
-   * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
+   * Queues a message. The messages are sent in the order of the calls, in all tabs. `mentions` are user ids, `replyTo` is the seq of
    * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
    * or too many messages wait, the result has the state `failed`.
    */
   send(text: string, options: Omit<Post, "text"> = {}): Outgoing {
-    const { action = false, mentions = [], replyTo, thread, handoverId } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, extrasOf(options), handoverId);
+    return this.outbox.send(newMessageOf(text, options), options.handoverId);
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {
@@ -302,9 +294,12 @@ export class Group extends GroupLive {
     return this.send(message.text ?? "", message);
   }
 
-  /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
+  /**
+   * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
+   * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
+   */
   async editText(seq: number, text: string, options: TextEdit = {}): Promise<number> {
-    return editText(this.need(), this.#bytes, seq, text, options);
+    return this.outbox.add({ kind: "edit", seq, text, options }).done;
   }
 
   /**
@@ -322,25 +317,20 @@ export class Group extends GroupLive {
    * Without a connection, that can take long.
    */
   async flush(): Promise<void> {
-    await Promise.all([this.#reading.flush(), this.requestQueue.flush()]);
-    while (this.outgoing.some(({ state }) => state === "sending")) {
-      await new Promise<void>((resolve) => {
-        const stop = this.on("outbox", () => (stop(), resolve()));
-      });
-    }
+    await Promise.all([this.outbox.flush(), this.requestQueue.flush()]);
   }
 
   /** Sends a failed message again. */
   retry(outgoing: Outgoing): void {
-    this.#outbox.retry(outgoing);
+    this.outbox.with("retry", outgoing);
   }
   /** Removes a failed message. */
   discard(outgoing: Outgoing): void {
-    this.#outbox.discard(outgoing);
+    this.outbox.with("discard", outgoing);
   }
   /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
   cancel(outgoing: Outgoing): boolean {
-    return this.#outbox.cancel(outgoing);
+    return this.outbox.with("cancel", outgoing);
   }
 
   /**
@@ -371,21 +361,14 @@ export class Group extends GroupLive {
 
   /**
    * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
-   * takes it back if it fails.
+   * however long a connection takes. With a store, it survives a reload. The view shows it at once, and takes it back if it fails.
    */
   async react(seq: number, emoji: string, on: boolean = true): Promise<void> {
-    await this.showReaction({ seq, emoji, on }, this.requestQueue.react(seq, emoji, on));
+    await this.outbox.add({ kind: "reaction", seq, emoji, on }).done;
   }
-  /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
-  queueReaction(seq: number, emoji: string, on: boolean = true): Promise<void> {
-    return this.#deferred.react(this.id, seq, emoji, on);
-  }
-  /** @internal Shows a reaction that no server has confirmed. Returns `done`. */
-  showReaction({ seq, emoji, on }: Pick<DeferredReaction, "seq" | "emoji" | "on">, done: Promise<void>): Promise<void> {
-    const end = this.#view?.expectReaction(seq, emoji, on) ?? (() => {});
-    done.then(() => (setTimeout(end, REACTION_ECHO_MS) as { unref?: () => void }).unref?.(), end);
-    return done;
+  /** As `react`, but also after `closeGroup`. */
+  async queueReaction(seq: number, emoji: string, on: boolean = true): Promise<void> {
+    await this.outbox.add({ kind: "reaction", seq, emoji, on }, true).done;
   }
 
   /**
@@ -393,7 +376,7 @@ export class Group extends GroupLive {
    * Resolves and rejects like `react`.
    */
   async vote(seq: number, choices: readonly number[]): Promise<void> {
-    await this.requestQueue.vote(seq, choices);
+    await this.outbox.add({ kind: "vote", seq, choices: [...choices] }).done;
   }
 
   /**
@@ -401,6 +384,7 @@ export class Group extends GroupLive {
    * `saveRequests`, the first call just after the opening may miss another client's change, which follows as that event.
    */
   async settings(): Promise<GroupSettings> {
+    if (this.#session === undefined) await whenOpen(this.need()); // its activation can bring them
     return (await this.opening.settings()) ?? this.#live.read(this.need());
   }
 
@@ -409,12 +393,12 @@ export class Group extends GroupLive {
     return this.#live.known;
   }
 
-  /** Changes settings of the group. Resolves and rejects like `react`. */
+  /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
   async set(change: SettingsChange): Promise<void> {
     await this.#refreshSettings(this.requestQueue.set(changeToWire(change)));
   }
 
-  /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `react`. */
+  /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
   async setData(data: AppData | null): Promise<void> {
     await this.#refreshSettings(this.requestQueue.setData(dataToWire(data)));
   }
@@ -441,16 +425,16 @@ export class Group extends GroupLive {
   }
 
   /**
-   * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. With a store, the mark survives a reload.
+   * Marks the entries up to `seq` as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
+   * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
     return this.#position.read(seq);
   }
 
   /**
-   * As `markRead`, for a screen that shows new messages. `readTo`, `unread` and the conversations change at once. In a large
-   * group, the server learns it some seconds later, or when the user turns away or the group is closed.
+   * As `markRead`, for a screen that shows new messages. In a large group,
+   * the server learns it some seconds later, or when the user turns away or the group is closed.
    */
   markSeen(seq: number = this.tip?.seq ?? 0): void {
     this.#position.seen(seq);
@@ -458,7 +442,7 @@ export class Group extends GroupLive {
 
   /** @internal */
   sendMark(): void {
-    this.#reading.sendNow();
+    this.outbox.hurry(true);
   }
 
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
@@ -479,9 +463,17 @@ export class Group extends GroupLive {
     return this.#rows.info();
   }
 
-  /** @internal Takes over a message from an earlier visit. */
-  restore(message: KeptMessage): void {
-    this.#outbox.restore(message);
+  /** @internal */
+  addedToOutbox(item: Item): void {
+    this.outbox.added(item, this.#view);
+    this.threads.marked(item);
+    if (item.record.kind === "mark") this.#position.showWaiting();
+  }
+
+  /** @internal */
+  changedInOutbox(item: Item): void {
+    this.outbox.changed(item, this.#view);
+    if (item.record.kind === "message") this.emit("outbox", this.outgoing);
   }
 
   /** Begins the timeline with the newest entries of the store. */
@@ -562,10 +554,9 @@ export class Group extends GroupLive {
     this.#outside = false;
     this.requestQueue.attach(session);
     this.#tentative.clear(); // the server sends them again
-    this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
     if (this.#session !== session) return;
-    this.#reading.attach(session); // only now: the position may belong to another history
+    this.outbox.checkedIn = answer && session;
     this.#outside = answer === undefined;
     // A node could put plain texts into the `Opening` of an encrypted conversation.
     if (answer !== undefined) void this.#readState(session, answer, isEncrypted(this.#bytes) ? undefined : answer.opening);
@@ -581,10 +572,9 @@ export class Group extends GroupLive {
     this.opening.take(session, this.#head.seq, opening, answer.watching);
     if (this.me !== undefined) this.#roster.cursor(this.me, answer.cursor);
     this.#position.isKnown = !answer.watching;
-    this.markSeen(this.#deferred.waitingMark(this.id)); // the answer is older than a mark from before the opening
+    this.#position.showWaiting(); // until now, the user may have been a watcher
     const read = this.#rows.activated(opening?.info, opening?.admins ?? [], started, answer.watching);
     this.emit("cursors", this.#roster.cursors);
-    this.#outbox.kick();
     if (started && this.#computesRow) this.#advanced();
     await read;
     this.emit("cursors", this.#roster.cursors);
@@ -600,7 +590,7 @@ export class Group extends GroupLive {
     this.#session = undefined;
     this.setActive();
     this.opening.doubt();
-    this.#reading.detach();
+    this.outbox.checkedIn = undefined;
     this.requestQueue.detach();
     this.#responses.detach();
     this.threads.attach(undefined);
@@ -664,14 +654,12 @@ export class Group extends GroupLive {
     if (why !== undefined) this.emit("error", why);
   }
 
-  /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
+  /** @internal Stops this group for good. The outbox goes on, and all else that waits for a session fails with `why`. */
   shut(why: FolkmootError): void {
-    this.#stopped = why;
+    this.#stopped = this.outbox.refusal = why;
     this.sendMark();
     this.detach();
-    this.#reading.close(why);
     this.requestQueue.close(why);
-    this.#outbox.close(why);
   }
 
   /** @internal */
@@ -681,13 +669,12 @@ export class Group extends GroupLive {
 
   /** @internal */
   protected need(): Session {
-    if (this.#session === undefined) throw this.#stopped ?? disconnected("not connected now");
-    return this.#session;
+    if (this.#stopped !== undefined) throw this.#stopped;
+    return this.#session ?? this.#need();
   }
 
   #tell(push: Tentative): void {
-    this.#tentative.take(push, this.me, this.#outbox);
-    this.#outbox.covered(this.#timeline.tip);
+    this.#tentative.take(push, this.outgoing);
     this.emit("tentative", this.tentative);
   }
 
@@ -700,7 +687,6 @@ export class Group extends GroupLive {
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
       if (entry.mentions.includes(this.me ?? "") || entry.answers === this.me) this.opening.outdate("inbox");
-      if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       // A sender has read everything before the message. The server sends no cursor for this.
       if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
         read = this.#roster.cursor(entry.sender, entry) || read;
@@ -710,12 +696,13 @@ export class Group extends GroupLive {
     if (last !== undefined && last.seq > this.#head.seq) {
       this.#head = { seq: last.seq, count: last.count, atAll: last.atAll };
     }
-    this.#outbox.covered(this.#timeline.tip);
+    this.outbox.saw(entries, this.me);
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
     if (begins) this.#responses.askNewest(this.#head.seq);
     this.threads.appended(entries);
+    this.#position.showWaiting();
     this.#advanced();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);

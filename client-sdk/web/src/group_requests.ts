@@ -1,5 +1,6 @@
 /** The calls of a group that only ask a server, and change none of the group's state. */
 import { Emitter } from "./emitter.ts";
+import { whenOpen } from "./first_session.ts";
 import { hideMessages } from "./group_own.ts";
 import type { GroupSettings } from "./group_settings.ts";
 import type { GroupEvents, GroupOptions } from "./group_types.ts";
@@ -45,7 +46,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
   /** @internal The message in the view, if the group has one. */
   protected abstract loaded(seq: number): Message | undefined;
 
-  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
+  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */
   hide(seqs: readonly number[]): Promise<void> {
     return hideMessages(this.#own, this.requestQueue, seqs);
   }
@@ -55,7 +56,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * user id.
    */
   async tell(user: string, text: string): Promise<void> {
-    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.need().stamp));
+    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId((await whenOpen(this.need())).stamp));
   }
 
   /** Closes a poll for good. Only its author and admins can do this. */
@@ -68,7 +69,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * `too_large` if the account contains less.
    */
   async sendPacket(packet: NewPacket): Promise<number> {
-    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId(this.need().stamp));
+    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId((await whenOpen(this.need())).stamp));
     return Number(seq);
   }
 

@@ -1,18 +1,18 @@
 /** What a group takes and reports. */
 import type { AppData } from "./app_data.ts";
 import type { Attachment } from "./attachments.ts";
-import type { Deferred } from "./deferred.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { GroupSettings } from "./group_settings.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { MediaKeys } from "./media.ts";
-import type { Outgoing } from "./outbox.ts";
+import type { Outbox, Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
 import type { Notice } from "./own_values.ts";
 import type { NewPoll } from "./polls.ts";
 import type { Presence } from "./presence.ts";
 import type { Cursor, Member } from "./roster.ts";
+import type { Session } from "./session.ts";
 import type { OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import type { ThreadMarks } from "./thread_marks.ts";
@@ -114,16 +114,7 @@ export interface Post {
   readonly handoverId?: string;
 }
 
-/** What can change together with the text of a message. */
-export interface TextEdit {
-  /** Another link preview; null: none. Default: the message keeps its preview if the new text has its link. */
-  readonly preview?: LinkPreview | null | undefined;
-  /** Ids of users that the new text mentions, in addition to those of the message. */
-  readonly mentions?: readonly string[] | undefined;
-  /** Ids of users that the message no longer mentions. */
-  readonly removedMentions?: readonly string[] | undefined;
-  readonly removesMentionOfAll?: boolean | undefined;
-}
+export type { TextEdit } from "./outbox_records.ts";
 
 /** See `group.setOwn`. */
 export type OwnChange = Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean; unreadFrom: number }>;
@@ -136,7 +127,9 @@ export interface GroupOptions {
   store?: Store | undefined;
   own: Own;
   threadMarks: ThreadMarks;
-  deferred: Deferred;
+  outbox: Outbox;
+  /** The session of the client, or a stand-in before its first one. Throws while the client is disconnected. */
+  need: () => Session;
   media: MediaKeys;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;
@@ -146,8 +139,6 @@ export interface GroupOptions {
   advanced: () => void;
   /** Called with the position up to which the user has read. */
   read: (cursor: Cursor) => void;
-  /** Called with a position from `markSeen` that no server has accepted, when the group has stopped. */
-  markLeft: (seq: number) => void;
   isAway: () => boolean;
   /** Called with the user's settings of this group. */
   set: (own: OwnSettings) => void;

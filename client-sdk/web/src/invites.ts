@@ -86,7 +86,7 @@ interface Parts {
  * Reads a link, or an address that ends with one. The id of a group is a link without a secret: with it, users join open
  * groups, and groups into which somebody invited them. Throws a TypeError if the text is neither.
  */
-function partsOf(text: string): Parts {
+export function partsOf(text: string): Parts {
   const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
   const bytes = secret === undefined ? new Uint8Array() : base32Decode(secret, SECRET_LEN);
   if (bytes === undefined) throw new TypeError("this is no link into a group");

@@ -56,7 +56,7 @@ export const UNSENT_REQUESTS = 10_000;
 /** The client waits a random time before it reconnects: at most base × 2ⁿ, and never more than the cap. */
 export const BACKOFF_BASE_MS = 250;
 export const BACKOFF_CAP_MS = 10_000;
-/** Uncommitted messages of one group. Further messages fail with `queue_full`. */
+/** Messages and changes that wait in one group. Further ones fail with `queue_full`. */
 export const OUTBOX_MAX = 10_000;
 /** Entries of one history page. */
 export const PAGE = 200;
@@ -125,12 +125,12 @@ export const TAB_SILENCE_MS = 75_000;
 export const STORE_SCAN = 500;
 /** Entries that one SQLite statement writes. Older versions of SQLite take 999 values. */
 export const SQLITE_ROWS = 150;
-/** The client tries for this time to send a request of the `RequestQueue`, such as a reaction. */
+/** The client tries for this time to send a request of the `RequestQueue`, such as a new setting. */
 export const QUEUED_REQUEST_MS = 30_000;
 /** Time until a store keeps changed reactions. */
 export const KEEP_RESPONSES_MS = 500;
-/** Reactions and recalls that wait for a connection. Further ones fail with `queue_full`. */
-export const DEFERRED_MAX = 1_000;
+/** For this time after the start of a client, requests wait for its first session. */
+export const FIRST_SESSION_MS = 15_000;
 /** Messages with a `handoverId` that a store remembers after they have left. It forgets the oldest. */
 export const HANDOVERS_MAX = 1_000;
 
@@ -204,7 +204,7 @@ export const HIDE_AT_ONCE = 100;
 export const OWN_WAIT_MS = 1_000;
 /** Groups that a request can name. */
 export const NAMED_GROUPS = 50;
-/** Threads whose marks the client remembers. Beyond that, it gives up the oldest mark. */
+/** Threads whose read positions the client remembers until a server names them. Beyond that, it forgets the oldest. */
 export const THREAD_MARKS_MAX = 1_000;
 /** Groups in one request for the inbox. */
 export const INBOX_GROUPS = 50;

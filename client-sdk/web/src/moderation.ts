@@ -7,6 +7,7 @@ import { GetMembersSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import {
   BanBodySchema, ContentSchema, JoinBodySchema, Kind, MemberStatus, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
 } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { GroupOutbox } from "./group_outbox.ts";
 import { userIdText } from "./ids.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { Session } from "./session.ts";
@@ -19,19 +20,21 @@ export interface BanPage {
   readonly next: Uint8Array | undefined;
 }
 
-/** Each command is sent once. It returns the seq of its entry. */
+/** A command returns the seq of its entry. `edit` and `recall` wait for a connection like a message; the others are sent once. */
 export class Moderation {
   readonly #group: Uint8Array;
   readonly #session: () => Session;
+  readonly #outbox: GroupOutbox;
 
   /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group: Uint8Array, session: () => Session) {
+  constructor(group: Uint8Array, session: () => Session, outbox: GroupOutbox) {
+    this.#outbox = outbox;
     this.#group = group;
     this.#session = session;
   }
 
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
-  edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: {
+  async edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: {
     readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
     /** Ids of users that the new text mentions, in addition to those of the message. */
     readonly mentions?: readonly string[] | undefined;
@@ -43,11 +46,17 @@ export class Moderation {
   } = {}): Promise<number> {
     const fallback = text === "" && keptFiles.length > 0;
     const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...(preview && { preview }) });
-    return this.#act(Kind.EDIT, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
+    const options = { mentions, removedMentions, removesMentionOfAll };
+    return this.#outbox.add({ kind: "edit", seq, text, options, body: toBinary(ContentSchema, content) }).done;
   }
 
   /** Recalls a message of this user. Admins can recall the messages of all members. */
-  recall(seq: number): Promise<number> {
+  async recall(seq: number): Promise<number> {
+    return this.#outbox.add({ kind: "recall", seq }).done;
+  }
+
+  /** @internal For a task that counts its attempts, and that the user can stop. */
+  recallOnce(seq: number): Promise<number> {
     return this.#act(Kind.RECALL, { target: seq });
   }
 

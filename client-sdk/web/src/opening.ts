@@ -18,7 +18,7 @@ export class GroupOpening {
   readonly #responses: ResponseRequests;
   readonly #savesRequests: boolean;
   /** Set while the first attempt to activate the group is under way. */
-  #activation: Promise<void> | undefined;
+  activation: Promise<void> | undefined;
   /** The parts that nothing has changed since the client asked. */
   #parts = new Set<Part>();
   #arrivedAt = -Infinity;
@@ -42,9 +42,9 @@ export class GroupOpening {
   /** Lets questions wait until `ended` resolves. */
   activating(ended: Promise<unknown>): void {
     const activation: Promise<void> = ended.then(() => {
-      if (this.#activation === activation) this.#activation = undefined;
+      if (this.activation === activation) this.activation = undefined;
     });
-    this.#activation = activation;
+    this.activation = activation;
   }
 
   /** The group is active, with its newest entry at `head`. Each part that is missing takes a request. */
@@ -71,7 +71,7 @@ export class GroupOpening {
 
   /** Undefined: ask a server. A program that reads them again expects a change of which no push has told yet. */
   async settings(): Promise<GroupSettings | undefined> {
-    const isEarly = this.#settings.known === undefined || this.#activation !== undefined;
+    const isEarly = this.#settings.known === undefined || this.activation !== undefined;
     return isEarly && (await this.#has("settings")) ? this.#settings.use() : undefined;
   }
 
@@ -88,7 +88,7 @@ export class GroupOpening {
   async #has(part: Part): Promise<boolean> {
     if (!this.#savesRequests) return false;
     await undefined; // listeners learn of a new session before the groups do
-    await this.#activation;
+    await this.activation;
     return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
   }
 }

@@ -1,326 +1,392 @@
 /**
- * The outgoing messages of one group. The outbox sends one message at a time, in order, and repeats it with the same
- * client message id until the server commits, accepts or refuses it. An accepted message is stored in the region of
- * the node, and the next message can follow. The outbox sends an accepted message again in the next session, or if its
- * result takes too long.
+ * The one way of all that a user can do without a connection: messages, edits, recalls, reactions, votes, read marks,
+ * joins and leaves. The tab that leads sends for all tabs: in each group one request at a time, in the order of writing,
+ * and again with the same client message id until a server answers. A group need not be open for that.
+ *
+ * An accepted message is stored in the region of the node, so the next one can follow. It is sent again in the next
+ * session, or if its result takes too long. The read mark of a group goes beside the rest: in a large group, the server
+ * names a pause in which it would pass on no further mark.
  */
-import { dataFromWire } from "./app_data.ts";
-import { NO_EXTRAS, type Extras } from "./attachments.ts";
 import { fullJitter } from "./backoff.ts";
-import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError } from "./errors.ts";
-import type { Sent } from "./gen/folkmoot/v1/client_pb.ts";
-import { clientMsgIdText, hex, randomBytes } from "./ids.ts";
-import { ACCEPTED_ASK_MS, OUTBOX_MAX } from "./limits.ts";
+import { asError, canSucceedLater, closedError, Code, FolkmootError, LocalCode } from "./errors.ts";
+import { clientMsgIdText, hex, newClientMsgId, randomBytes } from "./ids.ts";
+import {
+  ACCEPTED_ASK_MS, CANCELLED_LAST_LOOK_MS, CANCELLED_WATCH_MS, MARK_PAUSE_MAX_MS, OUTBOX_MAX, QUEUED_REQUEST_MS,
+} from "./limits.ts";
+import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.ts";
+import { type Action, type Anchor, CHANGE, errorFields, isMark, type Waiting } from "./outbox_records.ts";
+import type { Session } from "./session.ts";
+import type { Store } from "./store/store.ts";
 
-/** Start of the id of a kept message that has a `handoverId`. */
-export const HANDED_OVER = "handed over ";
+export type { Outgoing } from "./outbox_records.ts";
 
-/** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
-export type SendState = "sending" | "accepted" | "committed" | "failed";
-
-/** An outgoing message. */
-export interface Outgoing extends Extras {
-  /** Identifies the message in this outbox. */
-  readonly key: number;
-  readonly text: string;
-  readonly action: boolean;
-  /** Ids of the mentioned users. */
-  readonly mentions: readonly string[];
-  /** Seq of the message that this one answers. */
-  readonly replyTo: number | undefined;
-  /** Seq of the first message of the thread. */
-  readonly thread: number | undefined;
-  readonly state: SendState;
-  /** Set at the first attempt to send. */
-  readonly clientMsgId: Uint8Array | undefined;
-  /** Set when the message is committed. */
-  readonly seq: number | undefined;
-  /** Set when the message has failed. */
-  readonly error: FolkmootError | undefined;
-  /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
-  readonly delayedBy?: FolkmootError;
-  /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
-  readonly done: Promise<number>;
+/** What a server has answered. */
+export interface Answer {
+  readonly seq?: number | bigint;
+  readonly accepted?: boolean;
+  readonly pauseMs?: number;
 }
 
-/** A message that is not in the log yet, as the local store keeps it. */
-export interface KeptMessage extends Omit<Extras, "data"> {
-  /** Identifies the message in the store. */
-  readonly id: string;
-  readonly group: string;
-  readonly text: string;
-  readonly action: boolean;
-  readonly mentions: readonly string[];
-  readonly replyTo: number | undefined;
-  readonly thread: number | undefined;
-  /** As a text, so that the store takes no part of it for its own notation of bytes. */
-  readonly data?: string | undefined;
-  readonly clientMsgId: Uint8Array | undefined;
-  /** Why a server refused the message. */
-  readonly error: { code: number; name: string; message: string; temporary: boolean } | undefined;
-}
-
-type Item = { -readonly [K in keyof Outgoing]: Outgoing[K] } & {
-  resolve: (seq: number) => void;
-  reject: (error: FolkmootError) => void;
-  /** Identifies the message in the local store. */
-  id: string;
-  /** The result, if it arrives before the answer that the message was accepted. */
-  became: number | FolkmootError | undefined;
-  /** A region has stored it. It is `sending` again while the client asks for its result. */
-  wasAccepted?: boolean;
-};
-
-/** Makes the promise of a message, and the functions that settle it. */
-function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
-  let resolve!: Item["resolve"];
-  let reject!: Item["reject"];
-  const done = new Promise<number>((yes, no) => ([resolve, reject] = [yes, no]));
-  done.catch(() => {}); // applications can read `state` instead
-  return { done, resolve, reject };
-}
-
-export interface OutboxHooks {
-  /** Makes a client message id. Returns undefined while disconnected. */
-  newId(): Uint8Array | undefined;
-  /** Sends the message once. Rejects with a FolkmootError. */
-  transmit(item: Outgoing): Promise<Sent>;
-  /** Called when a message changes its state. */
-  changed(): void;
-  /** Keeps the message for later visits. Resolves when it is stored. */
-  keep(id: string, item: Outgoing): Promise<void>;
-  /** Deletes the message from the local store. */
-  forget(id: string): void;
-  /** The user has cancelled a message that a server may have got. */
-  recall(clientMsgId: Uint8Array): void;
+export interface OutboxHooks extends ItemsHooks {
+  /** Whether this tab sends for all. */
+  leads(): boolean;
+  /** Sends a record once. Rejects with a FolkmootError. */
+  transmit(session: Session, record: Waiting): Promise<Answer>;
+  /** Whether the server has the history in which the user did it. Rejects with a FolkmootError. */
+  hasHistory(session: Session, record: Waiting): Promise<boolean>;
   random(): number;
 }
 
-/** Temporary errors that can last long: the message fails, so that the user knows. */
-const REFUSED = new Set<number>([Code.Muted]);
+export interface Origin {
+  readonly id?: string | undefined;
+  readonly anchor?: Anchor | undefined;
+  /** The session in which the group is active. */
+  readonly checkedIn?: Session | undefined;
+  /** The group is closed. */
+  readonly refusal?: FolkmootError | undefined;
+}
 
-export class Outbox {
+type Timer = ReturnType<typeof setTimeout>;
+
+/** A read mark of another history needs no request, so its call succeeds. */
+export const OTHER_HISTORY: FolkmootError = closedError("the server has another history of this group");
+
+export function unlessOtherHistory(error: FolkmootError): void {
+  if (error.message !== OTHER_HISTORY.message) throw error;
+}
+
+const cancelId = (clientMsgId: Uint8Array): string => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
+const isWatch = (record: Waiting): record is Waiting & { kind: "cancel" } => record.kind === "cancel" && record.seq === 0;
+const makesEntry = ({ kind }: Waiting): boolean => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
+
+export class Outbox extends OutboxItems {
   readonly #hooks: OutboxHooks;
-  #items: Item[] = [];
-  /** Number of messages from an earlier visit, which come first. */
-  #restored = 0;
-  /** Messages that failed because the outbox was full. `retry` adds them. */
-  readonly #overflow = new WeakSet<Outgoing>();
-  #next = 1;
-  #running = false;
-  #closed: FolkmootError | undefined;
-  #ask: ReturnType<typeof setTimeout> | undefined;
+  /** The groups with a request under way, other than a read mark. */
+  readonly #busy = new Set<string>();
+  /** By group and kind. A kind that the server puts off holds up no other. */
+  readonly #pauses = new Map<string, Timer>();
+  readonly #failures = new Map<string, number>();
+  /** The ids of the messages that this tab has cancelled before it knew of an attempt. Another tab may be making one. */
+  readonly #cancelled = new Set<string>();
+  /** Wake the calls of `flush`. */
+  readonly #flushes: (() => void)[] = [];
+  #isLoading = false;
+  #ask: Timer | undefined;
 
-  constructor(hooks: OutboxHooks) {
+  /** `Folkmoot` makes it. */
+  constructor(store: Store | undefined, hooks: OutboxHooks) {
+    super(store, hooks);
     this.#hooks = hooks;
   }
 
-  /** All messages that are not in the timeline yet, oldest first. */
-  get items(): readonly Outgoing[] {
-    return this.#items;
-  }
-
-  /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
-  add(
-    text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras: Extras = NO_EXTRAS, handoverId?: string,
-  ): Outgoing {
-    const id = handoverId === undefined ? hex(randomBytes(8)) : HANDED_OVER + handoverId;
-    const item: Item = {
-      key: this.#next++, text, action, mentions, replyTo, thread, ...extras, state: "sending", id,
-      clientMsgId: undefined, seq: undefined, error: undefined, became: undefined, ...outcome(),
-    };
-    if (this.#items.length >= OUTBOX_MAX) {
-      const full = new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
-      this.#fail(item, this.#closed ?? full, false);
-      this.#overflow.add(item);
-      return item;
+  /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
+  add(group: string, action: Action, { id, anchor, checkedIn, refusal }: Origin = {}): Item {
+    id ??= (action.kind === "message" ? "" : CHANGE) + hex(randomBytes(8));
+    const known = this.waiting.get(id);
+    if (known !== undefined) return known;
+    const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
+    item.checkedIn = checkedIn;
+    const { closed } = this;
+    const why = closed ?? refusal ?? this.#refusalOf(item);
+    if (why === undefined) this.#enter(item);
+    else this.fail(item, why);
+    if (closed !== undefined && action.kind === "message" && this.#refusalOf(item) === undefined) {
+      this.insert(item);
+      // After a refused token, the next visit shows the message as failed. The store of a closed client may be another user's.
+      if (closed.code === LocalCode.Closed) this.#hooks.changed(item);
+      else void this.update(item, { error: errorFields(closed) });
     }
-    this.#items.push(item);
-    if (this.#closed === undefined) void this.#hooks.keep(item.id, item);
-    // After a refused token, the next visit shows the message as failed. The store of a closed client may be another user's.
-    else this.#fail(item, this.#closed, this.#closed.code !== LocalCode.Closed);
-    this.#hooks.changed();
-    this.kick();
     return item;
   }
 
-  /** Takes over a message from an earlier visit, in their order. */
-  restore({ group: _, data = "", error, replyTo, thread, clientMsgId, ...message }: KeptMessage): void {
-    const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
-    this.#items.splice(this.#restored++, 0, {
-      ...message, key: this.#next++, replyTo, thread, clientMsgId, data: dataFromWire(data),
-      state: refused === undefined ? "sending" : "failed", seq: undefined, error: refused, became: undefined, ...outcome(),
-    });
-    this.#hooks.changed();
-    this.kick();
-  }
-
   /** Sends a failed message again. */
-  retry(outgoing: Outgoing): void {
-    if (this.#items.length < OUTBOX_MAX && this.#overflow.delete(outgoing)) this.#items.push(outgoing as Item);
-    const item = this.#items.find((i) => i.key === outgoing.key);
-    if (item === undefined || item.state !== "failed" || this.#closed !== undefined) return;
-    // The group's home remembers the ids that it refused, so this message needs a new id.
+  retry(item: Item): void {
+    if (item.state !== "failed" || this.closed !== undefined) return;
     const code = item.error?.code ?? 0;
-    if (code >= 300 && code < 500) item.clientMsgId = undefined;
-    item.state = "sending";
-    item.error = item.became = undefined;
-    item.wasAccepted = false;
-    Object.assign(item, outcome());
-    void this.#hooks.keep(item.id, item);
-    this.#hooks.changed();
-    this.kick();
+    if (code === LocalCode.QueueFull && this.#refusalOf(item) === undefined) {
+      item.record = { ...item.record, order: this.nextOrder() };
+      this.#enter(item);
+      return;
+    }
+    // The group's home remembers the ids that it refused, so this message needs a new id.
+    const clientMsgId = code >= 300 && code < 500 ? undefined : item.clientMsgId;
+    void this.update(item, { clientMsgId, error: undefined, isAccepted: false });
+    this.kick(item.record.group);
   }
 
   /** Removes a failed message. */
-  discard(outgoing: Outgoing): void {
-    const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
-    if (item !== undefined) this.#remove(item);
+  discard(item: Item): void {
+    if (item.error !== undefined) this.end(item, item.error);
   }
 
-  /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
-  cancel(outgoing: Outgoing): boolean {
-    const item = this.#items.find((i) => i.key === outgoing.key && ((i.state === "sending" && !i.wasAccepted) || i.state === "failed"));
-    if (item === undefined) return false;
-    if (item.clientMsgId !== undefined) this.#hooks.recall(item.clientMsgId);
-    if (item.state === "sending") this.#fail(item, closedError("the message was cancelled"), false);
-    this.#remove(item);
+  /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+  cancel(item: Item): boolean {
+    const { id, isAccepted } = item.record;
+    if (this.waiting.get(id) !== item || (isAccepted && item.state !== "failed")) return false;
+    if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
+    this.#cancelled.add(id);
+    this.#watchCancelled(item.record);
+    this.end(item, closedError("the message was cancelled"));
     return true;
   }
 
-  /** Sends the accepted messages again, before any new message, to learn their results. */
-  again(): void {
-    clearTimeout(this.#ask);
-    this.#ask = undefined;
-    for (const item of this.#items) if (item.state === "accepted") item.state = "sending";
-    this.kick();
+  /** A message of this user is in the log. */
+  committed(group: string, clientMsgId: Uint8Array, seq: number, anchor?: Anchor): void {
+    if (this.waiting.size === 0 || clientMsgId.length === 0 || this.closed !== undefined) return;
+    const sent = this.#sentWith(group, clientMsgId);
+    if (sent !== undefined) this.end(sent, seq);
+    const cancelled = this.waiting.get(cancelId(clientMsgId));
+    if (cancelled === undefined || !isWatch(cancelled.record) || seq === 0) return;
+    void this.update(cancelled, { seq, anchor });
+    this.kick(group);
   }
 
   /** Takes the result of an accepted message: its seq or an error. */
-  settled(clientMsgId: Uint8Array, result: number | FolkmootError): void {
-    const id = clientMsgIdText(clientMsgId);
-    const item = this.#items.find((i) => i.clientMsgId !== undefined && clientMsgIdText(i.clientMsgId) === id);
-    if (item?.state === "sending") item.became = result; // the answer to `transmit` has not arrived yet
-    if (item?.state !== "accepted") return;
-    this.#settle(item, result);
-    this.#hooks.changed();
+  settled(group: string, clientMsgId: Uint8Array, result: number | FolkmootError): void {
+    const item = this.#sentWith(group, clientMsgId);
+    if (item?.isSending) item.became = result;
+    else if (item?.state === "accepted" && this.#hooks.leads()) this.#settle(item, result);
   }
 
-  /** Starts to send, if there is a session and something to send. */
-  kick(): void {
-    if (!this.#running && this.#closed === undefined) void this.#run();
+  /** The groups in which a cancelled message may still show up. */
+  get watchedGroups(): string[] {
+    return this.groups.filter((group) => this.of(group).some(({ record }) => isWatch(record)));
   }
 
-  /** Removes a message whose entry is now in the timeline. */
-  seen(clientMsgId: Uint8Array, seq: number): void {
-    const id = clientMsgIdText(clientMsgId);
-    const at = this.#items.findIndex((i) => i.clientMsgId !== undefined && clientMsgIdText(i.clientMsgId) === id);
-    const item = this.#items[at];
-    if (item === undefined) return;
-    this.#commit(item, seq);
-    this.#items.splice(at, 1);
-    this.#hooks.changed();
+  /** The furthest read mark that waits in a group. */
+  markOf(group: string): (Item & { record: { kind: "mark" } }) | undefined {
+    return this.of(group).findLast((item): item is Item & { record: { kind: "mark" } } => item.record.kind === "mark" && this.waits(item));
   }
 
-  /** Removes the committed messages up to the seq `tip`: the timeline includes them. */
-  covered(tip: number): void {
-    const left = this.#items.filter((i) => i.state !== "committed" || (i.seq ?? 0) > tip);
-    if (left.length === this.#items.length) return;
-    this.#items = left;
-    this.#hooks.changed();
+  /** Ends the pause for a group's read mark. `isAtOnce`: it leaves in this call, also beside an open request or after a failed one. */
+  hurry(group: string, isAtOnce: boolean): void {
+    const mark = this.markOf(group);
+    if (mark !== undefined && (mark.isOwn || !isAtOnce)) mark.isUrgent = true;
+    this.#kickMark(group, isAtOnce);
   }
 
-  /** Fails the remaining messages. Further ones fail with `why` too. */
-  close(why: FolkmootError): void {
-    this.#closed = why;
+  /** The server has another history of a group. What has an anchor may be from before the two differ. */
+  replaced(group: string): void {
+    for (const item of [...this.of(group)]) {
+      const { record } = item;
+      item.checkedIn = undefined;
+      if ("seq" in record && !isWatch(record) && (isMark(record) || record.anchor === undefined)) this.end(item, OTHER_HISTORY);
+    }
+  }
+
+  /** Resolves when nothing waits for a server in a group. Without a connection, that can take long. */
+  async flush(group: string): Promise<void> {
+    for (;;) {
+      this.hurry(group, true);
+      const isOpen = ({ state, record, isOwn }: Item): boolean => state === "sending" && !isWatch(record) && (isOwn || record.kind !== "mark");
+      if (!this.of(group).some(isOpen)) return;
+      await new Promise<void>((resolve) => this.#flushes.push(resolve));
+    }
+  }
+
+  /** Uses a new session. */
+  attach(session: Session): void {
+    this.session = session;
+    this.#endPauses();
+    for (const item of this.waiting.values()) {
+      const { record } = item;
+      item.isLeftToWriter = false;
+      // Only a session that began after that time ends the watch: the device may have been off for long.
+      if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
+      const endWatch = (): unknown => session.alive && isWatch(item.record) && this.end(item, 0);
+      (setTimeout(endWatch, CANCELLED_LAST_LOOK_MS) as { unref?: () => void }).unref?.();
+    }
+    // The tab that has led until now may have sent some of it.
+    this.#isLoading = true;
+    const begin = (): void => {
+      if (this.session !== session) return;
+      this.#isLoading = false;
+      this.#askAgain();
+    };
+    if (this.store === undefined) begin();
+    else void this.load().then(begin);
+  }
+
+  override close(why: FolkmootError): void {
+    super.close(why);
+    this.#endPauses();
     clearTimeout(this.#ask);
-    const open = this.#items.filter((item) => item.state === "sending" || item.state === "accepted");
-    // They stay in the local store: a later visit sends them.
-    for (const item of open) this.#fail(item, why, false);
-    if (open.length > 0) this.#hooks.changed();
+    this.#wakeFlushes();
   }
 
-  #remove(item: Item): void {
-    this.#items = this.#items.filter((i) => i !== item);
-    this.#hooks.forget(item.id);
-    this.#hooks.changed();
+  protected heard({ record, result }: Note): void {
+    if (record.kind !== "message" || record.clientMsgId === undefined) return;
+    this.#watchCancelled(record);
+    if (typeof result === "number") this.committed(record.group, record.clientMsgId, result);
   }
 
-  #accept(item: Item): void {
-    if (item.became !== undefined) return this.#settle(item, item.became);
-    item.state = "accepted";
-    item.wasAccepted = true;
-    this.#ask ??= setTimeout(() => this.again(), ACCEPTED_ASK_MS);
+  protected kick(group: string): void {
+    this.#wakeFlushes();
+    const { session } = this;
+    if (!session?.alive || this.#isLoading || this.closed !== undefined) return;
+    this.#kickMark(group, false);
+    const item = this.#busy.has(group) || !this.#hooks.leads() ? undefined : this.#next(group);
+    if (item === undefined) return;
+    this.#busy.add(group);
+    void this.#attempt(session, item);
+  }
+
+  #wakeFlushes(): void {
+    for (const wake of this.#flushes.splice(0)) wake();
+  }
+
+  #refusalOf({ record: { group, kind } }: Item): FolkmootError | undefined {
+    if (this.of(group).length < OUTBOX_MAX || kind === "mark" || kind === "cancel") return undefined;
+    return new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages and changes are already waiting`, true);
+  }
+
+  #enter(item: Item): void {
+    this.insert(item);
+    void this.update(item, {});
+    this.kick(item.record.group);
+  }
+
+  #watchCancelled({ id, group, clientMsgId }: Waiting): void {
+    if (clientMsgId === undefined || !this.#cancelled.delete(id)) return;
+    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: cancelId(clientMsgId) });
+  }
+
+  #sentWith(group: string, clientMsgId: Uint8Array): Item | undefined {
+    const text = clientMsgIdText(clientMsgId);
+    return this.of(group).find((item) => item.record.kind === "message" && item.clientMsgId && clientMsgIdText(item.clientMsgId) === text);
+  }
+
+  /** The first item that can leave. A join or a leave overtakes nothing, and nothing overtakes it. */
+  #next(group: string): Item | undefined {
+    let isBehind = false;
+    for (const item of this.of(group)) {
+      const { kind } = item.record;
+      if (kind === "mark" || isWatch(item.record) || !this.waits(item)) continue;
+      const canLeave = item.state === "sending" && !this.#pauses.has(`${group} ${kind}`);
+      if (kind === "join" || kind === "leave") return canLeave && !isBehind ? item : undefined;
+      if (canLeave) return item;
+      isBehind = true;
+    }
+    return undefined;
+  }
+
+  /** Each tab sends its own marks: only it can do so while its page closes. */
+  #kickMark(group: string, isAtOnce: boolean): void {
+    const [{ session }, mark, items] = [this, this.markOf(group), this.of(group)];
+    if (!session?.alive || mark === undefined || mark.isSending || items.some(({ record }) => record.kind === "join")) return;
+    if (!mark.isOwn && !mark.isUrgent && (mark.isLeftToWriter || !this.#hooks.leads())) return;
+    const key = `${group} mark`;
+    const isPaused = this.#pauses.has(key) && (!mark.isUrgent || this.#failures.has(key));
+    if (isAtOnce || !(isPaused || items.some((item) => item.record.kind === "mark" && item.isSending))) void this.#attempt(session, mark);
+  }
+
+  async #attempt(session: Session, item: Item): Promise<void> {
+    const { group, kind } = item.record;
+    const key = `${group} ${kind}`;
+    item.isSending = true;
+    try {
+      if ("seq" in item.record && item.checkedIn !== session) {
+        if (!(await this.#hooks.hasHistory(session, item.record))) throw OTHER_HISTORY;
+        item.checkedIn = session;
+      }
+      if (makesEntry(item.record) && item.clientMsgId === undefined) await this.#giveId(session, item);
+      if (this.waits(item)) this.#answered(item, key, await this.#hooks.transmit(session, item.record));
+    } catch (thrown) {
+      // Without a session, the next one continues.
+      if (session.alive && this.waits(item)) this.#failed(item, key, asError(thrown));
+    }
+    item.isSending = false;
+    if (kind !== "mark") this.#busy.delete(group);
+    this.dropReplaced(item);
+    this.kick(group);
+  }
+
+  /** Stores the id before the first attempt. Clients that share the store and no session agree on it there. */
+  async #giveId(session: Session, item: Item): Promise<void> {
+    const give = async (): Promise<void> => {
+      if (item.isStored) await this.load(item);
+      if (this.waits(item) && item.clientMsgId === undefined) await this.update(item, { clientMsgId: newClientMsgId(session.stamp) });
+    };
+    await (this.store?.alone(item.record.id, give) ?? give());
+  }
+
+  #answered(item: Item, key: string, { seq = 0, accepted, pauseMs = 0 }: Answer): void {
+    if (this.closed !== undefined) return;
+    const { record, became } = item;
+    this.#failures.delete(key);
+    if (record.kind === "mark") this.#pause(key, record.group, Math.min(pauseMs, MARK_PAUSE_MAX_MS));
+    if (record.kind !== "message") this.end(item, Number(seq));
+    else if (!accepted) {
+      // If a tab has cancelled the message meanwhile, its recall needs the seq.
+      if (!this.waits(item)) this.tell({ record, result: Number(seq) });
+      this.committed(record.group, record.clientMsgId as Uint8Array, Number(seq));
+    } else if (!this.waits(item)) return;
+    else if (became !== undefined) this.#settle(item, became);
+    else {
+      item.state = "accepted";
+      void this.update(item, { isAccepted: true });
+      this.#ask ??= setTimeout(() => this.#askAgain(), ACCEPTED_ASK_MS);
+    }
+  }
+
+  #failed(item: Item, key: string, error: FolkmootError): void {
+    const { kind, group } = item.record;
+    const isMessage = kind === "message";
+    if (error.name === "earlier_first") this.#askAgain();
+    // A mute or a daily limit lasts long, and the user has to know. Only a message can show why it waits.
+    const lastsLong = error.code === Code.Muted || (!isMessage && !isMark(item.record) && error.retryAfterMs > QUEUED_REQUEST_MS);
+    const failures = this.#failures.get(key) ?? 0;
+    // A change that has waited for a week does no harm if it arrives twice.
+    const needsNewId = !isMessage && error.code === Code.Expired && failures === 0;
+    if (needsNewId || (canSucceedLater(error) && !lastsLong)) {
+      if (needsNewId) void this.update(item, { clientMsgId: undefined });
+      if (isMessage && error.code !== LocalCode.Disconnected) void this.update(item, { delayedBy: errorFields(error) });
+      this.#failures.set(key, failures + 1);
+      this.#pause(key, group, Math.max(1, error.retryAfterMs, fullJitter(failures, this.#hooks.random)));
+      return;
+    }
+    this.#failures.delete(key);
+    if (isMessage) this.#refuse(item, error);
+    else this.end(item, error);
+  }
+
+  /** The message stays, so that the user can try again. */
+  #refuse(item: Item, error: FolkmootError): void {
+    this.fail(item, error);
+    void this.update(item, { error: errorFields(error) });
+    this.kick(item.record.group);
   }
 
   #settle(item: Item, result: number | FolkmootError): void {
-    if (typeof result === "number") this.#commit(item, result);
-    else if (result.code !== Code.RekeyFirst && result.code !== Code.OldKey) this.#fail(item, result);
-    else {
-      // The members have changed while the region was cut off. Each attempt is encrypted anew.
-      item.became = undefined;
-      this.again();
-    }
+    item.became = undefined;
+    if (typeof result === "number") this.end(item, result);
+    // The members have changed while the region was cut off. Each attempt is encrypted anew.
+    else if (result.code === Code.RekeyFirst || result.code === Code.OldKey) this.#askAgain();
+    else this.#refuse(item, result);
   }
 
-  #commit(item: Item, seq: number): void {
-    item.state = "committed";
-    item.error = undefined;
-    item.seq = seq;
-    item.resolve(seq);
-    this.#hooks.forget(item.id);
+  /** Sends the accepted messages again, before any new message, to learn their results. */
+  #askAgain(): void {
+    clearTimeout(this.#ask);
+    this.#ask = undefined;
+    for (const item of this.waiting.values()) if (item.state === "accepted" && this.#hooks.leads()) item.state = "sending";
+    for (const group of this.groups) this.kick(group);
   }
 
-  #fail(item: Item, error: FolkmootError, keep = true): void {
-    item.state = "failed";
-    item.error = error;
-    item.reject(error);
-    if (keep) void this.#hooks.keep(item.id, item);
+  #pause(key: string, group: string, ms: number): void {
+    clearTimeout(this.#pauses.get(key));
+    this.#pauses.delete(key);
+    if (ms === 0) return;
+    const end = (): void => {
+      this.#pauses.delete(key);
+      this.kick(group);
+    };
+    this.#pauses.set(key, setTimeout(end, ms));
   }
 
-  async #run(): Promise<void> {
-    this.#running = true;
-    let attempt = 0;
-    try {
-      for (;;) {
-        const item = this.#items.find((i) => i.state === "sending");
-        if (item === undefined || this.#closed !== undefined) return;
-        if (item.clientMsgId === undefined) {
-          item.clientMsgId = this.#hooks.newId();
-          if (item.clientMsgId === undefined) return; // disconnected: the next session calls `kick`
-          // A later visit must use the same id, or the message could appear twice.
-          await this.#hooks.keep(item.id, item);
-          if (item.state !== "sending") continue;
-        }
-        try {
-          const sent = await this.#hooks.transmit(item);
-          if (item.state === "sending") {
-            if (sent.accepted) this.#accept(item);
-            else this.#commit(item, Number(sent.seq));
-            // A bot got it, and not the group.
-            if (item.seq === 0) this.#items = this.#items.filter((one) => one !== item);
-          }
-          attempt = 0;
-          this.#hooks.changed();
-        } catch (thrown) {
-          if (item.state !== "sending") continue; // its entry arrived in the meantime, or the user cancelled it
-          const error = asError(thrown);
-          if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
-          if (error.name === "earlier_first") this.again();
-          if (canSucceedLater(error) && !REFUSED.has(error.code)) {
-            item.delayedBy = error;
-            this.#hooks.changed();
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#hooks.random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
-          } else {
-            attempt = 0;
-            this.#fail(item, error);
-            this.#hooks.changed();
-          }
-        }
-      }
-    } finally {
-      this.#running = false;
-    }
+  #endPauses(): void {
+    for (const timer of this.#pauses.values()) clearTimeout(timer);
+    this.#pauses.clear();
+    this.#failures.clear();
   }
 }

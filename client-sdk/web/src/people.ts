@@ -4,6 +4,7 @@ import { dataFromWire, type AppData } from "./app_data.ts";
 import { toWire } from "./attachments.ts";
 import type { Card, Contact, Contacts } from "./contacts.ts";
 import { faceOf, type Face, type Faces } from "./faces.ts";
+import { whenOpen } from "./first_session.ts";
 import {
   FindUserSchema, GetDetailsSchema, GetPeopleSchema, UpdateDetailsSchema, type Person,
 } from "./gen/folkmoot/v1/client_pb.ts";
@@ -148,7 +149,7 @@ export class People {
 
   /** Uploads a picture, which all users then see as that of this user; null removes it. */
   async setPicture(file: FileData | null): Promise<void> {
-    const picture = file === null ? {} : toWire(await this.#filesOf(this.#session().welcome.user).upload(file).done);
+    const picture = file === null ? {} : toWire(await this.#filesOf((await whenOpen(this.#session())).welcome.user).upload(file).done);
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { picture }) }, "ok");
   }
 

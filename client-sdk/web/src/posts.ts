@@ -9,7 +9,7 @@ import type { Post } from "./group_types.ts";
 import { isEncrypted, userIdBytes } from "./ids.ts";
 import { ATTACHMENTS_MAX, FORWARDED_OFTEN, FORWARDS, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN } from "./limits.ts";
 import type { Media } from "./media.ts";
-import type { KeptMessage, Outgoing } from "./outbox.ts";
+import type { NewMessage, Outgoing } from "./outbox_records.ts";
 import { pollAgain } from "./polls.ts";
 import type { Message } from "./view.ts";
 
@@ -90,15 +90,11 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   );
 }
 
-/** `id` identifies the message in the store. */
-export function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage {
-  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
-  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
-  return {
-    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
-    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
-    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary },
-  };
+/** Throws a TypeError if the data is no object. */
+export function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage {
+  const { action = false, mentions = [], replyTo, thread } = post;
+  const extras = extrasOf(post);
+  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data) };
 }
 
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;

@@ -1,6 +1,7 @@
-/** The position of the user in a group: it moves their cursor here and on the server. */
-import { ignorable } from "./errors.ts";
-import type { Reading } from "./reading.ts";
+/** The position of the user in a group. A read mark moves their cursor at once, and the outbox takes it to a server. */
+import { type FolkmootError, ignorable, LocalCode } from "./errors.ts";
+import type { GroupOutbox } from "./group_outbox.ts";
+import { OTHER_HISTORY, unlessOtherHistory } from "./outbox.ts";
 import type { Cursor, Roster } from "./roster.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -12,21 +13,23 @@ export interface PositionHooks {
   moved(): void;
   /** A server has accepted a position. */
   accepted(): void;
+  /** A server has refused a position, so the cursor that it has named before may be missing. */
+  refused(me: string): void;
 }
 
 export class ReadPosition {
   /** Whether a server has named the cursor. */
   isKnown = false;
-  readonly #reading: Reading;
+  /** Whether a read mark has moved it. */
+  isMarked = false;
+  readonly #outbox: GroupOutbox;
   readonly #roster: Roster;
   readonly #timeline: Timeline;
   readonly #hooks: PositionHooks;
-  /** How often the server has replaced the history. */
-  #histories = 0;
 
   /** `Group` makes it. */
-  constructor(reading: Reading, roster: Roster, timeline: Timeline, hooks: PositionHooks) {
-    this.#reading = reading;
+  constructor(outbox: GroupOutbox, roster: Roster, timeline: Timeline, hooks: PositionHooks) {
+    this.#outbox = outbox;
     this.#roster = roster;
     this.#timeline = timeline;
     this.#hooks = hooks;
@@ -36,43 +39,61 @@ export class ReadPosition {
     return this.#roster.cursors.get(this.#hooks.me() ?? "");
   }
 
-  /** Moves the cursor when a server has accepted it. */
+  /** Resolves when a server has accepted this position or a later one. */
   read(seq: number): Promise<void> {
-    return ignorable(this.#send(seq, false));
+    return ignorable(this.#mark(seq, false));
   }
 
-  /** Moves the cursor at once, as far as the timeline goes. */
   seen(seq: number): void {
-    void ignorable(this.#send(seq, true));
-    if (this.#hooks.isAway()) this.#reading.sendNow(); // a hidden page may not outlive the pause
-    this.#move(Math.min(seq, this.#timeline.tip));
+    void ignorable(this.#mark(seq, true));
+  }
+
+  /** Shows the mark that waits, of any tab or an earlier visit, as far as the timeline goes. */
+  showWaiting(): void {
+    const [mark, me, before] = [this.#outbox.mark, this.#hooks.me(), this.cursor];
+    if (mark === undefined || me === undefined || !this.#move(Math.min(mark.record.seq, this.#timeline.tip))) return;
+    const moved = this.cursor;
+    mark.done.catch((error: FolkmootError) => {
+      // A closed client leaves the mark to the next one.
+      if (this.cursor !== moved || (error.code === LocalCode.Closed && error.message !== OTHER_HISTORY.message)) return;
+      if (before === undefined) this.#roster.cursors.delete(me);
+      else this.#roster.cursors.set(me, before);
+      this.#hooks.moved();
+      this.#hooks.refused(me);
+    });
   }
 
   /** In another history, each seq names another entry. */
   forget(): void {
-    this.#histories++;
-    this.isKnown = false;
-    this.#reading.discard();
+    this.isKnown = this.isMarked = false;
   }
 
-  async #send(seq: number, canWait: boolean): Promise<void> {
-    const known = this.cursor?.seq ?? 0;
-    if (seq === 0 || this.#hooks.mayWatch() || (known >= seq && (canWait || this.#reading.unconfirmed < known))) return;
-    const history = this.#histories;
-    await this.#reading.upTo(seq, canWait);
-    // The server may have replaced the history in the meantime.
-    if (history === this.#histories) this.#move(seq);
-    this.#hooks.accepted();
+  async #mark(seq: number, canWait: boolean): Promise<void> {
+    if (this.#hooks.mayWatch()) return;
+    let mark: { readonly done: Promise<number> } | undefined = this.#outbox.mark;
+    if (seq > Math.max(this.cursor?.seq ?? 0, this.#outbox.mark?.record.seq ?? 0)) {
+      mark = this.#outbox.add({ kind: "mark", seq, count: this.#entryAt(seq)?.count });
+    }
+    if (mark === undefined || seq === 0) return;
+    const isAway = this.#hooks.isAway(); // a hidden page may not outlive the pause
+    if (!canWait || isAway) this.#outbox.hurry(canWait);
+    const accepted = (): void => {
+      this.#move(seq);
+      this.#hooks.accepted();
+    };
+    await mark.done.then(accepted, unlessOtherHistory);
   }
 
-  #move(seq: number): void {
-    const [me, entry] = [this.#hooks.me(), this.#timeline.entries.findLast((one) => one.seq <= seq)];
-    if (
-      me &&
-      entry &&
-      !this.#hooks.mayWatch() &&
-      this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })
-    )
-      this.#hooks.moved();
+  #entryAt(seq: number) {
+    return this.#timeline.entries.findLast((one) => one.seq <= seq);
+  }
+
+  #move(seq: number): boolean {
+    if (this.#hooks.mayWatch()) return false;
+    const [me, entry] = [this.#hooks.me(), this.#entryAt(seq)];
+    if (!me || !entry || !this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) return false;
+    this.isMarked = true;
+    this.#hooks.moved();
+    return true;
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Sends the requests of the user in one group, in the order of the calls: reactions, votes, red packets, settings and
- * private state. If the server is busy or the session ends, the queue tries again for some time.
+ * Sends the requests of the user in one group, that must not arrive much later, in the order of the calls: red packets,
+ * settings and private state. If the server is busy or the session ends, the queue tries again for some time.
  */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { asError, disconnected, type FolkmootError } from "./errors.ts";
 import { ChangeSettingsSchema, SetGroupDataSchema, type Sent } from "./gen/folkmoot/v1/client_pb.ts";
-import { EndPollSchema, ReactToSchema, SendPacketSchema, TakeShareSchema, VoteInSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import { EndPollSchema, SendPacketSchema, TakeShareSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { SettingsChange, Taken } from "./gen/folkmoot/v1/entry_pb.ts";
 import { TellMemberSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { newClientMsgId } from "./ids.ts";
@@ -26,16 +26,6 @@ export class RequestQueue {
   constructor(group: Uint8Array, random: () => number) {
     this.#group = group;
     this.#random = random;
-  }
-
-  /** Resolves when a server has accepted the reaction, or its removal. */
-  async react(seq: number, emoji: string, on: boolean): Promise<void> {
-    await this.#queue({ case: "reactTo", value: create(ReactToSchema, { group: this.#group, seq: BigInt(seq), emoji, remove: !on }) }, "ok");
-  }
-
-  /** Resolves when a server has accepted the vote. */
-  async vote(seq: number, choices: readonly number[]): Promise<void> {
-    await this.#queue({ case: "voteIn", value: create(VoteInSchema, { group: this.#group, seq: BigInt(seq), choices: [...choices] }) }, "ok");
   }
 
   async closePoll(seq: number): Promise<void> {

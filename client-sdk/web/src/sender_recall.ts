@@ -77,7 +77,7 @@ export class SenderRecall {
 
   async #recall(seq: number): Promise<void> {
     try {
-      await this.#client.group(this.#group).moderation.recall(seq);
+      await this.#client.group(this.#group).moderation.recallOnce(seq);
       this.recalled++;
     } catch (error) {
       const { code } = asError(error);

@@ -14,7 +14,9 @@ import type { PushBody, Session, Socket, SocketConstructor } from "./session.ts"
 
 /** A message between tabs. `frame` and `close` concern the connection of one tab. */
 type Note =
-  | { readonly kind: "open" | "opened" | "close"; readonly tab: string }
+  | { readonly kind: "open" | "close"; readonly tab: string }
+  /** A tab that was opened before an update may not send the outbox of the others. */
+  | { readonly kind: "opened"; readonly tab: string; readonly sendsOutbox?: boolean }
   /** The answer to `open` of a leading tab that has no session. */
   | { readonly kind: "wait"; readonly tab: string }
   | { readonly kind: "frame"; readonly tab: string; readonly to: "leader" | "tab"; readonly data: Uint8Array }
@@ -47,6 +49,7 @@ export class Tabs {
   readonly #inUse = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #sockets = new Map<string, TabSocket>();
   readonly #lead: Lead;
+  #isLeaderOlder = false;
   #isClosed = false;
   #replaced: (() => void) | undefined;
 
@@ -72,6 +75,11 @@ export class Tabs {
 
   get leads(): boolean {
     return this.#lead.leads;
+  }
+
+  /** Whether this tab has to send what waits in the outbox. */
+  get sendsOutbox(): boolean {
+    return this.leads || this.#isLeaderOlder;
   }
 
   /** Returns whether another tab uses the group through this one. */
@@ -155,12 +163,13 @@ export class Tabs {
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
+    if (note.kind === "opened") this.#isLeaderOlder = !note.sendsOutbox;
     if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
         if (this.#hooks.session() === undefined) return this.#tell({ kind: "wait", tab: note.tab });
         this.#others.set(note.tab, { groups: new Set() });
-        return this.#tell({ kind: "opened", tab: note.tab });
+        return this.#tell({ kind: "opened", tab: note.tab, sendsOutbox: true });
       case "close":
         return this.#gone(note.tab);
       case "frame":

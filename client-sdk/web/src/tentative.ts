@@ -1,10 +1,9 @@
 /** The messages of others that a region has accepted while the home of their group is unreachable. */
 import { type Entry, readEntry } from "./entry.ts";
-import { FolkmootError } from "./errors.ts";
 import type { Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import { clientMsgIdText, sameBytes, userIdText } from "./ids.ts";
 import { TENTATIVE_MAX } from "./limits.ts";
-import type { Outbox } from "./outbox.ts";
+import type { Outgoing } from "./outbox_records.ts";
 
 /** Identifies a message before and after it is committed. */
 const attempt = (of: Pick<Entry, "sender" | "device" | "clientMsgId">): string =>
@@ -18,18 +17,16 @@ export class TentativeMessages {
     return [...this.#entries.values()].sort((a, b) => (a.hlc < b.hlc ? -1 : 1));
   }
 
-  /** Takes a push, and tells the outbox what has become of the messages of the user `me`. */
-  take(push: Tentative, me: string | undefined, outbox: Outbox): void {
+  /** Takes a push. */
+  take(push: Tentative, outgoing: readonly Outgoing[]): void {
     for (const sealed of push.entries) {
       const entry = readEntry(sealed);
       // The outbox already shows the messages of this device.
-      const isOwn = outbox.items.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
+      const isOwn = outgoing.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
       if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(attempt(entry), entry);
     }
-    for (const { sender, device, clientMsgId, seq, error } of push.settled) {
-      const user = userIdText(sender);
-      this.#entries.delete(attempt({ sender: user, device, clientMsgId }));
-      if (user === me) outbox.settled(clientMsgId, error === undefined ? Number(seq) : FolkmootError.fromWire(error));
+    for (const { sender, device, clientMsgId } of push.settled) {
+      this.#entries.delete(attempt({ sender: userIdText(sender), device, clientMsgId }));
     }
   }
 

@@ -1,16 +1,7 @@
-/**
- * How far the user has read threads, and which ones they follow, on the way to a server. With a store, the marks survive
- * a reload, and leave with the next session even if their group is not open. Tabs share the store, which thus has the
- * last decision and the highest position: a tab looks there before it sends a mark.
- */
-import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
-import { asError, type FolkmootError } from "./errors.ts";
-import { MarkThreadSchema, type ThreadState } from "./gen/folkmoot/v1/threads_pb.ts";
-import { groupIdBytes } from "./ids.ts";
+/** How far the user has read threads, and which ones they follow, while no answer of a server has it yet. */
+import type { ThreadState } from "./gen/folkmoot/v1/threads_pb.ts";
 import { THREAD_MARKS_MAX } from "./limits.ts";
-import type { Session } from "./session.ts";
-import type { Store } from "./store/store.ts";
+import type { Item } from "./outbox_items.ts";
 
 /** A thread that the user follows, or has stopped following. */
 export interface FollowedThread {
@@ -35,61 +26,33 @@ export function threadCounts(followed: Iterable<FollowedThread>): { threads: num
 /** As `root`, it stands for all followed threads of a group. */
 export const ALL_THREADS = 0;
 
-export interface Mark {
+interface Mark {
   readonly group: string;
   readonly root: number;
-  readonly read: number;
-  readonly follow?: boolean | undefined;
+  readonly follow: boolean | undefined;
 }
 
 const keyOf = (group: string, root: number): string => `${group} ${root}`;
 
-function merge(earlier: Mark | undefined, later: Mark): Mark {
-  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
-}
-
-const parse = (text: string): Mark => JSON.parse(text) as Mark;
-const mergeTexts = (earlier: string, later: string): string => JSON.stringify(merge(parse(earlier), parse(later)));
-
 export class ThreadMarks {
-  readonly #store: Store | undefined;
-  readonly #random: () => number;
-  readonly #accepted: (group: string) => void;
+  /** The latest mark of each thread in the outbox, with the latest decision. */
   readonly #waiting = new Map<string, Mark>();
-  readonly #callers = new Map<string, ((error?: FolkmootError) => void)[]>();
-  /** Positions that this client has marked. Answers of a server can be older. */
+  /** Positions that the tabs have marked. Answers of a server can be older. */
   readonly #read = new Map<string, number>();
-  #session: Session | undefined;
-  #sending: Promise<void> | undefined;
-  #closed: FolkmootError | undefined;
 
-  /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
-  constructor(store: Store | undefined, random: () => number, accepted: (group: string) => void) {
-    this.#store = store;
-    this.#random = random;
-    this.#accepted = accepted;
-  }
-
-  /** Takes over the marks of earlier visits. */
-  async restore(): Promise<void> {
-    for (const text of (await this.#store?.waiting("threadMark")) ?? []) {
-      const mark = parse(text);
-      this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
-    }
-  }
-
-  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
-  add(mark: Mark): Promise<void> {
-    if (this.#closed !== undefined) return Promise.reject(this.#closed);
-    const key = keyOf(mark.group, mark.root);
-    const merged = merge(this.#waiting.get(key), mark);
-    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
-    this.#setWaiting(merged);
-    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
-    return new Promise((resolve, reject) => {
-      this.#callers.set(key, [...(this.#callers.get(key) ?? []), (error) => (error ? reject(error) : resolve())]);
-      this.#kick();
-    });
+  /** Takes a new item of the outbox. */
+  take({ record, done }: Item): void {
+    if (record.kind !== "threadMark") return;
+    const { group, root, seq } = record;
+    const key = keyOf(group, root);
+    const mark = { group, root, follow: record.follow ?? this.#waiting.get(key)?.follow };
+    const read = Math.max(seq, this.#read.get(key) ?? 0);
+    this.#waiting.set(key, mark);
+    this.#read.delete(key);
+    this.#read.set(key, read);
+    if (this.#read.size > THREAD_MARKS_MAX) this.#read.delete(this.#read.keys().next().value as string);
+    const end = (): boolean => this.#waiting.get(key) === mark && this.#waiting.delete(key);
+    done.then(end, () => end() && this.#read.delete(key));
   }
 
   /** A thread of the server's answer, after the marks of this client. */
@@ -118,101 +81,8 @@ export class ThreadMarks {
     return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
   }
 
-  /** Gives up the marks of a group: in another history, their seqs name other entries. */
+  /** Forgets the positions in a group: in another history, their seqs name other entries. */
   discard(group: string): void {
     for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-    for (const [key, mark] of this.#waiting) {
-      if (mark.group !== group) continue;
-      this.#settle(key);
-      void this.#store?.deleteWaiting("threadMark", key); // also what other tabs have added
-    }
-  }
-
-  attach(session: Session): void {
-    this.#session = session;
-    this.#kick();
-  }
-
-  /** Resolves when the current session has sent what it can. */
-  async flush(): Promise<void> {
-    await this.#sending;
-  }
-
-  /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
-  close(why: FolkmootError): void {
-    this.#closed = why;
-    for (const settle of [...this.#callers.values()].flat()) settle(why);
-    this.#callers.clear();
-  }
-
-  #setWaiting(mark: Mark): void {
-    const key = keyOf(mark.group, mark.root);
-    const read = Math.max(mark.read, this.#read.get(key) ?? 0);
-    this.#waiting.set(key, mark);
-    this.#read.delete(key);
-    this.#read.set(key, read);
-    for (const oldest of this.#read.keys()) {
-      if (this.#read.size <= THREAD_MARKS_MAX) break;
-      this.#read.delete(oldest);
-      this.#settle(oldest);
-    }
-  }
-
-  #settle(key: string, error?: FolkmootError): void {
-    const mark = this.#waiting.get(key);
-    if (mark === undefined) return;
-    this.#waiting.delete(key);
-    if (error !== undefined) this.#read.delete(key);
-    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
-    for (const settle of this.#callers.get(key) ?? []) settle(error);
-    this.#callers.delete(key);
-  }
-
-  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
-  async #followOtherTabs(store: Store, key: string): Promise<void> {
-    const own = this.#waiting.get(key);
-    if (own === undefined) return;
-    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
-    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
-    if (latest !== undefined) return this.#setWaiting(parse(latest));
-    this.#settle(key);
-    this.#accepted(own.group);
-  }
-
-  #kick(): void {
-    if (this.#sending !== undefined || this.#waiting.size === 0 || !this.#session?.alive) return;
-    this.#sending = this.#send(this.#session).finally(() => {
-      this.#sending = undefined;
-      this.#kick();
-    });
-  }
-
-  async #send(session: Session): Promise<void> {
-    let attempt = 0;
-    for (const key of this.#waiting.keys()) {
-      if (this.#store !== undefined) await this.#followOtherTabs(this.#store, key);
-      const mark = this.#waiting.get(key);
-      if (mark === undefined) continue;
-      const { group, root, read, follow } = mark;
-      try {
-        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read) };
-        const value = create(MarkThreadSchema, follow === undefined ? fields : { ...fields, follow });
-        await session.request({ case: "markThread", value }, "ok");
-        if (this.#waiting.get(key) === mark) this.#settle(key);
-        this.#accepted(group);
-      } catch (thrown) {
-        const error = asError(thrown);
-        if (!session.alive) return; // the next session continues
-        if (!error.temporary) {
-          if (this.#waiting.get(key) === mark) this.#settle(key, error);
-          continue;
-        }
-        // It goes to the end: the homes of other groups may be reachable.
-        const latest = this.#waiting.get(key);
-        if (this.#waiting.delete(key) && latest !== undefined) this.#waiting.set(key, latest);
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, wait));
-      }
-    }
   }
 }

@@ -5,8 +5,11 @@ import type { Entry } from "./entry.ts";
 import { asError } from "./errors.ts";
 import type { Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetInboxSchema, type Inbox, type ThreadState, ThreadStateSchema } from "./gen/folkmoot/v1/threads_pb.ts";
+import type { GroupOutbox } from "./group_outbox.ts";
 import { groupIdBytes } from "./ids.ts";
 import { LIST_PAUSE_MS, LIST_RETRY_MS } from "./limits.ts";
+import { unlessOtherHistory } from "./outbox.ts";
+import type { Item } from "./outbox_items.ts";
 import type { Session } from "./session.ts";
 import { ALL_THREADS, type FollowedThread, type ThreadMarks } from "./thread_marks.ts";
 
@@ -18,6 +21,7 @@ export type ThreadsEvents = {
 export class Threads extends Emitter<ThreadsEvents> {
   readonly #group: string;
   readonly #marks: ThreadMarks;
+  readonly #outbox: GroupOutbox;
   /** Returns the newest seq that the timeline has. */
   readonly #tip: () => number;
   #states = new Map<number, ThreadState>();
@@ -36,10 +40,11 @@ export class Threads extends Emitter<ThreadsEvents> {
   #forgetMarks: (() => void) | undefined;
 
   /** `Group` makes it. */
-  constructor(group: string, marks: ThreadMarks, tip: () => number) {
+  constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number) {
     super();
     this.#group = group;
     this.#marks = marks;
+    this.#outbox = outbox;
     this.#tip = tip;
   }
 
@@ -80,14 +85,19 @@ export class Threads extends Emitter<ThreadsEvents> {
     if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
-    const accepted = this.#marks.add({ group: this.#group, root, read, follow });
-    this.#show();
-    try {
-      await accepted;
+    await this.#outbox.add({ kind: "threadMark", root, seq: read, follow }, true).done.catch(unlessOtherHistory);
+  }
+
+  /** @internal Shows a new item of the outbox, from any tab. */
+  marked({ record, done }: Item): void {
+    if (record.kind !== "threadMark") return;
+    const { root, follow } = record;
+    const accepted = (): void => {
       if (follow !== undefined) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
-    } finally {
       this.#show();
-    }
+    };
+    this.#show();
+    done.then(accepted, () => this.#show());
   }
 
   /** @internal Whether the server's latest answer has neither threads nor mentions. */

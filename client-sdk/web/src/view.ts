@@ -8,7 +8,7 @@ import { userIdText } from "./ids.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { Signer, Unreadable } from "./opened.ts";
-import type { Outgoing } from "./outbox.ts";
+import type { Outgoing } from "./outbox_records.ts";
 import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
 import { NO_REACTIONS, NO_REPLIES, Responses, sameReactions, type Asked, type Reaction } from "./responses.ts";
@@ -99,7 +99,7 @@ export type Change =
   | { readonly kind: "hidden" }
   /** Messages have expired: the view no longer has them. Applications with a store of their own delete them there too. */
   | { readonly kind: "expired" }
-  /** There are other unsent messages, or one of them has another state. */
+  /** There are other unsent messages, one of them has another state, or an edit or recall waits for a connection. */
   | { readonly kind: "unsent" }
   /** There are older messages at the start. */
   | { readonly kind: "older" }
@@ -189,18 +189,20 @@ export class View extends Emitter<ViewEvents> {
   #shown: { readonly all: readonly Message[]; readonly messages: readonly Message[] } | undefined;
   #unsent: readonly Outgoing[] = [];
   #isUnsentNew = false;
+  /** The texts that wait for a connection, by seq; null for a recall. `shown` has the messages with them. */
+  #expected: { readonly texts: ReadonlyMap<number, string | null>; readonly shown: WeakMap<Message, Message> } | undefined;
   /** The views of the open windows into the history. */
   readonly #linked = new Set<View>();
 
   /** The messages, oldest first. Unchanged messages are the same objects as before. */
   get messages(): readonly Message[] {
     const [all, isHidden] = [this.#messages, this.#isHidden];
-    if (isHidden === undefined) return all;
-    if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden(seq)) };
+    if ((isHidden ?? this.#expected) === undefined) return all;
+    if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden?.(seq)).map((one) => this.#asExpected(one)) };
     return this.#shown.messages;
   }
 
-  /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+  /** The messages of this client and its other tabs that are not in `messages` yet, oldest first. Show them after all others. */
   get unsent(): readonly Outgoing[] {
     return this.#unsent;
   }
@@ -209,6 +211,26 @@ export class View extends Emitter<ViewEvents> {
   showUnsent(unsent: readonly Outgoing[]): void {
     if (unsent.length === 0 && this.#unsent.length === 0) return;
     this.#unsent = [...unsent];
+    this.#reportUnsent();
+  }
+
+  /** @internal Shows edits and recalls that wait for a connection. */
+  expectTexts(texts: ReadonlyMap<number, string | null>): void {
+    if (texts.size === 0 && this.#expected === undefined) return;
+    this.#expected = texts.size === 0 ? undefined : { texts, shown: new WeakMap() };
+    this.#shown = undefined;
+    this.#reportUnsent();
+  }
+
+  #asExpected(message: Message): Message {
+    const text = this.#expected?.texts.get(message.seq);
+    if (text === undefined || message.recalled) return message;
+    const shown = this.#expected?.shown.get(message) ?? (text === null ? withdrawn(message) : { ...message, text });
+    this.#expected?.shown.set(message, shown);
+    return shown;
+  }
+
+  #reportUnsent(): void {
     if (this.#isUnsentNew) return;
     this.#isUnsentNew = true;
     queueMicrotask(() => {
@@ -247,7 +269,7 @@ export class View extends Emitter<ViewEvents> {
   get(seq: number): Message | undefined {
     if (this.#isHidden?.(seq) === true) return undefined;
     const at = this.#place(this.#messages, seq);
-    return at === undefined ? [...this.#linked].map((view) => view.get(seq)).find(Boolean) : this.#messages[at];
+    return at === undefined ? [...this.#linked].map((view) => view.get(seq)).find(Boolean) : this.#asExpected(this.#messages[at] as Message);
   }
 
   /** @internal Adds the next entries of the log, and forgets those before `first`. */

@@ -28,7 +28,7 @@ function app(t: TestContext) {
 /** The texts of the messages and the drafts that the next run would send. */
 async function unsentIn(file: OpenSqlite): Promise<unknown> {
   const store = new SqliteStore(file);
-  const unsent = [(await store.adopt()).map(({ text }) => text), [...(await store.drafts())]];
+  const unsent = [(await store.unsent()).map((record) => "text" in record && record.text), [...(await store.drafts())]];
   await store.close();
   return unsent;
 }

@@ -71,7 +71,7 @@ test("a queued reaction shows after a reload, and leaves then", async (t) => {
   await eventually(() => client.group(GROUP).view.get(3)?.reactions[0]?.own === true, "the reaction");
   w.network.down.clear();
   await eventually(() => w.log.reactions.users(3).has(ANN), "the reaction at the server");
-  await eventually(async () => (await store.waiting("deferred")).length === 0, "an empty store");
+  await eventually(async () => (await store.unsent()).length === 0, "an empty store");
 });
 
 for (const laterTab of ["sends first", "sends last", "is closed"]) {
@@ -101,7 +101,7 @@ for (const laterTab of ["sends first", "sends last", "is closed"]) {
     if (laterTab === "sends last") later.client.reconnectNow();
     await removed;
     t.mock.timers.reset();
-    await eventually(async () => (await earlier.store.waiting("deferred")).length === 0, "an empty store");
+    await eventually(async () => (await earlier.store.unsent()).length === 0, "an empty store");
     assert.deepEqual(w.log.reactions.users(3).get(ANN) ?? [], []);
   });
 }
@@ -128,7 +128,7 @@ test("a reaction of another user does not stay in the store", async (t) => {
   const other = start("bob");
   await assert.rejects(other.client.group(GROUP).queueReaction(3, "👍"), { name: "wrong_store" });
   await other.end();
-  assert.deepEqual(await start().store.waiting("deferred"), []);
+  assert.deepEqual(await start().store.unsent(), []);
 });
 
 for (const reloads of [false, true]) {
@@ -147,10 +147,7 @@ for (const reloads of [false, true]) {
       app = start();
     }
     w.network.down.clear();
-    await eventually(
-      async () => recalled().length > 0 && (await app.store.waiting("deferred")).length === 0,
-      "the recall",
-    );
+    await eventually(async () => recalled().length > 0 && (await app.store.unsent()).length === 0, "the recall");
     assert.deepEqual([recalled(), w.log.entries.length], [[4], 5]);
   });
 }

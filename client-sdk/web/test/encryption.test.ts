@@ -10,12 +10,12 @@ import { keyCheck } from "../src/encryption/keyring.ts";
 import { withoutPlaces } from "../src/encryption/places.ts";
 import { Vault } from "../src/encryption/vault.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
-import { ClientFrameSchema, SentSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { ClientFrameSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { SealedEntrySchema } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { KeysChangedSchema } from "../src/gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, selfGroupBytes, userIdBytes } from "../src/ids.ts";
-import { Outbox } from "../src/outbox.ts";
 import type { Request } from "../src/session.ts";
+import { bareOutbox } from "./support/bare_outbox.ts";
 import { encryption, MemoryKeys } from "./support/devices.ts";
 import { ANN, eventually, GROUP, until, world } from "./support/harness.ts";
 
@@ -146,15 +146,15 @@ test("the keys in Welcome save a request, unless they have changed or the node i
 
 test("messages that a cut-off region had accepted are sent again, in order, if their key is refused", async () => {
   const sent: string[] = [];
-  const nothing = () => {};
-  const outbox = new Outbox({
-    ...{ changed: nothing, forget: nothing, recall: nothing, keep: async () => {}, random: () => 0 },
-    newId: () => randomBytes(16),
-    transmit: async ({ text }) => create(SentSchema, { accepted: sent.push(text) <= 2, seq: BigInt(sent.length) }),
-  });
-  const items = ["one", "two"].map((text) => outbox.add(text, false, []));
+  const { outbox, send, connect } = bareOutbox(async (_, record) => ({
+    accepted: "text" in record && sent.push(record.text) <= 2,
+    seq: sent.length,
+  }));
+  connect();
+  const items = ["one", "two"].map(send);
   await until(() => items.every(({ state }) => state === "accepted"), "both are accepted");
-  for (const { clientMsgId = new Uint8Array() } of items) outbox.settled(clientMsgId, FolkmootError.of(Code.OldKey));
+  for (const { clientMsgId = new Uint8Array() } of items)
+    outbox.settled(GROUP, clientMsgId, FolkmootError.of(Code.OldKey));
   assert.deepEqual(await Promise.all(items.map(({ done }) => done)), [3, 4]);
   assert.deepEqual(sent, ["one", "two", "one", "two"]);
 });

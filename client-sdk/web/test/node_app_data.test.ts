@@ -66,8 +66,10 @@ test("editText keeps kind, data and files, also of a message that is not loaded"
   assert.deepEqual(await edited(""), ["shop.order", { order: 7 }, "order.txt", undefined]);
   await group.moderation.edit(seq, "Parcl", { kind: "shop.parcel", data: { parcel: 1 } });
   assert.deepEqual(await edited("Parcel"), ["shop.parcel", { parcel: 1 }, "order.txt", undefined]);
-  // The edit of the text reads before the other one is committed, and writes after it.
-  const [overtaken] = await Promise.all([edited("Paid"), group.moderation.edit(seq, "Parcel", { kind: "shop.paid", data: { cents: 5 } })]);
+  // The edit of the text reads before that of another device is committed, and writes after it.
+  const other = (await node.connect("ed")).group(group.id);
+  await eventually(() => other.tip !== undefined, "the group on the other device");
+  const [overtaken] = await Promise.all([edited("Paid"), other.moderation.edit(seq, "Parcel", { kind: "shop.paid", data: { cents: 5 } })]);
   assert.deepEqual(overtaken, ["shop.paid", { cents: 5 }, "order.txt", undefined]);
   await group.moderation.recall(seq);
   for (const target of [seq, 1]) await assert.rejects(group.editText(target, "again"), { code: Code.TargetNotFound });

@@ -220,7 +220,7 @@ test("two devices mark different threads without a connection, and send the mark
   for (const root of roots.slice(0, 2)) {
     const { client, store, end } = start(`${root}.db`, () => Promise.reject(new Error("no network")));
     const refused = assert.rejects(client.group(bobs.id).threads.markRead(root, last), { name: "closed" });
-    await eventually(async () => (await store.waiting("threadMark")).length === 1, "the stored mark");
+    await eventually(async () => (await store.unsent()).length === 1, "the stored mark");
     await end();
     await refused;
   }
@@ -229,8 +229,7 @@ test("two devices mark different threads without a connection, and send the mark
     () => unreadRoots(bobs) === `${roots[2]}`,
     "both marks, although neither device has opened the group",
   );
-  for (const store of stores)
-    await eventually(async () => (await store.waiting("threadMark")).length === 0, "an empty store");
+  for (const store of stores) await eventually(async () => (await store.unsent()).length === 0, "an empty store");
 });
 
 test("the inbox has a mention, an answer and a thread, until each is read or the user leaves", async (t) => {

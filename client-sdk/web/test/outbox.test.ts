@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { Code, FolkmootError, closedError } from "../src/errors.ts";
 import { OUTBOX_MAX } from "../src/limits.ts";
-import { Outbox } from "../src/outbox.ts";
+import { bareOutbox } from "./support/bare_outbox.ts";
 import { GROUP, range, until, watch, world } from "./support/harness.ts";
 
 test("a message is sent again with the same id if the answer is lost, and makes one entry", async () => {
@@ -78,48 +78,35 @@ test("the outbox is limited, and closing fails the remaining messages", async ()
 });
 
 test("messages follow an accepted one, which is sent again first in the next session", async () => {
-  let next = 1;
   let cut = true;
   const sends: string[] = [];
-  const outbox = new Outbox({
-    newId: () => new Uint8Array(16).fill(next++),
-    recall() {},
-    transmit: async (item) => {
-      sends.push(item.text);
-      return { $typeName: "folkmoot.v1.Sent", seq: cut ? 0n : BigInt(sends.length), hlc: 1n, id: new Uint8Array(), duplicate: false, accepted: cut };
-    },
-    changed: () => {}, keep: async () => {}, forget: () => {},
-    random: () => 0,
+  const { outbox, send, connect } = bareOutbox(async (_, record) => {
+    if ("text" in record) sends.push(record.text);
+    return { seq: cut ? 0 : sends.length, accepted: cut };
   });
-  const one = outbox.add("one", false, []);
-  const two = outbox.add("two", false, []);
-  const three = outbox.add("three", false, []);
-  await until(() => outbox.items.every((item) => item.state === "accepted"), "all accepted");
-  outbox.settled(two.clientMsgId!, 7);
+  connect();
+  const [one, two, three] = [send("one"), send("two"), send("three")];
+  await until(() => outbox.messages(GROUP).every((item) => item.state === "accepted"), "all accepted");
+  outbox.settled(GROUP, two.clientMsgId!, 7);
   assert.equal(await two.done, 7);
-  outbox.settled(three.clientMsgId!, FolkmootError.of(Code.Banned));
+  outbox.settled(GROUP, three.clientMsgId!, FolkmootError.of(Code.Banned));
   await assert.rejects(three.done);
   cut = false;
-  outbox.add("four", false, []);
+  send("four");
   await until(() => sends.includes("four"), "the next message");
-  outbox.again();
+  connect();
   assert.equal(await one.done, 5);
   assert.deepEqual(sends, ["one", "two", "three", "four", "one"]);
   outbox.close(closedError());
 });
 
 test("the result of a message can arrive before the answer that it was accepted", async () => {
-  const outbox = new Outbox({
-    newId: () => new Uint8Array(16).fill(1),
-    recall() {},
-    transmit: async (item) => {
-      outbox.settled(item.clientMsgId!, 7);
-      return { $typeName: "folkmoot.v1.Sent", seq: 0n, hlc: 1n, id: new Uint8Array(), duplicate: false, accepted: true };
-    },
-    changed: () => {}, keep: async () => {}, forget: () => {},
-    random: () => 0,
+  const { outbox, send, connect } = bareOutbox(async (_, { clientMsgId }) => {
+    outbox.settled(GROUP, clientMsgId!, 7);
+    return { accepted: true };
   });
-  assert.equal(await outbox.add("soon", false, []).done, 7);
+  connect();
+  assert.equal(await send("soon").done, 7);
   outbox.close(closedError());
 });
 

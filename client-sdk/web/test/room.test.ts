@@ -309,7 +309,7 @@ for (const isOpened of [true, false]) {
     group.markSeen();
     await store.written;
     client.close();
-    assert.deepEqual([log.cursors.get(ANN), (await store.waiting("deferred")).length], [undefined, 0]);
+    assert.deepEqual([log.cursors.get(ANN), (await store.unsent()).length], [undefined, 1]);
 
     edge.refuse = {};
     const next = connect({ store, saveRequests: true });
@@ -319,7 +319,7 @@ for (const isOpened of [true, false]) {
     await until(() => log.cursors.get(ANN) === 312, "the mark");
     await pass(0);
     await store.written;
-    assert.deepEqual([await store.waiting("mark"), shown.has(0)], [[], false]);
+    assert.deepEqual([await store.unsent(), shown.has(0)], [[], false]);
   });
 }
 
@@ -398,18 +398,20 @@ test("a following tab asks for the user's lists itself, gets faces, and its mark
     else Object.defineProperty(globalThis, "navigator", before);
     phone.remove();
   });
-  const tab = async (file: string) => {
-    const store = Object.defineProperty(new SqliteStore(() => phone.expoSqlite(file)), "channel", { value: "room" });
+  const tab = async () => {
+    const store = Object.defineProperty(new SqliteStore(() => phone.expoSqlite("tabs.db")), "channel", {
+      value: "room",
+    });
     const client = connect({ store, saveRequests: true });
     client.people.contacts.get(BOB);
     await client.ready;
     return client;
   };
-  const leader = await tab("first.db");
+  const leader = await tab();
   cluster.drafts.set(GROUP, "later");
   cluster.friends.push(BOB);
   log.name = "Renamed";
-  const follower = await tab("second.db");
+  const follower = await tab();
   const group = follower.group(GROUP);
   await until(() => group.tip !== undefined && group.draft === "later", "the page and the draft");
   await until(() => follower.people.contacts.list.length === 1, "the friend");

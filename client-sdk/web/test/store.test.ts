@@ -9,7 +9,7 @@ import { blanked, follows, readEntry, seal } from "../src/entry.ts";
 import { EntryHeaderSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { SearchResultsSchema } from "../src/gen/folkmoot/v1/search_pb.ts";
 import { STORE_CHECK_EVERY, STORE_SCAN } from "../src/limits.ts";
-import type { KeptMessage } from "../src/outbox.ts";
+import { inOrder, type Waiting } from "../src/outbox_records.ts";
 import { livingTabs } from "../src/platform/browser.ts";
 import { search } from "../src/search_pages.ts";
 import { BrowserStore } from "../src/store/browser.ts";
@@ -52,9 +52,10 @@ const numbered = (count: number): string[] => range(1, count).map((n) => `line $
 const page = async (store: Store, before?: number, limit = 5_000) => (await store.page(GROUP, before, limit)).map(readEntry);
 const seqs = async (store: Store, before?: number, limit?: number) => (await page(store, before, limit)).map(({ seq }) => seq);
 const texts = async (store: Store) => (await page(store)).map(({ text }) => text);
-const unsent = (id: string, more: Partial<KeptMessage> = {}): KeptMessage => ({
-  ...NO_EXTRAS, id, group: GROUP, text: id, action: false, mentions: [], replyTo: undefined, thread: undefined,
-  clientMsgId: undefined, error: undefined, ...more,
+let order = 0;
+const unsent = (id: string, more: object = {}): Waiting => ({
+  ...NO_EXTRAS, kind: "message", id, group: GROUP, text: id, action: false, mentions: [], replyTo: undefined, thread: undefined,
+  data: "", order: ++order, version: 0, ...more,
 });
 
 /** Newer versions of Node have the locks of browsers, and release them a moment later. */
@@ -185,21 +186,18 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     assert.equal((await search({ store: prepare(t)(), request }, "cafe", {})).archived, true);
   });
 
-  test("hands unsent messages to the next run, once and in their order", async (t) => {
+  test("has the messages and changes of the outbox in the next run", async (t) => {
     const open = prepare(t);
     const first = open();
-    for (const id of ["c", "sent", "a"]) await first.keepMessage(unsent(id));
-    await first.keepMessage(unsent("c", { clientMsgId: new Uint8Array([1, 2]) }));
-    await first.deleteMessage("sent");
-    assert.deepEqual(await first.adopt(), []);
+    const [message, clientMsgId] = [unsent("c"), new Uint8Array([1, 2])];
+    const leave = (id: string): Waiting => ({ kind: "leave", id, group: GROUP, order: ++order, version: 0 });
+    for (const record of [message, unsent("sent"), leave("change 1"), leave("change 2"), unsent("a")]) await first.keepUnsent(record);
+    await first.keepUnsent({ ...message, clientMsgId });
+    for (const id of ["sent", "change 2"]) await first.deleteUnsent(id);
     await end(first);
-    const second = open();
-    await second.keepMessage(unsent("b"));
-    assert.deepEqual((await second.adopt()).map(({ id, clientMsgId }) => [id, clientMsgId]), [["c", new Uint8Array([1, 2])], ["a", undefined]]);
-    assert.deepEqual(await second.adopt(), []);
-    await second.keepMessage(unsent("c", { text: "changed" }));
-    await end(second);
-    assert.deepEqual((await open().adopt()).map(({ text }) => text), ["changed", "a", "b"]);
+    const found = async (only?: string) => (await open().unsent(only)).sort(inOrder).map(({ id, clientMsgId }) => [id, clientMsgId]);
+    assert.deepEqual(await found(), [["c", clientMsgId], ["change 1", undefined], ["a", undefined]]);
+    assert.deepEqual([await found("c"), await found("change 1"), await found("sent")], [[["c", clientMsgId]], [["change 1", undefined]], []]);
   });
 
   test("does not take another owner", async (t) => {
@@ -235,7 +233,7 @@ test("an app that ends before any statement leaves a file that works, with no re
   let copies = 0;
   phone.beforeStatement = () => copyFileSync(phone.file("ann.db"), phone.file(`${copies++}.db`));
   const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
-  await store.keepMessage(unsent("waits"));
+  await store.keepUnsent(unsent("waits"));
   const copiesWithoutMessage = copies;
   await store.keep(GROUP, log.entries.slice(0, 9));
   await store.keep(GROUP, log.entries.slice(9));
@@ -249,7 +247,7 @@ test("an app that ends before any statement leaves a file that works, with no re
     const kept = await seqs(next);
     assert.deepEqual(kept, range(1, kept.length));
     assert.ok(!(hasSecret && kept.includes(recall)), `copy ${copy}`);
-    assert.equal((await next.adopt()).length, copy < copiesWithoutMessage ? 0 : 1);
+    assert.equal((await next.unsent()).length, copy < copiesWithoutMessage ? 0 : 1);
     await next.keep(GROUP, log.entries);
     assert.deepEqual([next.problem, (await seqs(next)).length], [undefined, recall]);
     await next.close();
@@ -263,11 +261,11 @@ test("a full disk costs the oldest entries, not an unsent message", async (t) =>
   await first.close();
   phone.maxPages = statSync(phone.file("ann.db")).size / 4_096;
   const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
-  await store.keepMessage(unsent("long", { text: "x".repeat(9_000) }));
+  await store.keepUnsent(unsent("long", { text: "x".repeat(9_000) }));
   assert.equal(store.problem, undefined);
   const kept = await seqs(store);
   assert.ok(kept.length < 500 && kept.at(-1) === 500, `${kept.length} entries`);
-  assert.equal((await new SqliteStore(() => phone.expoSqlite("ann.db")).adopt()).length, 1);
+  assert.equal((await new SqliteStore(() => phone.expoSqlite("ann.db")).unsent()).length, 1);
 });
 
 test("a store opens a broken connection again, and repeats the writes that failed", async (t) => {
@@ -275,13 +273,13 @@ test("a store opens a broken connection again, and repeats the writes that faile
   const store = new SqliteStore(() => phone.opSqlite("ann.db"));
   await store.open();
   phone.beforeStatement = () => assert.fail("disk I/O error");
-  await store.keepMessage(unsent("first"));
+  await store.keepUnsent(unsent("first"));
   assert.equal(store.problem, "the SQLite store failed: disk I/O error");
   phone.beforeStatement = () => {};
-  await store.keepMessage(unsent("second"));
+  await store.keepUnsent(unsent("second"));
   assert.deepEqual([store.problem, phone.connections], [undefined, 1]);
   await store.close();
-  assert.deepEqual((await new SqliteStore(() => phone.opSqlite("ann.db")).adopt()).map(({ id }) => id), ["first", "second"]);
+  assert.deepEqual((await new SqliteStore(() => phone.opSqlite("ann.db")).unsent()).sort(inOrder).map(({ id }) => id), ["first", "second"]);
 });
 
 test("a store leaves a damaged file and that of a newer version as they are", async (t) => {

@@ -2,10 +2,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import test, { type TestContext } from "node:test";
-import type { MarkThread } from "../src/gen/folkmoot/v1/threads_pb.ts";
-import type { Session } from "../src/session.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
-import { ThreadMarks } from "../src/thread_marks.ts";
+import { bareOutbox } from "./support/bare_outbox.ts";
 import { GROUP } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
 
@@ -17,69 +15,47 @@ async function device(t: TestContext) {
   const openTab = async () => {
     const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
     t.after(() => store.close());
-    const marks = new ThreadMarks(store, Math.random, () => {});
-    await marks.restore();
-    const calls: Promise<void>[] = [];
-    const mark = (read: number, follow?: boolean) => {
-      calls.push(marks.add({ group: GROUP, root: 3, read, follow }));
-      return store.written;
-    };
-    const send = async (beforeAnswer?: () => Promise<void>) => {
-      const request = async ({ value }: { value: MarkThread }) => {
-        sent.push([Number(value.read), value.follow]);
-        await beforeAnswer?.();
-      };
-      marks.attach({ alive: true, request } as unknown as Session);
-      await Promise.all([marks.flush(), ...calls]);
+    const { outbox, connect } = bareOutbox(async (_, record) => {
+      if (record.kind === "threadMark") sent.push([record.seq, record.follow]);
+      return {};
+    }, store);
+    await outbox.open();
+    const mark = async (seq: number, follow?: boolean) => {
+      await new Promise((resolve) => setTimeout(resolve, 2)); // the clock orders what tabs do
+      outbox.add(GROUP, { kind: "threadMark", root: 3, seq, follow });
       await store.written;
     };
-    return { store, marks, mark, send };
+    const send = async () => {
+      connect();
+      await outbox.flush(GROUP);
+      await store.written;
+    };
+    return { store, outbox, mark, send };
   };
   return { phone, sent, openTab, earlier: await openTab(), later: await openTab() };
 }
 
 for (const first of ["earlier", "later", "reloaded"] as const) {
-  for (const follow of [true, false]) {
-    test(`a later ${follow ? "follow" : "unfollow"} and the highest position hold if the ${first} tab sends first`, async (t) => {
-      const { sent, openTab, earlier, later } = await device(t);
-      await earlier.mark(9, !follow);
-      await later.mark(5, follow);
-      for (const tab of [{ earlier, later, reloaded: await openTab() }[first], earlier, later]) {
-        await tab.send();
-        assert.deepEqual(sent, [[9, follow]]);
-      }
-      assert.deepEqual(await earlier.store.waiting("threadMark"), []);
-    });
-  }
-}
-
-for (const isSent of [false, true]) {
-  test(`reading a thread does not undo the decision that another tab has ${isSent ? "sent" : "stored"}`, async (t) => {
-    const { sent, earlier, later } = await device(t);
-    await earlier.mark(5, true);
+  test(`decisions leave once and in order, with the highest position, if the ${first} tab sends first`, async (t) => {
+    const { sent, openTab, earlier, later } = await device(t);
+    await earlier.mark(4, true);
     await later.mark(0, false);
-    if (isSent) await later.send();
     await earlier.mark(9);
-    await earlier.send();
-    assert.deepEqual(sent.at(-1), [9, isSent ? undefined : false]);
+    await later.mark(5);
+    for (const tab of [{ earlier, later, reloaded: await openTab() }[first], earlier, later]) {
+      await tab.send();
+      assert.equal(sent.join(" "), "4,true 0,false 9,");
+    }
+    assert.deepEqual(await earlier.store.unsent(), []);
   });
 }
 
-test("the answer to a mark does not delete what another tab has marked meanwhile", async (t) => {
-  const { sent, openTab, earlier, later } = await device(t);
-  await earlier.mark(5, true);
-  await earlier.send(() => later.mark(0, false));
-  await (await openTab()).send();
-  assert.deepEqual(sent.at(-1), [5, false]);
-});
-
-test("a discarded mark leaves the store with what another tab has added", async (t) => {
-  const { earlier, later } = await device(t);
+test("the marks of another history leave the store", async (t) => {
+  const { earlier } = await device(t);
   await earlier.mark(9);
-  await later.mark(5);
-  later.marks.discard(GROUP);
-  await later.store.written;
-  assert.deepEqual(await later.store.waiting("threadMark"), []);
+  await earlier.mark(5, true);
+  earlier.outbox.replaced(GROUP);
+  assert.deepEqual(await earlier.store.unsent(), []);
 });
 
 test("a decision to follow outlasts failed writes", async (t) => {
@@ -90,7 +66,7 @@ test("a decision to follow outlasts failed writes", async (t) => {
   await tab.mark(9);
   phone.beforeStatement = () => {};
   await tab.send();
-  assert.deepEqual([sent, tab.store.problem], [[[9, true]], undefined]);
+  assert.deepEqual([sent.join(" "), tab.store.problem], ["0,false 5,true 9,", undefined]);
 });
 
 test("a decision to follow outlasts a deleted database", async (t) => {
@@ -101,5 +77,5 @@ test("a decision to follow outlasts a deleted database", async (t) => {
   rmSync(phone.file("ann.db"));
   await tab.mark(9);
   await tab.send();
-  assert.deepEqual(sent, [[9, true]]);
+  assert.equal(sent.join(" "), "5,true 9,");
 });

@@ -10,6 +10,7 @@ import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
+import { orLater } from "./or_later.ts";
 import { tell } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Message, type Welcome } from "./sdk.ts";
@@ -123,6 +124,7 @@ export class Chat {
     this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store, (id, typed) => findMentions(this, () => this.open(id), typed));
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
+    client.on("notApplied", ({ error }) => tell(t.somethingFailed(reason(error))));
     client.on("notRecalled", ({ error }) => {
       // Without a target, the message is gone already.
       if (error.name !== "target_not_found") tell(t.notRecalled(reason(error)), undefined, t.close);
@@ -207,14 +209,12 @@ export class Chat {
 
   async leave(id: string): Promise<void> {
     this.leaving.add(id);
-    try {
-      await this.client.leaveGroup(id);
+    const left = this.client.leaveGroup(id);
+    left.then(() => {
       this.#open = this.#open.filter((one) => one !== id);
-    } catch (error) {
-      this.leaving.delete(id);
-      throw error;
-    }
-    this.#checkListed(id);
+      this.#checkListed(id);
+    }, () => this.leaving.delete(id));
+    await orLater(this.client, left);
   }
 
   /** Asks whether a group is still in the user's list. */

@@ -9,6 +9,7 @@ import { isWithoutKeys, openChosenDirect, openDirect } from "./friends/direct.ts
 import { hasScreenKeyboard } from "./hooks.ts";
 import { isComposing } from "./keys.ts";
 import { isolated, useMe, useName } from "./names.ts";
+import { orLater } from "./or_later.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
@@ -198,7 +199,8 @@ function JoinGroup({ onDone, onClose }: { onDone: (group: string) => void; onClo
       return go({ link: id });
     }
     if (!isGroupId(id)) throw new Error(t.wrongGroupId);
-    onDone((await client.joinGroup(id, nick)).id);
+    await orLater(client, client.joinGroup(id, nick));
+    onDone(id);
   };
   return (
     <Form action={t.join} isReady={id !== ""} work={join}>

@@ -100,11 +100,11 @@ export function locks(): LockManager | undefined {
   return (globalThis as { navigator?: { locks?: LockManager } }).navigator?.locks;
 }
 
-/** Holds a lock with this name until this page is closed or the returned function is called. */
+/** Holds a lock with this name until this page is closed or the returned function is called. Others can hold it too. */
 export function liveAs(name: string): () => void {
   let release = (): void => {};
   const released = new Promise<void>((resolve) => (release = resolve));
-  locks()?.request(name, () => released).catch(() => {}); // the browser refuses locks
+  locks()?.request(name, { mode: "shared" }, () => released).catch(() => {}); // the browser refuses locks
   return release;
 }
 

@@ -3,7 +3,7 @@ import { hex, randomBytes } from "../ids.ts";
 import { STORE_SCAN } from "../limits.ts";
 import { livingTabs, liveAs } from "../platform/browser.ts";
 import { Store, UNSENT_VALUES, type StoreLimits } from "./store.ts";
-import { SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
+import { ALL_TABS, SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
 
 export interface StoreOptions extends StoreLimits {
   /** Name of the database. Use another one for each user who signs in on this device. Default: `folkmoot`. */
@@ -30,7 +30,7 @@ export class BrowserStore extends Store {
   }
 
   /**
-   * The same, but unsent messages, drafts and reactions stay too, for the next client of this user. Of a note, only the
+   * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
    * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent(): Promise<boolean> {
@@ -89,16 +89,16 @@ const seqs = (group: string, from = 0, to = Infinity): IDBKeyRange => IDBKeyRang
 function indexedDbDriver(name: string, tab: () => string): Driver {
   /** Each living tab holds a lock with this name. */
   const lockOf = (tab: string): string => `folkmoot ${name} tab ${tab}`;
-  let release: (() => void) | undefined;
+  let releases: (() => void)[] | undefined;
   return {
     title: "the browser's store",
     async open(events, isClosing) {
       const db = await openDatabase(name, events, isClosing);
-      release ??= liveAs(lockOf(tab()));
+      releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
     faultOf: (error) => FAULTS[(error as Error | null)?.name ?? ""],
-    release: () => release?.(),
+    release: () => releases?.forEach((release) => release()),
   };
 }
 
@@ -189,7 +189,7 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
       return true;
     }),
 
-    messages: () => result(read("outbox").getAll()),
+    messages: (id) => result(read("outbox").getAll(id)),
     putMessage: (row) => write("outbox", async (table) => {
       const known = await result<MessageRow | undefined>(table.get(row.id));
       table.put({ ...row, order: known?.order ?? row.order });
@@ -201,7 +201,6 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
         const rows = await result<MessageRow[]>(table.getAll());
         const orphans = rows.filter((row) => row.tab !== tab && !living.has(lockOf(row.tab)));
         for (const row of orphans) table.put({ ...row, tab });
-        return orphans;
       });
     },
 

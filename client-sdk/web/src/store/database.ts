@@ -73,10 +73,10 @@ export class Database {
     });
   }
 
-  /** Notes a value that this store has read, to write it again if the system deletes the database. */
-  holds(write: Write): void {
+  /** Notes a value that this store has read, to write it again if the system deletes the database. `isNewer`: than its own last write. */
+  holds(write: Write, isNewer = false): void {
     const { name } = write;
-    if (name !== undefined && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+    if (name !== undefined && (isNewer || (!this.#latest.has(name) && !this.#missing.has(name)))) this.#latest.set(name, write);
   }
 
   /** Closes the connection after the writes until now. The next operation opens another one. */

@@ -266,8 +266,9 @@ class SqliteTables implements Tables {
     return true;
   }
 
-  async messages(): Promise<MessageRow[]> {
-    const rows = await this.#rows<{ id: string; place: number; tab: string; group_id: string; bytes: Bytes }>("SELECT * FROM outbox");
+  async messages(only?: string): Promise<MessageRow[]> {
+    type Row = { id: string; place: number; tab: string; group_id: string; bytes: Bytes };
+    const rows = await (only === undefined ? this.#rows<Row>("SELECT * FROM outbox") : this.#rows<Row>("SELECT * FROM outbox WHERE id = ?", only));
     return rows.map(({ id, place, tab, group_id, bytes }) => ({ id, order: place, tab, group: group_id, bytes: bytesOf(bytes) }));
   }
 
@@ -281,10 +282,8 @@ class SqliteTables implements Tables {
   }
 
   /** All other tabs are earlier runs of the app. */
-  async adopt(tab: string): Promise<MessageRow[]> {
-    const orphans = (await this.messages()).filter((row) => row.tab !== tab);
-    if (orphans.length > 0) await this.#run("UPDATE outbox SET tab = ?", tab);
-    return orphans;
+  adopt(tab: string): Promise<void> {
+    return this.#run("UPDATE outbox SET tab = ?", tab);
   }
 
   async #entries(condition: string, ...values: SqliteValue[]): Promise<EntryRow[]> {

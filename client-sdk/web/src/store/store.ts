@@ -8,13 +8,13 @@ import { blanked, bodyHash, follows, readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, isEncrypted, randomBytes, sameBytes } from "../ids.ts";
-import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "../limits.ts";
-import { HANDED_OVER, type KeptMessage } from "../outbox.ts";
+import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN, TAB_ANSWER_MS } from "../limits.ts";
+import { CHANGE, HANDED_OVER, decode, encode, type Waiting } from "../outbox_records.ts";
 import { isHidden, type Kept } from "../own_values.ts";
 import { contains, searchForm } from "../search.ts";
 import { View, type Message } from "../view.ts";
 import { Database, type Write } from "./database.ts";
-import { SECRET, Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";
+import { ALL_TABS, SECRET, Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";
 
 export interface StoreLimits {
   /** Size above which the store deletes the oldest messages. Default: 500 MB. */
@@ -35,21 +35,12 @@ const DRAFT = "draft ";
 const RESPONSES = "responses ";
 /** The same for notes. */
 const NOTE = "note ";
-/** The same for changes that wait for a server, and that any tab may send. */
-const WAITING = { threadMark: "thread mark ", deferred: "deferred ", mark: "read mark " };
+/** Older clients keep reactions, recalls and marks under these. */
+const OLD_CHANGES = ["deferred ", "read mark ", "thread mark "] as const;
 /** Starts of the keys of what the user has written or decided, and no server has. Never a whole note: others write in it too. */
-export const UNSENT_VALUES: readonly string[] = [DRAFT, WAITING.deferred, `${NOTE}unsent-text `];
+export const UNSENT_VALUES: readonly string[] = [DRAFT, CHANGE, OLD_CHANGES[0], `${NOTE}unsent-text `];
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
-
-type WaitingKind = keyof typeof WAITING;
-
-/** For a change that adds to the stored one. */
-interface Addition {
-  /** The part of the change that is new. Another tab may have overruled the rest. */
-  readonly added: string;
-  merge(earlier: string, later: string): string;
-}
 
 /** The same entry without its text. The chain still proves the others. */
 function erased(sealed: SealedEntry): SealedEntry {
@@ -58,15 +49,12 @@ function erased(sealed: SealedEntry): SealedEntry {
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
 
-/** Restores the bytes in a kept message. */
-const withBytes = (_: string, value: { bytes?: number[] } | null): unknown =>
-  Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
-
-/** Start of the names of writes to the outbox. The id of the message follows. */
+/** Start of the names of writes to the outbox. The id of the record follows. */
 const UNSENT = "unsent ";
 
 /** Keeps the id of a message that leaves the outbox, with a running number. */
 async function rememberHandover(db: Tables, id: string): Promise<void> {
+  if ((await db.value(id)) !== undefined) return; // each tab deletes the message
   const known = (await db.values(HANDED_OVER)).map(([key, bytes]) => ({ key, number: Number(new TextDecoder().decode(bytes)) }));
   const next = Math.max(0, ...known.map(({ number }) => number)) + 1;
   await db.setValue(id, new TextEncoder().encode(`${next}`));
@@ -84,13 +72,6 @@ export abstract class Store {
   #key: CryptoKey | undefined;
   /** The user of this store's client. */
   #owner: Owner | undefined;
-  /** The last place of the unsent messages that the database had when this store opened it. */
-  #lastOldOrder: number | undefined;
-  #order = 0;
-  /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
-  readonly #orders = new Map<string, number>();
-  /** The ids of the unsent messages that the current client has written. */
-  readonly #newMessages = new Set<string>();
   #kept = 0;
 
   /** @internal With a `key`, the store seals texts and names. */
@@ -118,11 +99,6 @@ export abstract class Store {
   /** Resolves when the writes until now have ended. */
   get written(): Promise<void> {
     return this.#database.written;
-  }
-
-  /** @internal Notes that the unsent messages until now are those of earlier clients. */
-  beginClient(): void {
-    this.#newMessages.clear();
   }
 
   /** @internal Opens the database. */
@@ -157,7 +133,6 @@ export abstract class Store {
       // Before the first read, so that nobody sees what has expired while the app was closed.
       await import("../expiry.ts").then(({ expireStore }) => expireStore(this, db, (row) => this.#withoutText(row))).catch(() => {});
     }
-    this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
   }
 
   /** The client checks this too, but not if the database failed when it started. */
@@ -330,42 +305,6 @@ export abstract class Store {
     }, new Map<string, string>());
   }
 
-  /** @internal Keeps a change that the server does not have. It replaces that of any tab under this key, or adds to it. */
-  keepWaiting(kind: WaitingKind, key: string, change: string, addition?: Addition): Promise<void> {
-    const name = WAITING[kind] + key;
-    const write = this.#textWrite(name, change);
-    if (addition === undefined) return this.#writeAlone(write);
-    this.#database.recover(); // a database that the system has emptied first gets the earlier parts again
-    let runs = 0;
-    const run = async (db: Tables): Promise<void> => {
-      // After a failure, the database can lack the earlier parts.
-      const later = runs++ === 0 && this.problem === undefined ? addition.added : change;
-      const earlier = await this.#textIn(db, name);
-      await this.#textWrite(name, earlier === undefined ? later : addition.merge(earlier, later)).run(db);
-    };
-    return this.#writeAlone({ ...write, run });
-  }
-  /** @internal Deletes it, unless another tab has changed it. Without `change`, it deletes that of any tab. */
-  deleteWaiting(kind: WaitingKind, key: string, change?: string): Promise<void> {
-    const name = WAITING[kind] + key;
-    const deletion = this.#textWrite(name, undefined);
-    const run = async (db: Tables): Promise<void> => {
-      // After a failed write, the database can have an older change of this tab.
-      if (change === undefined || this.problem !== undefined || (await this.#textIn(db, name)) === change) await deletion.run(db);
-    };
-    return this.#writeAlone({ ...deletion, run });
-  }
-  /** @internal What has become of this tab's change. Undefined: another tab has sent it, or a later one. */
-  async latestWaiting(kind: WaitingKind, key: string, own: string): Promise<string | undefined> {
-    this.#database.recover(); // a database that the system has emptied says nothing about other tabs
-    await this.written;
-    return this.problem === undefined ? this.#database.read((db) => this.#textIn(db, WAITING[kind] + key), own) : own;
-  }
-  /** @internal */
-  waiting(kind: WaitingKind): Promise<readonly string[]> {
-    return this.#heldTexts(WAITING[kind]);
-  }
-
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key: string, text: string | undefined): Promise<void> {
     return this.#keepText(NOTE + key, text);
@@ -380,21 +319,64 @@ export abstract class Store {
     }, new Map<string, string>());
   }
 
-  /** @internal Keeps a message, or its new state. */
-  keepMessage(message: KeptMessage): Promise<void> {
-    if (!this.#orders.has(message.id)) this.#newMessages.add(message.id);
-    return this.#database.write(this.#messageWrite(message));
+  /** @internal Keeps a record of the outbox, or its new state. */
+  keepUnsent(record: Waiting): Promise<void> {
+    return this.#database.write(this.#unsentWrite(record));
   }
-
+  /** @internal Writes a record of another tab again if the system deletes the database. */
+  holdUnsent(record: Waiting): void {
+    this.#database.holds(this.#unsentWrite(record), true);
+  }
   /** @internal */
-  deleteMessage(id: string): Promise<void> {
-    this.#orders.delete(id);
-    this.#newMessages.delete(id);
+  deleteUnsent(id: string): Promise<void> {
     const run = async (db: Tables): Promise<void> => {
       if (id.startsWith(HANDED_OVER)) await rememberHandover(db, id);
-      await db.deleteMessage(id);
+      await (id.startsWith(CHANGE) ? db.setValue(id, undefined) : db.deleteMessage(id));
     };
     return this.#database.write({ name: UNSENT + id, deletes: true, run });
+  }
+
+  /** @internal Returns the records of the outbox, or the one with this id. With a `problem`, some may be missing. */
+  async unsent(only?: string): Promise<Waiting[]> {
+    this.#database.recover(); // a database that the system has emptied says nothing about other tabs
+    if (only === undefined) await this.#takeOverOld();
+    await this.written;
+    return this.#database.read(async (db) => {
+      const messages = (await db.messages(only)).filter(({ tab }) => tab === ALL_TABS).map(async ({ id, group, order, bytes }) => {
+        const kept = decode<Waiting>(await this.#textOf(bytes));
+        const clientMsgId = kept.clientMsgId && Uint8Array.from(kept.clientMsgId); // older versions kept an array
+        return Object.assign({ ...NO_EXTRAS, kind: "message", order, version: 0 }, kept, { id, group, clientMsgId });
+      });
+      const changes = (await db.values(only ?? CHANGE)).filter(([key]) => key.startsWith(CHANGE) && key === (only ?? key));
+      return Promise.all([...messages, ...changes.map(async ([, bytes]) => decode<Waiting>(await this.#textOf(bytes)))]);
+    }, []);
+  }
+
+  /** Moves into the outbox what older clients have left. The messages of one that is still open are its own. */
+  async #takeOverOld(): Promise<void> {
+    const records = await this.#database.read(async (db) => {
+      if ((await db.messages()).some(({ tab }) => tab !== ALL_TABS)) await db.adopt(ALL_TABS);
+      const tip = async (group: string) => {
+        const seq = await db.lastSeq(group);
+        const [row] = await db.entries(group, seq, seq);
+        return row && { seq, chain: (await this.#sealedEntry(row)).chain };
+      };
+      const old = (await Promise.all(OLD_CHANGES.map((start) => db.values(start)))).flat();
+      return Promise.all(old.map(async ([key, bytes]) => {
+        const { recordOf } = await import("./old_changes.ts");
+        return [key, await recordOf(key, await this.#textOf(bytes), tip)] as const;
+      }));
+    }, []);
+    for (const [key, record] of records) {
+      await this.keepUnsent(record);
+      if (this.problem === undefined) await this.#keepText(key, undefined);
+    }
+  }
+
+  /** @internal Runs `work`, which must not reject, while no other tab does for this name. It does not wait for a frozen tab. */
+  async alone(name: string, work: () => Promise<void>): Promise<void> {
+    const locks = this.channel === undefined ? undefined : globalThis.navigator?.locks;
+    await (locks?.request(`${this.channel} ${name}`, { signal: AbortSignal.timeout(TAB_ANSWER_MS) }, work).catch(work) ?? work());
   }
 
   /**
@@ -405,31 +387,7 @@ export abstract class Store {
     const id = HANDED_OVER + handoverId;
     await this.written;
     // In this order, a message that leaves meanwhile is found too.
-    return this.#database.read(async (db) => (await db.messages()).some((row) => row.id === id) || (await db.value(id)) !== undefined, false);
-  }
-
-  /** @internal Deletes the unsent messages of the current client, also those that it writes meanwhile. */
-  async deleteNewMessages(): Promise<void> {
-    do {
-      for (const id of this.#newMessages) void this.deleteMessage(id);
-      await this.written;
-    } while (this.#newMessages.size > 0);
-  }
-
-  /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */
-  async adopt(): Promise<KeptMessage[]> {
-    await this.#database.written;
-    const messages = await this.#database.read(async (db) => {
-      const orphans = await db.adopt(this.tab);
-      orphans.sort((a, b) => a.order - b.order);
-      return Promise.all(orphans.map(async ({ id, group, bytes }) => {
-        const kept = JSON.parse(new TextDecoder().decode(await this.#unseal(bytes)), withBytes) as KeptMessage;
-        const clientMsgId = kept.clientMsgId && Uint8Array.from(kept.clientMsgId); // older versions kept an array
-        return { ...NO_EXTRAS, ...kept, id, group, clientMsgId };
-      }));
-    }, []);
-    for (const message of messages) this.#database.holds(this.#messageWrite(message));
-    return messages;
+    return this.#database.read(async (db) => (await db.messages(id)).length > 0 || (await db.value(id)) !== undefined, false);
   }
 
   /**
@@ -571,13 +529,12 @@ export abstract class Store {
     return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => db.setValue("owner", owner)) };
   }
 
-  #messageWrite({ id, group, ...rest }: KeptMessage): Write {
-    const order = this.#orders.get(id) ?? ++this.#order;
-    this.#orders.set(id, order);
+  /** Older clients take each row of the table for a message, so changes are among the values. */
+  #unsentWrite(record: Waiting): Write {
+    const { id, group, order } = record;
     const run = async (db: Tables): Promise<void> => {
-      const text = JSON.stringify(rest, (_, field: unknown) => (field instanceof Uint8Array ? { bytes: [...field] } : field));
-      const bytes = await this.#seal(new TextEncoder().encode(text));
-      await db.putMessage({ id, order: (this.#lastOldOrder ?? 0) + order, tab: this.tab, group, bytes });
+      const bytes = await this.#seal(new TextEncoder().encode(encode(record)));
+      await (id.startsWith(CHANGE) ? db.setValue(id, bytes) : db.putMessage({ id, order, tab: ALL_TABS, group, bytes }));
     };
     return { name: UNSENT + id, isOnlyCopy: true, run };
   }
@@ -587,19 +544,11 @@ export abstract class Store {
     const run = async (db: Tables): Promise<void> => {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
+    return { name: key, isOnlyCopy: [DRAFT, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
   }
 
-  async #textIn(db: Tables, key: string): Promise<string | undefined> {
-    const kept = await db.value<Uint8Array>(key);
-    return kept && new TextDecoder().decode(await this.#unseal(kept));
-  }
-
-  /** No other tab makes a write of this name meanwhile. */
-  #writeAlone(write: Write): Promise<void> {
-    const locks = this.channel === undefined ? undefined : globalThis.navigator?.locks;
-    const run = async (db: Tables): Promise<void> => locks?.request(`${this.channel} ${write.name}`, () => write.run(db)) ?? write.run(db);
-    return this.#database.write({ ...write, run });
+  async #textOf(bytes: Uint8Array): Promise<string> {
+    return new TextDecoder().decode(await this.#unseal(bytes));
   }
 
   #keepText(key: string, text: string | undefined): Promise<void> {
@@ -613,13 +562,9 @@ export abstract class Store {
     }, undefined);
   }
 
-  #heldTexts(prefix: string): Promise<readonly string[]> {
-    return this.#database.read(async (db) => Promise.all((await db.values(prefix)).map(([key, bytes]) => this.#heldText(key, bytes))), []);
-  }
-
   /** Decodes a text, and remembers it in case the system deletes the database. */
   async #heldText(key: string, bytes: Uint8Array): Promise<string> {
-    const text = new TextDecoder().decode(await this.#unseal(bytes));
+    const text = await this.#textOf(bytes);
     this.#database.holds(this.#textWrite(key, text));
     return text;
   }

@@ -3,6 +3,12 @@
 /** Start of the keys of values that encrypted conversations need. */
 export const SECRET = "secret ";
 
+/**
+ * As the tab of an unsent message: it belongs to all tabs. Each holds a lock for this name, so a tab that was opened before
+ * an update, and has an outbox of its own, does not take the message for that of a closed tab.
+ */
+export const ALL_TABS = "all";
+
 export interface EntryRow {
   group: string;
   seq: number;
@@ -17,7 +23,7 @@ export interface EntryRow {
 export interface MessageRow {
   id: string;
   order: number;
-  /** The tab, or the run of the app, that sends the message. */
+  /** `ALL_TABS`. Older clients name the tab, or the run of the app, that sends the message. */
   tab: string;
   group: string;
   bytes: Uint8Array;
@@ -54,12 +60,13 @@ export interface Tables {
   /** Deletes this share of the entries, the oldest ones. Returns false if there were none. */
   deleteShare(share: number): Promise<boolean>;
 
-  messages(): Promise<MessageRow[]>;
+  /** Returns all unsent messages, or the one with this id. */
+  messages(id?: string): Promise<MessageRow[]>;
   /** A message that the database already has keeps its `order`. */
   putMessage(row: MessageRow): Promise<void>;
   deleteMessage(id: string): Promise<void>;
-  /** Gives `tab` the messages of the tabs that have ended, and returns them. */
-  adopt(tab: string): Promise<MessageRow[]>;
+  /** Gives `tab` the messages of the tabs that have ended. */
+  adopt(tab: string): Promise<void>;
 
   close(): void;
 }

@@ -68,6 +68,12 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
       log.react(user, Number(seq), emoji, remove);
       return { case: "ok", value: create(OkSchema) };
     }
+    case "voteIn":
+      find(request.value.group).votes.set(`${user} ${request.value.seq}`, request.value.choices);
+      return { case: "ok", value: create(OkSchema) };
+    case "markThread":
+      find(request.value.group).threadMarks.push([Number(request.value.root), Number(request.value.read)]);
+      return { case: "ok", value: create(OkSchema) };
     case "getResponses": {
       const log = find(request.value.group);
       const [from, to] = [Number(request.value.from), Number(request.value.to)];
@@ -121,8 +127,9 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
         const head = log.head();
         const expired = log.hasExpired && { last: { seq: head.seq, hlc: head.hlc, eraseAtMs: 1n } };
         const threads = log.followed.filter(({ unread }) => unread > 0).length;
-        // The answer is from before the user has read anything.
-        return { group: log.bytes, name: log.id, head, unread: head.count, listed: true, muted, pinned, hidden, threads, ...expired };
+        // By default, the answer is from before the user has read anything.
+        const unread = head.count - (cluster.countsUnread ? log.cursorValue(user).count : 0n);
+        return { group: log.bytes, name: log.id, head, unread, listed: true, muted, pinned, hidden, threads, ...expired };
       }) }) };
     }
     default:

@@ -61,6 +61,9 @@ export class FakeLog {
   readonly reactions = new FakeReactions();
   /** Settings by user, and the time of the last change. */
   readonly own = new Map<string, Own & { hlc: bigint }>();
+  /** The choices by user and poll, and the marks of threads in the order of their arrival. */
+  readonly votes = new Map<string, number[]>();
+  readonly threadMarks: [root: number, read: number][] = [];
   readonly byClientMsgId = new Map<string, number>();
   readonly genesis: Uint8Array;
   floor = 0;
@@ -181,6 +184,8 @@ export class FakeCluster {
   /** These two are the same for each user. Drafts by group. */
   readonly drafts = new Map<string, string>();
   readonly friends: string[] = [];
+  /** Lists count from the cursor, and sessions get bumps. */
+  countsUnread = false;
 
   log(id: string): FakeLog {
     const log = new FakeLog(id);

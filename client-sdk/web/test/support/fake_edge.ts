@@ -2,7 +2,7 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../../src/errors.ts";
 import {
-  ActivatedSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, LogSliceSchema, MarkedSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type Hello, type History, type Resume, type Send, type ServerFrame,
+  ActivatedSchema, BumpSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, LogSliceSchema, MarkedSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, PresencesSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type Hello, type History, type Resume, type Send, type ServerFrame,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
 import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
@@ -73,6 +73,7 @@ export class FakeSession {
   readonly #hangUp: () => void;
   #user = "";
   #active = new Map<FakeLog, () => void>();
+  readonly #bumps: (() => void)[] = [];
   #watched = new Map<FakeLog, string[]>();
 
   constructor(cluster: FakeCluster, settings: EdgeSettings, out: (bytes: Uint8Array) => void, hangUp: () => void) {
@@ -96,7 +97,7 @@ export class FakeSession {
   }
 
   ended(): void {
-    for (const stop of this.#active.values()) stop();
+    for (const stop of [...this.#active.values(), ...this.#bumps]) stop();
     this.#active.clear();
   }
 
@@ -131,6 +132,7 @@ export class FakeSession {
         const user = settings.users.get(request.value.token);
         if (user === undefined) throw FolkmootError.of(Code.TokenSignature);
         this.#user = user;
+        if (this.#cluster.countsUnread) for (const log of this.#cluster.logs) this.#bump(log);
         settings.aways.push(request.value.away);
         settings.hellos.push(request.value);
         const active = settings.answersHello ? request.value.active.map((r) => this.#activateInHello(r)) : [];
@@ -275,6 +277,15 @@ export class FakeSession {
       const { code, name, message } = error as FolkmootError;
       return create(ActivatedSchema, { group: resume.group, error: { code, name, message } });
     }
+  }
+
+  #bump(log: FakeLog): void {
+    const listener = (): void => {
+      const unread = log.head().count - log.cursorValue(this.#user).count;
+      if (!this.#active.has(log)) this.push({ case: "bump", value: create(BumpSchema, { group: log.bytes, head: log.head(), unread }) });
+    };
+    log.listeners.add(listener);
+    this.#bumps.push(() => log.listeners.delete(listener));
   }
 
   #activate(resume: Resume): Activated {

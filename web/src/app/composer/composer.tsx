@@ -13,6 +13,7 @@ import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
+import { orLater } from "../or_later.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
@@ -236,7 +237,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     const [post] = await Promise.all([composed(), ifSoon(findUnchosen(group, before, []))]);
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
-    if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });
+    if (post.text !== before || preview?.url !== previewBefore?.url) await orLater(client, group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed }));
     if (field.keepTypedSince()) onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {

@@ -4,6 +4,7 @@ import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
+import { orLater } from "../or_later.ts";
 import { attempt } from "../parts/attempt.ts";
 import { omit } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
@@ -49,7 +50,7 @@ export function Departure({ group }: { group: string }) {
   useEffect(() => ban && omit(t.somethingFailed(reason(FolkmootError.of(Code.Banned)))), [ban]);
   // Only a group that the user can enter has a preview.
   const { value: found } = useLoaded(() => client.preview(group), `${group} ${ban === undefined}`);
-  const join = () => attempt(() => client.joinBy(group).then(() => go({ group })));
+  const join = () => attempt(() => orLater(client, client.joinBy(group)).then(() => go({ group })));
   return (
     <div className="composer-gone" role="status">
       <p>{ban === undefined ? t.lost : banInWords(ban)}</p>

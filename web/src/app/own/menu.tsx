@@ -128,7 +128,7 @@ export function ConversationMenu({
                   const group = await chat.ready(id);
                   if (markedUnread) await group.setOwn({ markedUnread: false });
                   await Promise.all([
-                    group.markRead(Math.max(conversation.last?.seq ?? 0, group.head.seq)),
+                    group.markRead(Math.max(conversation.headSeq ?? conversation.last?.seq ?? 0, group.head.seq)),
                     conversation.threads && group.threads.markAllRead(),
                   ]);
                 }),

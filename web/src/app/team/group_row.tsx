@@ -2,6 +2,7 @@
 import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { isolated } from "../names.ts";
+import { orLater } from "../or_later.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { t } from "../preferences.ts";
@@ -17,7 +18,7 @@ export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: 
   const [isBusy, setBusy] = useState(false);
   const join = async (): Promise<void> => {
     setBusy(true);
-    await client.joinBy(group).finally(() => setBusy(false));
+    await orLater(client, client.joinBy(group)).finally(() => setBusy(false));
     onOpen(group);
   };
   return (

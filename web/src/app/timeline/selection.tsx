@@ -60,7 +60,7 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
   const copied = present.filter(({ call }) => call === undefined);
   const asText = (): string => copied.map((message) => `${senderName(message)}, ${dayAndTime(message.time)}\n${inWords(message)}`).join("\n\n");
   const recall = async (): Promise<void> => {
-    for (const { seq } of present) await group.moderation.recall(seq);
+    await Promise.all(present.map(({ seq }) => group.moderation.recall(seq)));
   };
   return (
     <div className="selection-bar" role="toolbar" aria-label={t.actions}>

@@ -124,7 +124,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const bubbles = useBubbles(group);
 
   // Up to where the user had read before. The position arrives with the first answer of the server.
-  const read = group.readTo;
+  // If that cannot be reached, the stored list has it.
+  const counted = client.error && client.conversations.countRead(group.id);
+  const read = group.readTo ?? (counted === undefined ? undefined : group.entries.findLast(({ count }) => count <= counted)?.seq ?? 0);
   const [before, setBefore] = useState<number>();
   /** While the timeline is on its way to the first unread message: `loading`, then `loaded`. */
   const [search, setSearch] = useState<"loading" | "loaded">();

@@ -1,0 +1,79 @@
+/** Connects the outbox of a client with its open groups, its list of conversations and its events. */
+import type { ClientEvents } from "./client_types.ts";
+import type { Conversations } from "./conversations.ts";
+import { type FolkmootError, LocalCode } from "./errors.ts";
+import type { Group } from "./group.ts";
+import { Outbox, type OutboxHooks } from "./outbox.ts";
+import type { Item } from "./outbox_items.ts";
+import { isInLog, transmit } from "./outbox_requests.ts";
+import type { Store } from "./store/store.ts";
+import type { ThreadMarks } from "./thread_marks.ts";
+
+export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "random"> {
+  readonly groups: ReadonlyMap<string, Group>;
+  readonly threadMarks: ThreadMarks;
+  list(): Conversations | undefined;
+  /** The user has joined a group, in any tab. */
+  joined(group: string): void;
+  emit<K extends keyof ClientEvents>(name: K, event: ClientEvents[K]): void;
+}
+
+function showMark(list: Conversations | undefined, { record }: Item): void {
+  if (record.kind === "mark") list?.read(record.group, { seq: record.seq, count: record.count ?? 0, atAll: 0 });
+}
+
+/** Gives a new list what waits already. */
+export function fillList(list: Conversations, outbox: Outbox): void {
+  for (const group of outbox.groups) {
+    list.outbox(group, outbox.messages(group));
+    for (const item of outbox.of(group)) showMark(list, item);
+  }
+}
+
+export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
+  const { groups, threadMarks, list } = host;
+  const succeeded = ({ record: { kind, group } }: Item): void => {
+    if (kind === "join") host.joined(group);
+    if (kind === "join" || kind === "leave" || kind === "threadMark") list()?.touch(group);
+    if (kind === "threadMark") groups.get(group)?.threads.refresh();
+  };
+  const failed = ({ record: { kind, group }, isOwn }: Item, error: FolkmootError): void => {
+    if (kind === "mark") list()?.dropRead(group);
+    else if (kind === "cancel") {
+      // In another history, the message is gone.
+      if (error.code === LocalCode.Closed) return;
+      groups.get(group)?.report(error);
+      host.emit("notRecalled", { group, error });
+    } else if (!isOwn && kind !== "message" && kind !== "threadMark") host.emit("notApplied", { group, kind, error });
+  };
+  const outbox: Outbox = new Outbox(store, {
+    ...host,
+    transmit,
+    async hasHistory(session, { group, anchor }) {
+      // An open group learns it with its activation.
+      const open = groups.get(group);
+      await open?.opening.activation;
+      return anchor === undefined || open?.outbox.confirms(session, anchor) === true || isInLog(session, group, anchor);
+    },
+    tip(group) {
+      const open = groups.get(group);
+      return open === undefined ? Infinity : (open.tip?.seq ?? 0);
+    },
+    added(item) {
+      threadMarks.take(item);
+      groups.get(item.record.group)?.addedToOutbox(item);
+      showMark(list(), item); // only now: it computes the row of an open group from the cursor
+      // A closed client leaves the item to the next one.
+      item.done.then(
+        () => succeeded(item),
+        (error) => outbox.isClosed || failed(item, error),
+      );
+    },
+    changed(item) {
+      const { kind, group } = item.record;
+      groups.get(group)?.changedInOutbox(item);
+      if (kind === "message") list()?.outbox(group, outbox.messages(group));
+    },
+  });
+  return outbox;
+}

@@ -1,0 +1,61 @@
+/** Lets the requests of a new client wait for its first session, so that an application need not wait for `ready`. */
+import { disconnected, type FolkmootError } from "./errors.ts";
+import { FIRST_SESSION_MS } from "./limits.ts";
+import type { ReplyCase, Request, Session } from "./session.ts";
+
+const awaited = new WeakMap<Session, () => Promise<Session>>();
+
+/** For a call that needs more of a session than requests, such as its stamp. */
+export const whenOpen = (session: Session): Session | Promise<Session> => awaited.get(session)?.() ?? session;
+
+export class FirstSession {
+  readonly #end = Date.now() + FIRST_SESSION_MS;
+  readonly #opened: Promise<Session>;
+  #settle!: (result: Session | Promise<never>) => void;
+  #isOver = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor() {
+    this.#opened = new Promise((resolve) => (this.#settle = resolve));
+    this.#opened.catch(() => {});
+  }
+
+  /** Stands in for the session: its requests wait. Throws when the time of the start is over. */
+  standIn(): Session {
+    const fail = (): never => {
+      throw disconnected("not connected now");
+    };
+    const left = Math.min(this.#end - Date.now(), FIRST_SESSION_MS);
+    if (this.#isOver || left <= 0) fail();
+    const opened = (): Promise<Session> => {
+      this.#timer ??= setTimeout(() => this.fail(disconnected("not connected now")), left);
+      return this.#opened;
+    };
+    const session = {
+      request: async (request: Request, expect: ReplyCase, deadlineMs?: number) =>
+        (await opened()).request(request, expect, deadlineMs),
+      get stamp() {
+        return fail();
+      },
+      get welcome() {
+        return fail();
+      },
+    } as unknown as Session;
+    awaited.set(session, opened);
+    return session;
+  }
+
+  begin(session: Session): void {
+    this.#finish(() => session);
+  }
+
+  fail(why: FolkmootError): void {
+    this.#finish(() => Promise.reject(why));
+  }
+
+  #finish(result: () => Session | Promise<never>): void {
+    clearTimeout(this.#timer);
+    if (!this.#isOver) this.#settle(result());
+    this.#isOver = true;
+  }
+}

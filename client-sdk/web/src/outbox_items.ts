@@ -1,0 +1,347 @@
+/**
+ * What waits in the outbox, as all tabs of a store see it. Each tab has all of it in memory. A tab that changes a record
+ * stores it, and then tells the others.
+ */
+import { dataFromWire } from "./app_data.ts";
+import { closedError, FolkmootError } from "./errors.ts";
+import { OUTBOX_MAX } from "./limits.ts";
+import {
+  decode,
+  type ErrorFields,
+  encode,
+  errorFields,
+  errorOf,
+  inOrder,
+  type Outgoing,
+  outranks,
+  type SendState,
+  subjectOf,
+  type Waiting,
+} from "./outbox_records.ts";
+import type { Session } from "./session.ts";
+import type { Store } from "./store/store.ts";
+
+/** A record and its result. That of a message is also its `Outgoing`. */
+export interface Item {
+  record: Waiting;
+  readonly key: number;
+  readonly subject: string | undefined;
+  /** A call of this client has made it. */
+  readonly isOwn: boolean;
+  state: SendState;
+  clientMsgId?: Uint8Array | undefined;
+  seq?: number | undefined;
+  error?: FolkmootError | undefined;
+  delayedBy?: FolkmootError | undefined;
+  done: Promise<number>;
+  resolve(result: number | Promise<number>): void;
+  reject(error: FolkmootError): void;
+  isStored?: boolean;
+  /** This tab has an attempt under way. */
+  isSending?: boolean;
+  /** The session whose server is known to have the history of the record. */
+  checkedIn?: Session | undefined;
+  /** Of a read mark: the tab that made it is connected, and sends it. */
+  isLeftToWriter?: boolean;
+  /** Of a read mark: it does not wait for the pause that the server has named. */
+  isUrgent?: boolean;
+  /** This tab had no connection when it learned of it. */
+  wasOffline?: boolean;
+  /** The result of a message, if it arrives before the answer that the message was accepted. */
+  became?: number | FolkmootError | undefined;
+}
+
+/** A message between tabs. With a result, the record has left the outbox. */
+export interface Note {
+  readonly record: Waiting;
+  readonly result?: number | ErrorFields;
+  readonly isStored?: boolean | undefined;
+  /** The tab is connected, and the server has the history of the record. */
+  readonly isChecked?: boolean;
+}
+
+export interface ItemsHooks {
+  /** The newest seq that the timeline of a group has; Infinity if the group is not open. */
+  tip(group: string): number;
+  /** Whether this client can send to a group. It leaves the records of others to the clients that can. */
+  serves(group: string): boolean;
+  /** An item waits from now on, until its `done` settles. */
+  added(item: Item): void;
+  /** An item is new, has another state, or is gone. */
+  changed(item: Item): void;
+}
+
+function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
+  let resolve!: Item["resolve"];
+  let reject!: Item["reject"];
+  const done = new Promise<number>((yes, no) => ([resolve, reject] = [yes, no]));
+  done.catch(() => {}); // applications can read `state` instead
+  return { done, resolve, reject };
+}
+
+/** A program can use a `handoverId` again. */
+const endedKey = ({ id, order }: Waiting): string => `${id} ${order}`;
+
+export abstract class OutboxItems {
+  protected session: Session | undefined;
+  protected closed: FolkmootError | undefined;
+  protected readonly store: Store | undefined;
+  /** The items that have no result yet, and failed messages, by id. */
+  protected readonly waiting: Map<string, Item> = new Map();
+  readonly #hooks: ItemsHooks;
+  /** By group, in order. They include what is committed and not in the timeline yet. */
+  readonly #groups = new Map<string, Item[]>();
+  /** The records that have left lately: a note or a read can be older than that. */
+  readonly #ended = new Set<string>();
+  #channel: BroadcastChannel | undefined;
+  #nextKey = 1;
+  #lastOrder = 0;
+
+  constructor(store: Store | undefined, hooks: ItemsHooks) {
+    this.store = store;
+    this.#hooks = hooks;
+    if (store?.channel === undefined || !("BroadcastChannel" in globalThis)) return;
+    this.#channel = new BroadcastChannel(`${store.channel} outbox`);
+    this.#channel.onmessage = ({ data }: MessageEvent<string>) => this.#hear(decode(data));
+  }
+
+  /** Sends what can leave in a group. */
+  protected abstract kick(group: string): void;
+  /** Called after each note of another tab. */
+  protected abstract heard(note: Note): void;
+
+  of(group: string): readonly Item[] {
+    return this.#groups.get(group) ?? [];
+  }
+
+  get isClosed(): boolean {
+    return this.closed !== undefined;
+  }
+
+  get groups(): string[] {
+    return [...this.#groups.keys()];
+  }
+
+  /** The messages of a group that are not in its timeline yet, oldest first. */
+  messages(group: string): readonly Outgoing[] {
+    return this.of(group).filter(({ record }) => record.kind === "message") as unknown as Outgoing[];
+  }
+
+  /** Takes over what earlier visits have left. */
+  async open(): Promise<void> {
+    await this.load();
+    const items = [...this.waiting.values()];
+    // The clock may have been set back since the earlier visit.
+    const isEarly = items.some(({ isOwn, record }) => !isOwn && record.order > (Date.now() + 1) * 1_000);
+    for (const item of items) {
+      if (item.isOwn && isEarly) void this.update(item, { order: this.nextOrder() });
+      // A tab may have been closed between its write and its note.
+      else if (item.isStored) this.tell({ record: item.record, isStored: true });
+    }
+  }
+
+  /** Removes the committed items that the timeline of a group has now. */
+  covered(group: string): void {
+    const tip = this.#hooks.tip(group);
+    for (const item of this.of(group).filter(({ seq = Infinity, state }) => state === "committed" && seq <= tip))
+      this.#unlist(item);
+  }
+
+  /** Fails the open calls, and all further ones. The store keeps what waits, for other tabs and the next client. */
+  close(why: FolkmootError): void {
+    if (this.closed !== undefined) return;
+    this.closed = why;
+    const open = [...this.waiting.values()].filter(({ state }) => state !== "failed");
+    for (const item of open) {
+      this.fail(item, why);
+      if (item.record.kind === "mark" && item.isStored) this.tell({ record: item.record, isStored: true });
+    }
+    // Once for each group and kind: there can be thousands.
+    for (const item of new Map(open.map((one) => [one.record.kind + one.record.group, one])).values())
+      this.#hooks.changed(item);
+    // The notes of the last writes still leave.
+    void this.store?.written.then(() =>
+      setTimeout(() => {
+        this.#channel?.close();
+        this.#channel = undefined;
+      }),
+    );
+  }
+
+  /** Closes the outbox, and deletes what this client has added: the store is another user's. */
+  async abandon(why: FolkmootError): Promise<void> {
+    this.close(why);
+    for (const { isOwn, record } of this.waiting.values()) if (isOwn) this.#forget(record, why);
+    await this.store?.written;
+  }
+
+  protected nextOrder(): number {
+    this.#lastOrder = Math.max(this.#lastOrder + 1, Date.now() * 1_000);
+    return this.#lastOrder;
+  }
+
+  protected itemOf(record: Waiting, isOwn: boolean): Item {
+    const item = {
+      record,
+      key: this.#nextKey++,
+      subject: subjectOf(record),
+      isOwn,
+      state: "sending" as const,
+      seq: undefined,
+      ...outcome(),
+    };
+    const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: undefined };
+    return Object.assign({}, content, item, { delayedBy: undefined });
+  }
+
+  protected insert(item: Item): void {
+    const { id, group, order } = item.record;
+    const items = this.#groups.get(group) ?? [];
+    items.splice(items.findLastIndex(({ record }) => inOrder(record, item.record) < 0) + 1, 0, item);
+    this.#groups.set(group, items);
+    this.waiting.set(id, item);
+    this.#lastOrder = Math.max(this.#lastOrder, order);
+    item.wasOffline = !this.session?.alive;
+    this.#hooks.added(item);
+    this.dropReplaced(item);
+  }
+
+  /** Of the items with this one's subject, only the one that counts stays. The others get its result. */
+  protected dropReplaced({ subject, record: { group } }: Item): void {
+    if (subject === undefined) return;
+    const same = this.of(group).filter((item) => item.subject === subject && this.waits(item));
+    const last = same.reduce((best, item) => (outranks(item.record, best.record) ? item : best), same[0] as Item);
+    for (const item of same) {
+      if (item === last || item.isSending) continue;
+      last.isUrgent ||= item.isUrgent === true;
+      item.resolve(last.done);
+      this.#forget(item.record);
+      this.#unlist(item);
+    }
+  }
+
+  /** Whether an item still needs a result. */
+  protected waits(item: Item): boolean {
+    return this.waiting.get(item.record.id) === item && item.state !== "failed";
+  }
+
+  /** Changes a record. Resolves when it is stored, and the other tabs are told. */
+  protected async update(item: Item, change: Partial<Waiting>): Promise<void> {
+    if (this.waiting.get(item.record.id) !== item) return;
+    const record = { ...item.record, ...change, version: item.record.version + 1 } as Waiting;
+    // Listeners may end the item, and its deletion has to follow this write.
+    const written = this.store?.keepUnsent(record);
+    this.#show(item, record);
+    if (written === undefined) return;
+    await written;
+    item.isStored = this.store?.problem === undefined;
+    const isChecked = item.checkedIn?.alive === true && this.closed === undefined;
+    // Also if it has ended: the tab that has cancelled it needs its client message id.
+    this.tell({ record, isStored: item.isStored, isChecked });
+  }
+
+  /** Takes an item out of the outbox of all tabs. */
+  protected end(item: Item, result: number | FolkmootError, isHeard = false): void {
+    const { record } = item;
+    if (this.waiting.get(record.id) !== item) return;
+    this.#forget(record, isHeard ? undefined : result);
+    if (typeof result === "number") {
+      Object.assign(item, { state: "committed", seq: result, error: undefined });
+      item.resolve(result);
+    } else if (item.state !== "failed") this.fail(item, result);
+    // Until its entry arrives, the item stands for it.
+    const awaitsEntry =
+      ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
+    if (awaitsEntry) this.#hooks.changed(item);
+    else this.#unlist(item);
+    this.kick(record.group);
+  }
+
+  protected fail(item: Item, error: FolkmootError): void {
+    Object.assign(item, { state: "failed", error });
+    item.reject(error);
+  }
+
+  /** Follows the store: in one record, or in all. It has what a tab has done whose notes have not arrived. */
+  protected async load(only?: Item): Promise<void> {
+    const { store } = this;
+    if (store === undefined) return;
+    const missing = new Set((only ? [only] : [...this.waiting.values()]).filter(({ isStored }) => isStored));
+    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#take(record, true) as Item);
+    if (store.problem !== undefined || this.closed !== undefined) return;
+    for (const item of missing)
+      this.end(
+        item,
+        item.record.kind === "message" ? closedError("another tab has sent or removed the message") : 0,
+        true,
+      );
+  }
+
+  protected tell(note: Note): void {
+    this.#channel?.postMessage(encode(note));
+  }
+
+  #hear(note: Note): void {
+    if (this.closed !== undefined) return;
+    const { record, result, isStored = false, isChecked = false } = note;
+    const item = this.#take(record, isStored);
+    if (item !== undefined && result !== undefined)
+      this.end(item, typeof result === "number" ? result : errorOf(result), true);
+    else if (item !== undefined) {
+      item.isLeftToWriter = isChecked;
+      if (isChecked) item.checkedIn = this.session;
+    }
+    this.heard(note);
+    this.kick(record.group);
+  }
+
+  /** Takes a record of the store or of another tab, unless this tab knows better. */
+  #take(record: Waiting, isStored: boolean): Item | undefined {
+    if (this.closed !== undefined || this.#ended.has(endedKey(record))) return undefined;
+    const known = this.waiting.get(record.id);
+    if (known === undefined && !this.#hooks.serves(record.group)) return undefined;
+    const item = known ?? this.itemOf(record, false);
+    item.isStored ||= isStored;
+    if (known !== undefined && record.version <= known.record.version) return item;
+    this.store?.holdUnsent(record);
+    if (known === undefined) this.insert(item);
+    if (this.waiting.has(record.id)) this.#show(item, record);
+    return item;
+  }
+
+  /** Gives an item the state of its record. */
+  #show(item: Item, record: Waiting): void {
+    const { clientMsgId, delayedBy, error, isAccepted, order, group } = record;
+    const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
+    const hasMoved = order !== item.record.order;
+    Object.assign(item, { record, clientMsgId, delayedBy: delayedBy && errorOf(delayedBy) });
+    if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
+    if (error === undefined) {
+      if (item.state === "failed") Object.assign(item, outcome(), { became: undefined });
+      Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: undefined });
+    } else if (item.state !== "failed") this.fail(item, errorOf(error));
+    this.#hooks.changed(item);
+  }
+
+  /** With a result, the other tabs learn it. */
+  #forget(record: Waiting, result?: number | FolkmootError): void {
+    this.waiting.delete(record.id);
+    this.#ended.add(endedKey(record));
+    if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value as string);
+    // Each tab deletes it: its own write may be later than the deletion of another one.
+    const deleted = this.store?.deleteUnsent(record.id);
+    if (result === undefined) return;
+    const note = { record, result: result instanceof FolkmootError ? errorFields(result) : result };
+    // First for a tab that misses the record in the store, and then for one that has just started and found it there.
+    this.tell(note);
+    void deleted?.then(() => this.tell(note));
+  }
+
+  #unlist(item: Item): void {
+    const { group } = item.record;
+    const left = this.of(group).filter((one) => one !== item);
+    if (left.length > 0) this.#groups.set(group, left);
+    else this.#groups.delete(group);
+    this.#hooks.changed(item);
+  }
+}

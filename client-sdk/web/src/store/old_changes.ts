@@ -1,0 +1,18 @@
+/** Reads the reactions, recalls and marks that older clients have left in a store. Only a store with some loads it. */
+import { hex } from "../ids.ts";
+import { CHANGE, type Waiting } from "../outbox_records.ts";
+
+/** `tip`: the newest stored entry of a group. It is of the history in which the user did it. */
+export async function recordOf(
+  key: string,
+  text: string,
+  tip: (group: string) => Promise<{ seq: number; chain: Uint8Array } | undefined>,
+): Promise<Waiting> {
+  const { kind = "threadMark", read, clientMsgId, ...rest } = JSON.parse(text);
+  const last = await tip(rest.group);
+  const anchor = last && { seq: last.seq, chain: hex(last.chain) };
+  const fields =
+    kind === "recall" ? { kind: "cancel", id: `${CHANGE}cancel ${clientMsgId}` } : { kind, id: CHANGE + key };
+  // They are older than all that a tab does from now on.
+  return { seq: read, ...rest, ...fields, anchor, order: (Date.now() - 60_000) * 1_000, version: 0 };
+}

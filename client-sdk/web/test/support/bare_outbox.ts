@@ -1,0 +1,19 @@
+/** An outbox without a client, whose server is a function. */
+import { NO_EXTRAS } from "../../src/attachments.ts";
+import { Outbox, type OutboxHooks } from "../../src/outbox.ts";
+import type { Session } from "../../src/session.ts";
+import type { Store } from "../../src/store/store.ts";
+import { GROUP } from "./harness.ts";
+
+export function bareOutbox(transmit: OutboxHooks["transmit"], store?: Store) {
+  const outbox = new Outbox(store, {
+    ...{ transmit, tip: () => Infinity, serves: () => true, leads: () => true, random: () => 0 },
+    ...{ hasHistory: async () => true, added() {}, changed() {} },
+  });
+  const message = { ...NO_EXTRAS, data: "", action: false, mentions: [], replyTo: undefined, thread: undefined };
+  return {
+    outbox,
+    send: (text: string) => outbox.add(GROUP, { ...message, kind: "message", text }),
+    connect: () => outbox.attach({ alive: true, stamp: 1n } as Session),
+  };
+}

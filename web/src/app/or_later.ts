@@ -1,0 +1,18 @@
+import { tell } from "./parts/toasts.tsx";
+import { reason, t } from "./preferences.ts";
+import type { Folkmoot } from "./sdk.ts";
+
+/** For this time, a user with a connection waits for the answer to a change. */
+const ANSWER_MS = 10_000;
+
+/** Waits for a change in the outbox only while an answer can be near. The user learns of a later failure from a toast. */
+export function orLater(client: Folkmoot, done: Promise<unknown>): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const goOn = (): void => {
+      resolve(undefined);
+      done.catch((error: unknown) => client.state === "closed" || tell(t.somethingFailed(reason(error))));
+    };
+    const timer = setTimeout(goOn, client.state === "online" ? ANSWER_MS : 0);
+    done.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
